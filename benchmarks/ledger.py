@@ -16,10 +16,10 @@ import timeit
 from contextlib import closing
 from functools import partial
 
+from pyplay.base.source import user_key
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Transaction
 from pyplay.ledger.store.sql import connect
-from pyplay.source import user_key
 
 ROWS = 300
 COPY = "INSERT INTO pyplay_entries SELECT workspace, ?, kind, name, version, body, receipts FROM first"

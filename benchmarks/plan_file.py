@@ -16,7 +16,9 @@ import time
 from itertools import pairwise, product
 from pathlib import Path
 
+from pyplay.base.source.user_key import Key
 from pyplay.executor.zygote import relax_garbage_collection
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.file.plan_file import read_proposal, write_proposal
 from pyplay.planning.model.records import Proposal
@@ -25,8 +27,6 @@ from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.render.document import document_of
 from pyplay.planning.snapshot.recorder import Recorder
 from pyplay.report.secret_files import SecretFiles
-from pyplay.source.user_key import Key
-from pyplay.templating.secrets import SecretTexts
 
 RESOURCES = 300
 

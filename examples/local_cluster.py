@@ -27,7 +27,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.executor.cluster.nodes import find_nodes
 from pyplay.executor.cluster.server import Server
 

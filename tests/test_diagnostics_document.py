@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from diagnostic_codes import CODE, UNKNOWN, Report, Source
 
-from pyplay.diagnostics.deprecated import SPELLINGS
+from pyplay.base.diagnostics.deprecated import SPELLINGS
 
 pytestmark = pytest.mark.long
 
@@ -40,7 +40,7 @@ PAGES = (  # the first pattern that is found in `CODE FILE` names the page that 
     (r"planning/|^plan-|^no-approval ", "[Plans](../guides/plan.md)"),
     (r"graph|target", "[Graph](../guides/graph.md)"),
     (r"mirror", "[Mirrors](../guides/mirror.md)"),
-    (r"content/|galaxy|install", "[Installing](../guides/install.md)"),
+    (r"galaxy|collections/|install", "[Installing](../guides/install.md)"),
     (r"history", "[History](../guides/history.md)"),
     (r"pull", "[Pull](../guides/pull.md)"),
     (r"vault", "[Vault](../guides/trouble.md#vault)"),
@@ -57,19 +57,19 @@ PAGES = (  # the first pattern that is found in `CODE FILE` names the page that 
     (r"cli/", "[Command line](command-line.md)"),
 )  # fmt: skip
 
-IN_PAIRS = ("source/vault.py", "source/yaml_errors.py")
+IN_PAIRS = ("base/source/vault.py", "base/source/yaml_errors.py")
 COMPUTED = {
     "cli/edge.py": "worker runner runner-ended become host-unreachable",
-    "content/repository.py": "git hg no-git no-hg",
-    "inventory/ini.py": "host-range",
+    "galaxy/repository.py": "git hg no-git no-hg",
+    "language/inventory/ini.py": "host-range",
     "plugins/loading/collection_plugins.py": "ambiguous-filter ambiguous-test ambiguous-lookup",
     "report/warner.py": "task-deprecation",
-    "templating/errors.py": "unknown-filter unknown-test",
+    "language/templating/errors.py": "unknown-filter unknown-test",
 }
 """The files that compute a code, with the results."""
 FORWARDING = (
-    "diagnostics/deprecated.py", "inventory/parsers.py", "inventory/tree.py", "playbook/workspace.py", "report/places.py",
-    "remote/module_utils/options.py", "resume/codec.py", "run/checks/options.py", "run/checks/roles.py", "source/yaml.py",
+    "base/diagnostics/deprecated.py", "language/inventory/parsers.py", "language/inventory/tree.py", "language/playbook/workspace.py", "report/places.py",
+    "remote/module_utils/options.py", "run/resume/codec.py", "run/checks/options.py", "run/checks/roles.py", "base/source/yaml.py",
 )  # fmt: skip
 """The files that pass on the code of another diagnostic."""
 
@@ -131,7 +131,7 @@ def reports() -> list[Report]:
     found += (Report(code, UNKNOWN, "", file, file) for file, codes in COMPUTED.items() for code in codes.split())
     for code, texts in SPELLINGS.items():
         message, hint = (text.format_map(defaultdict(lambda: UNKNOWN)) for text in texts)
-        found.append(Report(code, message, hint, "diagnostics/deprecated.py", ""))
+        found.append(Report(code, message, hint, "base/diagnostics/deprecated.py", ""))
     return found
 
 

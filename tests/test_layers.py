@@ -14,37 +14,20 @@ SOURCE = Path(__file__).parents[1] / "src" / "pyplay"
 ORDER = (
     "api",
     "cli",
-    "doc",
-    "doctor",
-    "explain",
-    "pull",
-    "repl",
+    "commands",
     "playset",
-    "flows",
+    "galaxy",
     "planning",
-    "resume",
     "run",
     "executor",
     "plugins",
-    "history",
     "report",
-    "engine",
-    "graph",
+    "scheduler",
     "tasks",
-    "contract",
-    "actions",
-    "shipping",
-    "connection",
-    "variables",
-    "templating",
-    "playbook",
-    "inventory",
+    "transport",
+    "language",
     "ledger",
-    "content",
-    "config",
-    "source",
-    "diagnostics",
-    "startup",
+    "base",
 )
 HOST_SIDE = "remote"
 FROM_REMOTE = {
@@ -64,7 +47,6 @@ def module_name(path: Path) -> str:
     return ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
 
 
-@cache
 @cache
 def imports_of(path: Path) -> set[str]:
     """Return the pyplay modules that `path` imports, without the leading `pyplay.`."""
@@ -94,7 +76,7 @@ def test_imports_point_down(path: Path) -> None:
             assert other == HOST_SIDE, f"{name} runs on managed hosts and must not import {target}"
         elif other == HOST_SIDE:
             is_ansible_api = name.startswith("plugins.api.") and target.startswith("remote.ansible.")
-            assert package == "shipping" or is_ansible_api or target in FROM_REMOTE, (
+            assert name.startswith("transport.shipping.") or is_ansible_api or target in FROM_REMOTE, (
                 f"{name} imports host-side code: {target}"
             )
         elif package and other and other != package:
@@ -131,7 +113,13 @@ ROOMS = {
         "model",
     ),
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
-    "connection": ("ssh", "openssh", "login", "containers", "become"),
+    "commands": ("doc", "doctor", "explain", "pull", "repl"),
+    "run": ("resume", "checks", "history"),
+    "tasks": ("lookahead", "hosts", "contract", "actions"),
+    "transport": ("shipping", "connection"),
+    "transport.connection": ("ssh", "openssh", "login", "containers", "become"),
+    "language": ("variables", "templating", "playbook", "inventory", "collections"),
+    "base": ("config", "source", "diagnostics"),
     "playset": ("argo", "sync", "rollout", "generators", "definition"),
     "cli": ("commands", "tools"),
 }
@@ -140,19 +128,27 @@ ROOMS = {
 @pytest.mark.parametrize("package", ROOMS)
 def test_imports_between_sub_packages_point_down(package: str) -> None:
     order = ROOMS[package]
-    assert {path.parent.name for path in (SOURCE / package).glob("*/__init__.py")} == set(order)
+    assert {path.parent.name for path in (SOURCE / package.replace(".", "/")).glob("*/__init__.py")} == set(order)
     for position, room in enumerate(order):
         above = tuple(f"{package}.{other}." for other in order[:position])
-        for path in (SOURCE / package / room).rglob("*.py"):
+        for path in (SOURCE / package.replace(".", "/") / room).rglob("*.py"):
             assert not [target for target in imports_of(path) if target.startswith(above)], module_name(path)
 
 
-def test_the_engine_and_reporters_know_only_the_contract_of_workers() -> None:
+@pytest.mark.parametrize("part", ["run.history", "scheduler.graph", "tasks.contract", "tasks.actions"])
+def test_the_foundation_of_a_package_imports_none_of_its_files(part: str) -> None:
+    package = part.partition(".")[0]
+    own = {module_name(path) for path in (SOURCE / package).glob("*.py")}
+    for path in (SOURCE / part.replace(".", "/")).rglob("*.py"):
+        assert not imports_of(path) & own, module_name(path)
+
+
+def test_the_scheduler_and_reporters_know_only_the_contract_of_workers() -> None:
     beyond = {
         module_name(path)
-        for package in ("engine", "report")
+        for package in ("scheduler", "report")
         for path in (SOURCE / package).rglob("*.py")
         for target in imports_of(path)
-        if target.startswith("tasks.")
+        if target.startswith("tasks.") and not target.startswith(("tasks.contract", "tasks.actions"))
     }
     assert not beyond

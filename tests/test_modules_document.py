@@ -7,10 +7,10 @@ import os
 from pathlib import Path
 from typing import Any
 
-from pyplay.actions.registry import ACTIONS
-from pyplay.actions.tables import action_table, read_table
-from pyplay.playbook.builtin import BUILTIN
-from pyplay.playbook.statements import STATEMENTS
+from pyplay.language.playbook.builtin import BUILTIN
+from pyplay.language.playbook.statements import STATEMENTS
+from pyplay.tasks.actions.registry import ACTIONS
+from pyplay.tasks.actions.tables import action_table, read_table
 
 ROOT = Path(__file__).parents[1]
 DOCUMENT = ROOT / "docs/reference/modules.md"
@@ -21,7 +21,7 @@ HEAD = "\n| module | what it does | check mode | diff | identity | undo | platfo
 
 def _file(name: str) -> Path:
     shipped = ROOT / "modules" / f"{name}.py"
-    return shipped if shipped.exists() else ROOT / "src/pyplay/actions" / f"{ACTIONS[name].file}.py"
+    return shipped if shipped.exists() else ROOT / "src/pyplay/tasks/actions" / f"{ACTIONS[name].file}.py"
 
 
 def _table(name: str) -> dict[str, Any]:

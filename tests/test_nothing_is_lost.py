@@ -19,14 +19,14 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import pytest
 
-from pyplay.content.errors import ContentError
-from pyplay.content.mirror.staging import lock_mirror, remove_downloads
-from pyplay.content.pack import pack_collection
-from pyplay.content.place import stage
-from pyplay.content.skeleton import new_collection, new_role
+from pyplay.base.source.json_cache import JsonCache
+from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.mirror.staging import lock_mirror, remove_downloads
+from pyplay.galaxy.pack import pack_collection
+from pyplay.galaxy.place import stage
+from pyplay.galaxy.skeleton import new_collection, new_role
 from pyplay.ledger.store import sqlite
 from pyplay.playset.snapshots import remove_unused
-from pyplay.source.json_cache import JsonCache
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -148,10 +148,10 @@ PLACES = [
           "remote/watchdog.py remote/module_utils/scratch.py remote/async_job.py remote/child.py remote/module_utils/directories.py "
           "remote/module_utils/urls.py remote/module_utils/edit_lock.py "
           "remote/ansible/module_utils/common/respawn.py modules/git.py modules/user.py"),
-    Place("the checkout of a pull, under --purge", NAMED, "pull/flow.py", "test_purge_removes_only_a_checkout"),
-    Place("the note that a pull could not update", OURS, "pull/updates.py",
+    Place("the checkout of a pull, under --purge", NAMED, "commands/pull/flow.py", "test_purge_removes_only_a_checkout"),
+    Place("the note that a pull could not update", OURS, "commands/pull/updates.py",
           "test_the_status_shows_a_pull_that_cannot_update_until_it_can"),
-    Place("the oldest lines of the console's history", OURS, "repl/line_editing.py",
+    Place("the oldest lines of the console's history", OURS, "commands/repl/line_editing.py",
           "test_completion_history_and_interrupts_on_a_terminal"),
     # On a host, as decided by a plan or the ledger
     Place("a resource that was edited after the plan", OURS, "",
@@ -183,36 +183,36 @@ PLACES = [
     Place("the key file", OURS, "", "test_the_key_is_made_once_and_may_be_given_as_a_variable"),
     Place("entries, by ledger forget, own and mv", NAMED, "planning/edit/editing.py"),
     Place("the destination of a fetch, or the file of a password lookup", NAMED,
-          "actions/fetch.py plugins/tasks/action_host.py plugins/api/connection_programs.py "
-          "templating/lookups/password.py"),
+          "tasks/actions/fetch.py plugins/tasks/action_host.py plugins/api/connection_programs.py "
+          "language/templating/lookups/password.py"),
     Place("a command's output: a listing, a packed module, a vault file, a report", NAMED,
-          "cli/commands/inventory.py run/single_module.py source/vault_files.py "
+          "cli/commands/inventory.py run/single_module.py base/source/vault_files.py "
           "report/atomic_files.py report/reporters/junit.py"),
     Place("PLAYBOOK.retry, the files of --tree, and a cache plugin's entries", AS_ANSIBLE,
           "run/retry_files.py report/reporters/tree.py plugins/api/ansible/plugins/cache/__init__.py "
           "plugins/api/ansible/plugins/inventory/__init__.py"),
-    Place("cached facts", OURS, "source/json_cache.py", flush_the_fact_cache),
-    Place("an installed role or collection, by install", OURS, "content/install.py content/roles.py",
+    Place("cached facts", OURS, "base/source/json_cache.py", flush_the_fact_cache),
+    Place("an installed role or collection, by install", OURS, "galaxy/install.py galaxy/roles.py",
           "test_work_is_kept_and_named_unless_forced"),
-    Place("an installed role or collection, by remove", NAMED, "content/installed.py", "test_work_is_removed_only_by_force"),
-    Place("what a killed install left", OURS, "content/place.py", clean_up_after_an_install),
-    Place("pins in the lock", OURS, "content/lock.py", "test_requirements_files_share_a_lock"),
+    Place("an installed role or collection, by remove", NAMED, "galaxy/installed.py", "test_work_is_removed_only_by_force"),
+    Place("what a killed install left", OURS, "galaxy/place.py", clean_up_after_an_install),
+    Place("pins in the lock", OURS, "galaxy/lock.py", "test_requirements_files_share_a_lock"),
     Place("the requirements.yml of a download", OURS, "cli/commands/galaxy.py",
           "test_a_download_replaces_only_its_own_requirements_file"),
-    Place("a built collection", OURS, "content/pack.py", build_a_collection),
-    Place("the files of a skeleton", OURS, "content/skeleton.py", write_a_skeleton),
-    Place("the files of a new project", OURS, "content/starter.py", "test_nothing_is_replaced_or_left_behind"),
+    Place("a built collection", OURS, "galaxy/pack.py", build_a_collection),
+    Place("the files of a skeleton", OURS, "galaxy/skeleton.py", write_a_skeleton),
+    Place("the files of a new project", OURS, "galaxy/starter.py", "test_nothing_is_replaced_or_left_behind"),
     Place("links named after Ansible's commands", OURS, "cli/commands/links.py",
           "test_foreign_files_are_left_alone_unless_forced"),
-    Place("old versions in a mirror", OURS, "content/mirror/content.py content/mirror/layout.py",
+    Place("old versions in a mirror", OURS, "galaxy/mirror/content.py galaxy/mirror/layout.py",
           "test_dependencies_stay_and_a_dry_run_changes_nothing"),
-    Place("a mirror's generated files, and what a killed build left", OURS, "content/mirror/staging.py content/mirror/nginx.py",
+    Place("a mirror's generated files, and what a killed build left", OURS, "galaxy/mirror/staging.py galaxy/mirror/nginx.py",
           clean_up_after_a_mirror_build),
     Place("the file of a report", NAMED, "cli/tools/history_options.py"),
-    Place("old runs and stored journals of the history", OURS, "history/database.py history/journal.py",
+    Place("old runs and stored journals of the history", OURS, "run/history/database.py run/history/journal.py",
           "test_old_runs_are_dropped_by_age_and_size"),
     Place("checkpoints that are used, obsolete or expired, and pending handlers that have run", OURS,
-          "resume/checkpoint.py resume/checkpoint_files.py resume/pending_files.py resume/progress_log.py",
+          "run/resume/checkpoint.py run/resume/checkpoint_files.py run/resume/pending_files.py run/resume/progress_log.py",
           "test_checkpoints_expire_and_yield_to_a_successful_run"),
     Place("a playset's snapshots", OURS, "playset/snapshots.py", remove_snapshots),
     Place("a playset's old logs and git mirrors", OURS, "playset/cleanup.py", "test_only_old_and_unused_files_are_cleaned_up"),
@@ -221,14 +221,14 @@ PLACES = [
           "test_what_is_still_needed_survives_trimming"),
     Place("a workspace, by ledger push", NAMED, "ledger/store/dump.py", "test_push_takes_only_a_whole_and_current_pull"),
     Place("downloads, clones and unpacked archives", SCRATCH,
-          "content/context.py content/server.py content/metadata.py content/network/download.py content/repository.py "
-          "content/signatures.py content/unpack.py content/mirror/build.py content/mirror/content_source.py content/mirror/network.py "
-          "content/mirror/registry.py content/mirror/signing.py content/mirror/zips.py"),
+          "galaxy/context.py galaxy/server.py galaxy/metadata.py galaxy/network/download.py galaxy/repository.py "
+          "galaxy/signatures.py galaxy/unpack.py galaxy/mirror/build.py galaxy/mirror/content_source.py galaxy/mirror/network.py "
+          "galaxy/mirror/registry.py galaxy/mirror/signing.py galaxy/mirror/zips.py"),
     Place("the copies of files that a cluster's worker keeps", SCRATCH,
           "executor/cluster/store.py"),
     Place("the working files of ssh, workers and playsets, and cached bytecode", SCRATCH,
-          "connection/openssh/askpass.py connection/openssh/log.py connection/openssh/transport.py variables/log.py "
-          "executor/send_inputs.py playset/sync/commands.py playset/project.py shipping/bytecode_cache.py doc/editor_files.py"),
+          "transport/connection/openssh/askpass.py transport/connection/openssh/log.py transport/connection/openssh/transport.py language/variables/log.py "
+          "executor/send_inputs.py playset/sync/commands.py playset/project.py transport/shipping/bytecode_cache.py commands/doc/editor_files.py"),
 ]  # fmt: skip
 
 

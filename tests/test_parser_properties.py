@@ -10,20 +10,20 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from pyplay.config.settings import Settings
-from pyplay.connection.login.config import HostSettings, SshConfig, SshConfigError, unquoted
-from pyplay.connection.login.table import NeedsSsh
-from pyplay.content.errors import ContentError
-from pyplay.content.lock import LockedProvider, LockEntry, read_lock, write_lock
-from pyplay.content.mirror.constraints import Constraint
-from pyplay.content.names import ContentKind
-from pyplay.content.versions import Range
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.inventory.ini import parse_ini
-from pyplay.inventory.load import load_inventory
-from pyplay.inventory.patterns import select_names
-from pyplay.inventory.ranges import HostRangeError, expand_host
-from pyplay.source.splitter import parse_kv
+from pyplay.base.config.settings import Settings
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.splitter import parse_kv
+from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.lock import LockedProvider, LockEntry, read_lock, write_lock
+from pyplay.galaxy.mirror.constraints import Constraint
+from pyplay.galaxy.names import ContentKind
+from pyplay.galaxy.versions import Range
+from pyplay.language.inventory.ini import parse_ini
+from pyplay.language.inventory.load import load_inventory
+from pyplay.language.inventory.patterns import select_names
+from pyplay.language.inventory.ranges import HostRangeError, expand_host
+from pyplay.transport.connection.login.config import HostSettings, SshConfig, SshConfigError, unquoted
+from pyplay.transport.connection.login.table import NeedsSsh
 
 seeded = settings(database=None, max_examples=100, deadline=None)
 NAMES = st.text("abcxyz", min_size=1, max_size=4)

@@ -16,7 +16,7 @@ import yaml
 from guides import BLOCK
 from waiting import wait_until
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 PAGE = (Path(__file__).parents[1] / "docs/guides/pull-requests.md").read_text()
 JOB = yaml.safe_load(dict(BLOCK.findall(PAGE))["yaml"])["jobs"]["pyplay"]

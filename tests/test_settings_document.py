@@ -7,12 +7,12 @@ import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.config.catalogue import BASE_SETTINGS, all_rows
+from pyplay.base.config.catalogue import BASE_SETTINGS, all_rows
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.config.setting import Setting
+    from pyplay.base.config.setting import Setting
 
 DOCUMENT = Path(__file__).parents[1] / "docs/reference/settings.md"
 MARK = "<!-- generated: PYPLAY_WRITE_DOCS=1 pytest tests/test_settings_document.py -->\n"

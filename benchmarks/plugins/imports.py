@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay import remote
-from pyplay.config.settings import Settings
+from pyplay.base.config.settings import Settings
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 
 if TYPE_CHECKING:

@@ -18,15 +18,13 @@ from typing import TYPE_CHECKING
 
 from benchmarks.plugins.verdicts import CORE_FAILS, DIFFERS, SAME, verdict
 
-from pyplay.config.options import RunOptions
-from pyplay.config.settings import Settings
-from pyplay.connection.containers.registry import ENGINES
-from pyplay.connection.kinds import KINDS as CONNECTIONS
-from pyplay.content.collection_finder import Collections
-from pyplay.content.plugin_refusals import unsupported_reason
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.inventory.model import Inventory
-from pyplay.playbook.action_table import traits_of
+from pyplay.base.config.options import RunOptions
+from pyplay.base.config.settings import Settings
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.language.collections.finder import Collections
+from pyplay.language.collections.refusals import unsupported_reason
+from pyplay.language.inventory.model import Inventory
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.api.ansible.plugins.action import ActionBase
@@ -40,6 +38,8 @@ from pyplay.plugins.tasks.action_loader import ActionLoader
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter
 from pyplay.report.output import Output
+from pyplay.transport.connection.containers.registry import ENGINES
+from pyplay.transport.connection.kinds import KINDS as CONNECTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Any
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))  # noqa: PTH100, PTH120  # run as a program
 import answers
 
-from pyplay.config.settings import load_settings
+from pyplay.base.config.settings import load_settings
+from pyplay.base.source.text import Trusted
+from pyplay.language.templating.scope import MapScope
+from pyplay.language.templating.templar import Templar
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.standard import standard_environment
-from pyplay.source.text import Trusted
-from pyplay.templating.scope import MapScope
-from pyplay.templating.templar import Templar
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -11,12 +11,12 @@ from hypothesis import strategies as st
 from report_shapes import SHAPES, process
 from timing import is_linear
 
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.remove.replacements.extent import outermost
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.old_text import OldText, Writer
-from pyplay.shipping.result import CallResult, parse_result
-from pyplay.templating.secrets import SecretTexts
+from pyplay.transport.shipping.result import CallResult, parse_result
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -11,13 +11,13 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from timing import is_linear
 
-from pyplay.connection.base import BecomeOptions, ConnectionOptions
-from pyplay.connection.become.start import METHODS, _handle_method_output, _output_for_message, _Transcript
-from pyplay.connection.containers.connection import _last_lines, _read_until_marker
-from pyplay.connection.openssh.askpass import PromptAnswerer
-from pyplay.connection.openssh.failures import explain_exit
-from pyplay.diagnostics.errors import BecomeError, RunnerError
-from pyplay.shipping.interpreter import hit_process_limit, never_ran, parse_hello
+from pyplay.base.diagnostics.errors import BecomeError, RunnerError
+from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+from pyplay.transport.connection.become.start import METHODS, _handle_method_output, _output_for_message, _Transcript
+from pyplay.transport.connection.containers.connection import _last_lines, _read_until_marker
+from pyplay.transport.connection.openssh.askpass import PromptAnswerer
+from pyplay.transport.connection.openssh.failures import explain_exit
+from pyplay.transport.shipping.interpreter import hit_process_limit, never_ran, parse_hello
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from timing import is_linear
 
-from pyplay.templating.secrets import SecretTexts
+from pyplay.language.templating.secrets import SecretTexts
 
 PYPLAY = (sys.executable, "-m", "pyplay")
 DICE = random.Random(1)

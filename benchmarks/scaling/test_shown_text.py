@@ -12,9 +12,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from timing import is_linear
 
-from pyplay.contract.events import PlayStart
-from pyplay.contract.messages import TaskResult
-from pyplay.engine.announcer import Announcer
+from pyplay.language.templating.secrets import SecretTexts
+from pyplay.language.variables.magic import may_be_injected
+from pyplay.language.variables.store import strip_fact_prefixes
 from pyplay.report.display_options import ResultFormat
 from pyplay.report.masking import mask_event
 from pyplay.report.output import Output
@@ -24,15 +24,15 @@ from pyplay.report.reporters.junit import JunitOptions, JunitReporter
 from pyplay.report.reporters.tree import TreeReporter
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import escape_for_file, printable
-from pyplay.shipping.result import CallResult, parse_result
-from pyplay.templating.secrets import SecretTexts
-from pyplay.variables.magic import may_be_injected
-from pyplay.variables.store import strip_fact_prefixes
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import PlayStart
+from pyplay.tasks.contract.messages import TaskResult
+from pyplay.transport.shipping.result import CallResult, parse_result
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.contract.events import Reporter
+    from pyplay.tasks.contract.events import Reporter
 
 PIECES = [
     "a",

@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from tests.support.typos import fixed, typos
 
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.diagnostic_text import render_text
 from pyplay.cli.tools.listing import print_listing
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.diagnostic_text import render_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
     from command_line import CommandLine
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
 
     Check = Callable[[str], tuple[Diagnostic, ...]]
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.source.reads import SetBy, who_may_set
+from pyplay.base.source.reads import SetBy, who_may_set
 
 if TYPE_CHECKING:
     from command_line import CommandLine

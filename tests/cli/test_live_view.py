@@ -141,7 +141,7 @@ def test_a_rollout_has_the_view(tmp_path):
 def test_a_pipe_does_not_import_rich(pyplay):
     done = pyplay.play("- command: sleep 0.3\n- fail:", "--live", PYTHONPROFILEIMPORTTIME="1")
     assert "pyplay.report.reporters.text" in done.err
-    assert not re.search(r"\| +(rich|pyplay.report.live|pyplay.templating.operands)\b", done.err)
+    assert not re.search(r"\| +(rich|pyplay.report.live|pyplay.language.templating.operands)\b", done.err)
 
 
 @pytest.mark.long

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli.commands.links import make_links
 from pyplay.cli.names import ANSIBLE_NAMES, REFUSED_NAMES, program_of, unsupported_program_error
-from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     from command_line import CommandLine

@@ -6,8 +6,8 @@ import shlex
 
 import pytest
 
-from pyplay.config.settings_load import find_config
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.config.settings_load import find_config
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.run.extra_vars import parse_extra_vars
 
 NAME = "it's $(here)"

@@ -13,7 +13,7 @@ from urllib.parse import quote, quote_plus
 import pytest
 import yaml
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 if TYPE_CHECKING:
     from command_line import CommandLine

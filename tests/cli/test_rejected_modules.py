@@ -7,11 +7,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from pyplay.content.collection_finder import Collections
-from pyplay.diagnostics.errors import AuthorError, PlaybookError
-from pyplay.shipping.build import ModuleBuilder
-from pyplay.shipping.reject_list import read_reject_list
-from pyplay.shipping.search import ModuleSearch
+from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.language.collections.finder import Collections
+from pyplay.transport.shipping.build import ModuleBuilder
+from pyplay.transport.shipping.reject_list import read_reject_list
+from pyplay.transport.shipping.search import ModuleSearch
 
 CONFIG = "[defaults]\nplugin_filters_cfg = filters.yml\n"
 COLLECTION = "ansible_collections/acme/tools"

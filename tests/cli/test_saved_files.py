@@ -10,7 +10,7 @@ import sys
 import pytest
 from saved_files import FORMS, saved_as
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 SHELL_MODULE = '#!/bin/sh\n# WANT_JSON\ncity=Köln\necho "{\\"city\\": \\"$city\\"}"\n'
 PYTHON_MODULE = """#!/usr/bin/python

@@ -66,9 +66,8 @@ def test_a_listing_loads_no_template_engine_and_nothing_that_a_run_needs(tmp_pat
     heavy = {"jinja2", "asyncio", "ssl", "asyncssh", "cryptography", "rich", "json", "subprocess", "hashlib", "tomllib"}
     heavy |= {"configparser", "string", "zipfile", "urllib"}
     assert not packages(names) & (heavy | {"traceback", "shutil", "tempfile", "pickle"})
-    ours = {name.split(".")[1] for name in names if name.startswith("pyplay.")}
-    assert not ours & {"actions", "report", "shipping", "variables", "connection"}
-    assert "pyplay.contract.messages" not in names
+    assert not names & {"pyplay.tasks.actions", "pyplay.report", "pyplay.transport", "pyplay.language.variables"}
+    assert "pyplay.tasks.contract.messages" not in names
 
 
 def test_a_listing_loads_the_template_engine_for_a_name_that_is_a_template(tmp_path: Path) -> None:
@@ -83,7 +82,7 @@ def test_a_syntax_check_reads_option_tables_without_loading_shipping(tmp_path: P
     names = imported("-i", "away.example.com,", "--syntax-check", str(path))
     heavy = {"asyncio", "asyncssh", "cryptography", "rich"}
     assert not packages(names) & heavy
-    assert "pyplay.shipping.build" not in names
+    assert "pyplay.transport.shipping.build" not in names
 
 
 CONTROLLERS = """
@@ -109,8 +108,8 @@ def test_worker_code_is_loaded_only_in_the_zygote(tmp_path: Path) -> None:
     assert not packages(names) & (heavy | {"ipaddress", "urllib", "shlex"})
     assert not names & {
         "pyplay.executor.worker",
-        "pyplay.shipping.build",
-        "pyplay.connection.open",
+        "pyplay.transport.shipping.build",
+        "pyplay.transport.connection.open",
         "pyplay.run.checks.static",
     }
 
@@ -169,7 +168,12 @@ def test_code_that_controller_and_workers_share_is_loaded_once(tmp_path: Path) -
     times = Counter(loads("-i", "localhost,", str(path)))
     twice = {name for name, count in times.items() if count > 1}
     assert "jinja2.environment" in times
-    assert not twice & {"pickle", "pyplay.inventory.members", "pyplay.playbook.model", "pyplay.config.setting"}
+    assert not twice & {
+        "pickle",
+        "pyplay.language.inventory.members",
+        "pyplay.language.playbook.model",
+        "pyplay.base.config.setting",
+    }
 
 
 def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
@@ -201,7 +205,7 @@ def test_connection_code_is_loaded_for_plays_that_connect(tmp_path: Path) -> Non
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)
     names = imported("-i", "localhost,", "-c", "local", str(path))
-    sending = {"pyplay.shipping.archive", "pyplay.connection.local"}
+    sending = {"pyplay.transport.shipping.archive", "pyplay.transport.connection.local"}
     assert not names & sending
     path.write_text(PLAYBOOK + "    - ansible.builtin.command: 'true'\n")
     assert imported("-i", "localhost,", "-c", "local", str(path)) & sending

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from pyplay.executor.forecast import actions_of, will_connect, will_talk
-from pyplay.inventory.model import Inventory
-from pyplay.playbook.model import TaskKind
+from pyplay.language.inventory.model import Inventory
+from pyplay.language.playbook.model import TaskKind
 
 
 def make_inputs(**changes: Any) -> Any:

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 
 from bench import PickleCodec
 
-from pyplay.contract.messages import TaskResult
 from pyplay.executor.frames import FrameReader
 from pyplay.executor.outbox import Outbox
 from pyplay.executor.wire import Secrets
-from pyplay.templating.secrets import SecretTexts
+from pyplay.language.templating.secrets import SecretTexts
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable

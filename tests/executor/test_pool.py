@@ -16,18 +16,18 @@ import pytest
 from bench import Bench, make_task, setup_of, started  # helpers are beside the tests
 from waiting import shell_wait, wait_until
 
-from pyplay.contract.executor import Progress, WorkerLost
-from pyplay.contract.messages import ItemResult, Round, TaskResult
 from pyplay.executor.frames import frame
 from pyplay.executor.wire import PromptRequest, RunRound
 from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import Zygote
+from pyplay.tasks.contract.executor import Progress, WorkerLost
+from pyplay.tasks.contract.messages import ItemResult, Round, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from pyplay.executor.pool import WorkerPool
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
 
 Make = "Callable[..., WorkerPool]"
 
@@ -208,7 +208,7 @@ KILLED = """
 import glob, os, sys
 sys.path.insert(0, {tests!r})
 from bench import Bench, make_task, setup_of, started
-from pyplay.contract.messages import Round
+from pyplay.tasks.contract.messages import Round
 from pyplay.executor.wire import PromptRequest
 task = make_task({task!r})
 task.id = 0

@@ -9,8 +9,8 @@ SCRIPT = """
 import re._compiler
 from pyplay.executor import preload
 preload.load()
-from pyplay.templating.environment import TemplateEnvironment
-from pyplay.config.settings import Settings
+from pyplay.language.templating.environment import TemplateEnvironment
+from pyplay.base.config.settings import Settings
 environment = TemplateEnvironment(Settings())
 environment.warm_up()
 compiled = []

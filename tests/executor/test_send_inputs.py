@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from loading import plain_loader
 
+from pyplay.base.config.options import RunOptions
+from pyplay.base.config.settings import load_settings
+from pyplay.base.source.text import origin_of
 from pyplay.cli.names import will_run
-from pyplay.config.options import RunOptions
-from pyplay.config.settings import load_settings
 from pyplay.executor.inputs import WorkerInputs
 from pyplay.executor.preload import early_zygote
 from pyplay.executor.send_inputs import MAX_PICKLE_BYTES, pickle_inputs, send_inputs
-from pyplay.inventory.model import Inventory
-from pyplay.source.text import origin_of
+from pyplay.language.inventory.model import Inventory
 from pyplay.tasks.run_mode import RunMode
 
 if TYPE_CHECKING:

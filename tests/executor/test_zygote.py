@@ -15,7 +15,7 @@ import pytest
 from private_system import in_child
 from waiting import wait_until
 
-from pyplay.diagnostics.errors import WorkerError
+from pyplay.base.diagnostics.errors import WorkerError
 from pyplay.executor.zygote import Zygote, _send
 
 

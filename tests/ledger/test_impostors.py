@@ -12,10 +12,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from ledger_rows import FILE, ledger_at, machine_identity, report
 
-from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.openssh.log import SshLog
-from pyplay.connection.peer import HostKey, Peer
-from pyplay.contract.messages import TaskResult
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger import machines
 from pyplay.ledger.documents import MACHINE, VOID
 from pyplay.ledger.errors import LedgerError
@@ -29,7 +26,10 @@ from pyplay.planning.model.steps import Call, Step
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
-from pyplay.templating.secrets import SecretTexts
+from pyplay.tasks.contract.messages import TaskResult
+from pyplay.transport.connection.base import ConnectionOptions
+from pyplay.transport.connection.openssh.log import SshLog
+from pyplay.transport.connection.peer import HostKey, Peer
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

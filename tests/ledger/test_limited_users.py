@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from ledger_rows import FILE, machine_identity, report
 
-from pyplay.contract.messages import TaskResult
 from pyplay.ledger import intents
 from pyplay.planning.drift.state_reader import StateReader
 from pyplay.planning.record.attachments import Attachments, LedgerNotes
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from pyplay.ledger.claims import Report

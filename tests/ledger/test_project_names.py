@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.source.project_roots import project_name
+from pyplay.base.source.project_roots import project_name
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -9,10 +9,10 @@ from typing import Any
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from pyplay.base.source.user_key import Key
 from pyplay.ledger.codec import RowCodec
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.receipts import call_digest
-from pyplay.source.user_key import Key
 
 CODEC = RowCodec(LedgerKey(partial(Key, b"k" * 32)))
 TEXTS = st.sampled_from(["", "a", "b", "1", "True", "None", "[1]", "\udc80"])

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from ledger_rows import FILE, machine_identity, report
 
-from pyplay.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger import intents, machines
 from pyplay.ledger.claims import apply_report
 from pyplay.ledger.documents import INTENT, MACHINE

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 import pytest
 from ledger_rows import FILE, ledger_at, report
 
+from pyplay.base.source.shapes import is_scope_name
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import (
@@ -32,7 +33,6 @@ from pyplay.ledger.store import dump
 from pyplay.ledger.store.schema import MIGRATIONS, prepare
 from pyplay.ledger.store.sqlite import check_local
 from pyplay.ledger.writer import Writer
-from pyplay.source.shapes import is_scope_name
 
 if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger

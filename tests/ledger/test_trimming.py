@@ -8,6 +8,7 @@ from contextlib import closing
 import pytest
 from ledger_rows import FILE, ledger_at, report
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MOVES, RUN, new_run
 from pyplay.ledger.drift import text_blob
@@ -17,7 +18,6 @@ from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.store.trimming import trim
 from pyplay.ledger.writer import Writer
-from pyplay.startup.dataclass import replace
 
 STACK = "site.yml"
 

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from projects import ORACLE, needs_oracle
 
-from pyplay.source.splitter import parse_kv
+from pyplay.base.source.splitter import parse_kv
 
 PIECES = (
     "a", "k=", "m=", "a=", "chdir=", "creates=", " ", " ", " ", "  ", "\n", "a\t", '"', "'", '"x y"', "'x y'", "a\\", "a\\n",

@@ -22,9 +22,9 @@ from module_cases import CASES, Case, differences, inventory, kinder, load, play
 from starts import run_command
 from web import plain_web
 
-from pyplay.playbook.action_table import SHORT_NAMES
-from pyplay.playbook.builtin import BUILTIN
-from pyplay.playbook.statements import STATEMENTS
+from pyplay.language.playbook.action_table import SHORT_NAMES
+from pyplay.language.playbook.builtin import BUILTIN
+from pyplay.language.playbook.statements import STATEMENTS
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from projects import differences, needs_oracle, play, run, run_both
 
-from pyplay.playbook import keywords
+from pyplay.language.playbook import keywords
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from projects import ORACLE, needs_oracle, play, write
 
-from pyplay.source.reserved import RESERVED
+from pyplay.base.source.reserved import RESERVED
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from projects import differences, needs_oracle, play, run_both
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 if TYPE_CHECKING:
     from pathlib import Path

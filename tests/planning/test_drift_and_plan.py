@@ -20,13 +20,13 @@ import pytest
 import yaml
 from ledger_rows import ledger_at, report
 
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import all_traits, traits_of
 from pyplay.ledger.drift import watched_attributes
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.writer import Writer
 from pyplay.planning.drift.state_reader import StateReader
-from pyplay.playbook.action_table import all_traits, traits_of
-from pyplay.startup.dataclass import replace
 
 KEY, OTHER_KEY = (f"ssh-ed25519 {base64.b64encode(bytes(16) + tail).decode()} c" for tail in (b"one", b"two"))
 TEXT = "first\nport=1\nlast\n"

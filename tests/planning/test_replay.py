@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from pyplay.base.source.user_key import find_key
+from pyplay.base.source.vault import VaultSecret, encrypt
 from pyplay.planning.file.archive import read_archive
 from pyplay.planning.file.plan_file import read_proposal
-from pyplay.source.user_key import find_key
-from pyplay.source.vault import VaultSecret, encrypt
 
 if TYPE_CHECKING:
     from pathlib import Path

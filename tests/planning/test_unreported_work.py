@@ -7,10 +7,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from pyplay.language.playbook.model import TaskKind
 from pyplay.planning.model.forecast import Forecast
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.predict.probes import judge
-from pyplay.playbook.model import TaskKind
 
 TOP = "{{ playbook_dir }}"
 PACK = """\

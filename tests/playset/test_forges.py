@@ -9,8 +9,8 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 import pytest
 from web import Server, serving
 
+from pyplay.base.source.vault import VaultSecret, encrypt
 from pyplay.playset.errors import PlaysetError
-from pyplay.source.vault import VaultSecret, encrypt
 
 TOKEN = "s3cret-token"
 APIS = {"github": "/api/v3", "gitlab": "/api/v4", "gitea": "/api/v1"}

@@ -12,14 +12,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 from playset_site import INVENTORY, numbered
 
+from pyplay.base.source.vault import VaultSecret, encrypt
+from pyplay.base.source.yaml import load_text
 from pyplay.playset import steering
 from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.definition.schema import json_schema
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.templates import contains_template
 from pyplay.playset.values import encode, to_yaml
-from pyplay.source.vault import VaultSecret, encrypt
-from pyplay.source.yaml import load_text
 
 
 def actions(site):

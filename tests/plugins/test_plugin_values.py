@@ -5,9 +5,9 @@ import re
 
 import pytest
 
+from pyplay.base.source.vault import VaultSecret, encrypt
+from pyplay.language.templating.vault_values import DecryptedText
 from pyplay.plugins.api.ansible.utils.vars import transform_to_native_types
-from pyplay.source.vault import VaultSecret, encrypt
-from pyplay.templating.vault_values import DecryptedText
 
 TOOLS = "collections/ansible_collections/acme/tools"
 HANDLE = """

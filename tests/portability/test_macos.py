@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 from private_system import in_child, in_private_system
 
-from pyplay.connection.ssh.resolver import resolve_in_new_process
+from pyplay.base.portable import allow_enough_open_files, path_of_descriptor, possible_descriptors
 from pyplay.remote.module_utils.facts.collect import Request, collect
 from pyplay.remote.module_utils.facts.root import Root
-from pyplay.startup.portable import allow_enough_open_files, path_of_descriptor, possible_descriptors
+from pyplay.transport.connection.ssh.resolver import resolve_in_new_process
 
 SIMULATION = Path(__file__).with_name("without_linux")
 DEMO = Path(__file__).parents[2] / "examples/demo.py"

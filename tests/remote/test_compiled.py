@@ -13,14 +13,14 @@ import pytest
 from hosts import PYTHONS, builder, drive, local_options, write_module
 from standins import SHEBANG
 
-from pyplay.connection.local import LocalConnection
 from pyplay.remote.bootstrap import BOOTSTRAP
 from pyplay.remote.sources import Sources
-from pyplay.shipping.bytecode import BYTECODE
-from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.interpreter import parse_hello
-from pyplay.shipping.payload import runner_payload
-from pyplay.shipping.result import parse_result
+from pyplay.transport.connection.local import LocalConnection
+from pyplay.transport.shipping.bytecode import BYTECODE
+from pyplay.transport.shipping.client import RunnerClient
+from pyplay.transport.shipping.interpreter import parse_hello
+from pyplay.transport.shipping.payload import runner_payload
+from pyplay.transport.shipping.result import parse_result
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterator

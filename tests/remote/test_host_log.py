@@ -2,8 +2,8 @@
 
 import pytest
 
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.remote.module_utils.host_log import describe_call
-from pyplay.templating.secrets import SecretTexts
 
 SECRET = "it's a\nsecret"
 

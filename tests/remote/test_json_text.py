@@ -10,7 +10,7 @@ import pytest
 from hosts import PYTHONS
 
 import pyplay.remote
-from pyplay.shipping.search import builtin_directory
+from pyplay.transport.shipping.search import builtin_directory
 
 SOURCE = Path(pyplay.remote.__file__).parent.parent.parent
 

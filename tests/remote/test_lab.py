@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hosts import LAB, builder, drive, lab_exec, lab_options, until, write_module
 
-from pyplay.connection.base import BecomeOptions
-from pyplay.connection.open import Connector
-from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.result import parse_result
-from pyplay.shipping.session import SessionLimits
+from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.transport.connection.base import BecomeOptions
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.shipping.client import RunnerClient
+from pyplay.transport.shipping.result import parse_result
+from pyplay.transport.shipping.session import SessionLimits
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator

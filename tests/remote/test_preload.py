@@ -12,8 +12,8 @@ from hosts import OLDEST_AND_NEWEST, builder, drive, runner, write_module
 from waiting import wait_until
 
 from pyplay.remote.libraries import SETTLED_AFTER, SUBMODULES
-from pyplay.shipping.build import KEPT_LIBRARIES
-from pyplay.shipping.result import parse_result
+from pyplay.transport.shipping.build import KEPT_LIBRARIES
+from pyplay.transport.shipping.result import parse_result
 
 HEAD = "import json, os, sys\n"
 LIBRARY = """

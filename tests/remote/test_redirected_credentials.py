@@ -6,9 +6,9 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 
-from pyplay.content.network.transport import Transport
+from pyplay.galaxy.network.transport import Transport
+from pyplay.language.templating.lookups import http
 from pyplay.remote.module_utils import urls
-from pyplay.templating.lookups import http
 
 CREDENTIALS = {"Authorization": "Bearer t0ken", "Cookie": "id=t0ken"}
 API_KEYS = {"PRIVATE-TOKEN": "t0ken", "X-Api-Key": "t0ken"}

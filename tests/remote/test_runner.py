@@ -18,12 +18,12 @@ import pytest
 from hosts import OLDEST_AND_NEWEST, PYTHONS, builder, drive, local_options, runner, until, write_module
 from waiting import shell_wait
 
-from pyplay.connection.open import Connector
-from pyplay.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.remote.module_utils.boot import boot_id
-from pyplay.shipping.client import AsyncJob, RunnerClient
-from pyplay.shipping.result import parse_result
-from pyplay.shipping.session import LIMITS, SessionLimits
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.shipping.client import AsyncJob, RunnerClient
+from pyplay.transport.shipping.result import parse_result
+from pyplay.transport.shipping.session import LIMITS, SessionLimits
 
 HEAD = "import json, os, sys, time\nfrom pyplay.remote.module_utils import channel\n"
 SHOW = HEAD + "args = json.load(sys.stdin)['ANSIBLE_MODULE_ARGS']\n"

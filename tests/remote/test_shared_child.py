@@ -20,16 +20,16 @@ import pytest
 from hosts import PYTHONS, builder, drive, local_options, until, write_module
 
 import pyplay.remote
-from pyplay.connection.open import Connector
-from pyplay.diagnostics.errors import RunnerEnded
-from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.result import parse_result
-from pyplay.shipping.search import builtin_directory
+from pyplay.base.diagnostics.errors import RunnerEnded
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.shipping.client import RunnerClient
+from pyplay.transport.shipping.result import parse_result
+from pyplay.transport.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
-    from pyplay.shipping.build import BuiltModule
+    from pyplay.transport.shipping.build import BuiltModule
 
 SOURCE = Path(pyplay.remote.__file__).parent.parent.parent
 OLD_AND_NEW = [path for path in PYTHONS if path.parts[-3].startswith(("3.6.", "3.13."))] or [Path(sys.executable)]

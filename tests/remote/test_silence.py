@@ -11,15 +11,15 @@ import pytest
 from hosts import builder, drive, local_options, until, write_module
 from waiting import shell_wait
 
-from pyplay.connection.open import Connector
-from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.shipping.call_status import CallState, CallStatus
-from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.frames import FrameKind, encode_frame
-from pyplay.shipping.module_call import PipelinePlace
-from pyplay.shipping.result import parse_result
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.tasks.hosts.open_calls import OpenCalls
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.shipping.call_status import CallState, CallStatus
+from pyplay.transport.shipping.client import RunnerClient
+from pyplay.transport.shipping.frames import FrameKind, encode_frame
+from pyplay.transport.shipping.module_call import PipelinePlace
+from pyplay.transport.shipping.result import parse_result
 
 if TYPE_CHECKING:
     from pathlib import Path

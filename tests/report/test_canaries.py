@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 import pytest
 from seeds import fresh_seeds
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 PART = 8  # characters of a canary that count as a leak
 PER_PROJECT = 50

@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pyplay.base.source.text import Trusted
 from pyplay.report.dump import dump, dump_utf8
-from pyplay.source.text import Trusted
 
 SCALARS: st.SearchStrategy[Any] = st.text() | st.booleans() | st.none() | st.integers() | st.just(Trusted("t"))
 

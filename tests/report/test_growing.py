@@ -2,9 +2,9 @@
 
 import pytest
 
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.report.growing import MIN_MEMBERS, RememberingMask
 from pyplay.report.masking import mask_value
-from pyplay.templating.secrets import SecretTexts
 
 MEMBERS = {
     **{f"k{n}": {"n": n} for n in range(MIN_MEMBERS + 3)},

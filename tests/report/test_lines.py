@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.engine.meta import BATCH_ACTIONS, HOST_ACTIONS
 from pyplay.report.lines import meta_lines
+from pyplay.scheduler.meta import BATCH_ACTIONS, HOST_ACTIONS
 
 
 @pytest.mark.parametrize("action", BATCH_ACTIONS)

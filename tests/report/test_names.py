@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.config.settings import Settings
+from pyplay.base.config.settings import Settings
 from pyplay.report.assembly import ReporterFactory
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.names import (

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.old_text import HIDDEN, OldText, Writer, layout_of
 from pyplay.report.secret_files import HOW_TO_REVEAL, SecretFiles
-from pyplay.templating.secrets import SecretTexts
 
 
 def known(*texts):

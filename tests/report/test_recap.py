@@ -2,9 +2,9 @@
 
 import pytest
 
-from pyplay.contract.events import HostStats
 from pyplay.report.output import Output
 from pyplay.report.recap import fitted_recap_lines, recap_line
+from pyplay.tasks.contract.events import HostStats
 
 STATS = HostStats(ok=123, changed=4, unreachable=0, failed=0, skipped=56, rescued=0, ignored=0)
 WORDS = ["ok=123", "changed=4", "unreachable=0", "failed=0", "skipped=56", "rescued=0", "ignored=0"]

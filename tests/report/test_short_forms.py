@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from pyplay.contract.events import HostStats, PlayStart
-from pyplay.contract.messages import TaskResult
-from pyplay.engine.announcer import Announcer
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.output import Output
 from pyplay.report.reporters.dense import DenseReporter
 from pyplay.report.reporters.text import TextReporter
 from pyplay.report.reporters.unixy import UnixyReporter
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import HostStats, PlayStart
+from pyplay.tasks.contract.messages import TaskResult
 
 
 def written(kind: Any, *more: Any, **output: Any) -> list[str]:

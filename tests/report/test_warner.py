@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.report.output import Output
 from pyplay.report.warner import Warner
 

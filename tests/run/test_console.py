@@ -5,12 +5,12 @@ from __future__ import annotations
 import io
 from contextlib import redirect_stdout
 
-from pyplay.config.options import RunOptions
-from pyplay.config.settings import Settings
-from pyplay.contract.events import PlayStart
-from pyplay.engine.announcer import Announcer
+from pyplay.base.config.options import RunOptions
+from pyplay.base.config.settings import Settings
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.run.console import Console
-from pyplay.templating.secrets import SecretTexts
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import PlayStart
 
 
 class Stream(io.StringIO):

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.engine.interactive import prompts
+from pyplay.scheduler.interactive import prompts
 
 if TYPE_CHECKING:
     from command_line import CommandLine

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.content.collection_homes import install_hint
+from pyplay.language.collections.homes import install_hint
 
 if TYPE_CHECKING:
     from command_line import CommandLine

@@ -9,26 +9,29 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from pyplay.config.options import RunOptions
-from pyplay.config.settings import load_settings
-from pyplay.connection.open import Connector
-from pyplay.contract.messages import ItemResult, TaskResult
-from pyplay.contract.terminal import ControllerTerminal
-from pyplay.diagnostics.model import Origin
+from pyplay.base.config.options import RunOptions
+from pyplay.base.config.settings import load_settings
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.reads import who_may_set
+from pyplay.base.source.text import Trusted
+from pyplay.base.source.yaml import load_text
 from pyplay.executor.inherited import WorkerSetup
 from pyplay.executor.pool import WorkerPool
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import Zygote
-from pyplay.inventory.trust import trusted
-from pyplay.playbook.builtin import resolve_action
-from pyplay.playbook.model import LoopControl, Play, Task, TaskKind
-from pyplay.shipping.build import ModuleBuilder
-from pyplay.shipping.search import ModuleSearch
-from pyplay.source.reads import who_may_set
-from pyplay.source.text import Trusted
-from pyplay.source.yaml import load_text
+from pyplay.language.inventory.trust import trusted
+from pyplay.language.playbook.builtin import resolve_action
+from pyplay.language.playbook.model import LoopControl, Play, Task, TaskKind
+from pyplay.language.templating.environment import TemplateEnvironment
+from pyplay.language.templating.filters.registry import FILTERS
+from pyplay.language.templating.lookups.registry import LOOKUPS
+from pyplay.language.templating.scope import MapScope
+from pyplay.language.templating.templar import Templar
+from pyplay.language.templating.tests.registry import TESTS
 from pyplay.tasks.context import TaskContext
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
+from pyplay.tasks.contract.terminal import ControllerTerminal
 from pyplay.tasks.evaluate import Evaluator, GuardedLookups
 from pyplay.tasks.hosts.access import start_runner
 from pyplay.tasks.hosts.connections import Connections
@@ -36,12 +39,9 @@ from pyplay.tasks.hosts.open_calls import OpenCalls
 from pyplay.tasks.lookahead.items import LoopGate
 from pyplay.tasks.remote import TaskRemote
 from pyplay.tasks.task_run import TaskRun
-from pyplay.templating.environment import TemplateEnvironment
-from pyplay.templating.filters.registry import FILTERS
-from pyplay.templating.lookups.registry import LOOKUPS
-from pyplay.templating.scope import MapScope
-from pyplay.templating.templar import Templar
-from pyplay.templating.tests.registry import TESTS
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.shipping.build import ModuleBuilder
+from pyplay.transport.shipping.search import ModuleSearch
 
 _LISTS = ("when", "until", "changed_when", "failed_when", "notify")
 _RENAMED = {"async": "async_seconds"}

@@ -1,4 +1,4 @@
-"""A Galaxy on loopback, for tests: the documents of `pyplay.content.site`, and the archives."""
+"""A Galaxy on loopback, for tests: the documents of `pyplay.galaxy.site`, and the archives."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
-from pyplay.content.metadata import sha256_of
-from pyplay.content.pack import pack_collection
-from pyplay.content.site import Archive, api_document, documents, role_response, role_versions_response
+from pyplay.galaxy.metadata import sha256_of
+from pyplay.galaxy.pack import pack_collection
+from pyplay.galaxy.site import Archive, api_document, documents, role_response, role_versions_response
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -5,16 +5,16 @@ from __future__ import annotations
 from textwrap import dedent, indent
 from typing import TYPE_CHECKING
 
-from pyplay.config.settings import Settings
+from pyplay.base.config.settings import Settings
+from pyplay.base.source import limits
 from pyplay.run.dependencies import analyses_of
 from pyplay.run.opening import open_project
 from pyplay.run.request import Caller, RunRequest
-from pyplay.source import limits
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from pyplay.graph.analysis import Analysis
+    from pyplay.scheduler.graph.analysis import Analysis
 
 limits.install(Settings())  # it raises the recursion limit, which hypothesis forbids during a test
 

@@ -13,17 +13,17 @@ from typing import TYPE_CHECKING, Any
 
 from embedded_hosts import USER, EmbeddedHost, Fleet, HostRules
 
-from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.local import LocalConnection
-from pyplay.connection.open import Connector, load_ssh
-from pyplay.shipping.build import ModuleBuilder
-from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.search import ModuleSearch
+from pyplay.transport.connection.base import ConnectionOptions
+from pyplay.transport.connection.local import LocalConnection
+from pyplay.transport.connection.open import Connector, load_ssh
+from pyplay.transport.shipping.build import ModuleBuilder
+from pyplay.transport.shipping.client import RunnerClient
+from pyplay.transport.shipping.search import ModuleSearch
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Coroutine
 
-    from pyplay.shipping.module_call import PipelinePlace
+    from pyplay.transport.shipping.module_call import PipelinePlace
 
 LAB = os.environ.get("PYPLAY_LAB")
 LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))

@@ -14,7 +14,7 @@ from galaxy_site import Galaxy
 from starts import run_command
 
 from pyplay.cli.commands import install, mirror
-from pyplay.content.errors import ContentError
+from pyplay.galaxy.errors import ContentError
 
 if TYPE_CHECKING:
     from pathlib import Path

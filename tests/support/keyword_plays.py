@@ -35,7 +35,7 @@ from starts import run_command
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-PROJECT = Path(__file__).parents[1] / "keywords" / "project"
+PROJECT = Path(__file__).parents[1] / "language/keywords/project"
 KINDS = ("play", "role", "block", "task", "handler")
 GIVEN, LEFT_OUT = "with", "without"
 _PLAY = re.compile(r"^PLAY \[(.*)\] \*{3,}$")

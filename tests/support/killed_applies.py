@@ -30,14 +30,14 @@ from pyplay.ledger.documents import INTENT
 VICTIMS = ("controller", "worker", "runner", "all")
 NAMES = [f"{kind}{number}" for number in range(5) for kind in ("directory", "new", "old")]
 LOADED = (
-    "flows.plan_and_apply",
+    "commands.plan_and_apply",
     "planning.file.plan_file",
     "planning.snapshot.recorder",
     "planning.snapshot.taking",
     "planning.predict.making",
     "planning.apply.applying",
     "planning.record.recovery",
-    "engine.run",
+    "scheduler.run",
 )
 LEDGER = Path(".pyplay/ledger.db")
 _SUBREAPER = 36  # prctl(2)

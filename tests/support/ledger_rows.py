@@ -5,15 +5,15 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.peer import HostKey, Peer
+from pyplay.base.source import user_key
 from pyplay.ledger.claims import Report
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.store.sql import connect
 from pyplay.planning.calls.routes import machine_identity_of
-from pyplay.source import user_key
+from pyplay.transport.connection.base import ConnectionOptions
+from pyplay.transport.connection.peer import HostKey, Peer
 
 if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger

@@ -5,9 +5,9 @@ from __future__ import annotations
 from types import SimpleNamespace
 from typing import Any
 
-from pyplay.content.collection_finder import Collections
-from pyplay.playbook.builtin import resolve_action
-from pyplay.playbook.loader import PlaybookLoader
+from pyplay.language.collections.finder import Collections
+from pyplay.language.playbook.builtin import resolve_action
+from pyplay.language.playbook.loader import PlaybookLoader
 
 
 def plain_loader(settings: Any, *, extra_vars: Any = None, vault: Any = None, **services: Any) -> PlaybookLoader:

@@ -24,10 +24,10 @@ import click
 from stored_data import StoredData
 
 import pyplay.api
+from pyplay.base.config.catalogue import BASE_SETTINGS
+from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
+from pyplay.base.config.settings import Settings
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
-from pyplay.config.catalogue import BASE_SETTINGS
-from pyplay.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.config.settings import Settings
 from pyplay.planning.file import archive
 from pyplay.planning.model.records import RECORDS, stored_name
 from pyplay.playset.application import Application

@@ -5,11 +5,11 @@ from __future__ import annotations
 import time
 from collections import Counter, defaultdict
 
-from pyplay.contract.events import HostEnd, HostStats, PlayStart, RunEnd, RunStart, Subject, TaskStart
-from pyplay.contract.messages import TaskResult
-from pyplay.history.attempts import BEGUN
-from pyplay.history.database import store_journals
-from pyplay.history.recorder import HistoryRecorder, OutputRetention, RunHead
+from pyplay.run.history.attempts import BEGUN
+from pyplay.run.history.database import store_journals
+from pyplay.run.history.recorder import HistoryRecorder, OutputRetention, RunHead
+from pyplay.tasks.contract.events import HostEnd, HostStats, PlayStart, RunEnd, RunStart, Subject, TaskStart
+from pyplay.tasks.contract.messages import TaskResult
 
 
 def begin(state, run_id, began=None, playbook="site.yml", *, check_mode=False, **more) -> HistoryRecorder:

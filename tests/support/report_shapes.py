@@ -16,8 +16,9 @@ from typing import TYPE_CHECKING, Any, cast
 
 from ledger_rows import ledger_at
 
-from pyplay.graph.build import add_orphans
-from pyplay.graph.model import Graph
+from pyplay.base.source.read_log import ReadLog
+from pyplay.language.templating.secrets import SecretTexts
+from pyplay.language.variables.store import Store
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.ledger.writer import Writer
@@ -47,9 +48,8 @@ from pyplay.planning.render.document import document_of
 from pyplay.planning.render.pictures import orphans_of
 from pyplay.report.secret_files import SecretFiles
 from pyplay.run.request import RunRequest
-from pyplay.source.read_log import ReadLog
-from pyplay.templating.secrets import SecretTexts
-from pyplay.variables.store import Store
+from pyplay.scheduler.graph.build import add_orphans
+from pyplay.scheduler.graph.model import Graph
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

@@ -17,13 +17,13 @@ import yaml
 from hosts import LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
 from starts import run_command
 
-from pyplay.connection.open import Connector
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call
-from pyplay.shipping.build import ModuleBuilder
-from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.result import parse_result
-from pyplay.shipping.search import ModuleSearch
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.shipping.build import ModuleBuilder
+from pyplay.transport.shipping.client import RunnerClient
+from pyplay.transport.shipping.result import parse_result
+from pyplay.transport.shipping.search import ModuleSearch
 
 if TYPE_CHECKING:
     import subprocess

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.login.target import SshTarget, plan_login
+from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.login.target import SshTarget, plan_login
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.connection.base import ConnectionOptions
-    from pyplay.connection.login.config import SshConfig
+    from pyplay.transport.connection.base import ConnectionOptions
+    from pyplay.transport.connection.login.config import SshConfig
 
 
 def find_target(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> SshTarget:

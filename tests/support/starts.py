@@ -24,10 +24,7 @@ from functools import cache
 
 PYPLAY = (sys.executable, "-m", "pyplay")
 _READ_AT_START = ("PYTHON", "LANG", "LC_", "LD_", "TZ", "NO_COLOR", "PYPLAY_PLAIN_START")
-_PACKAGES = (
-    "actions cli connection config content contract engine executor graph history inventory ledger planning playbook plugins report"
-    " resume run shipping source tasks templating variables"
-)
+_PACKAGES = "base cli commands executor galaxy language ledger planning plugins report run scheduler tasks transport"
 _NOT_FOR_IMPORT = {"netconf", "rpcs", "match_process", "postgres", "cluster"}  # a script; extras
 _lock = threading.Lock()
 

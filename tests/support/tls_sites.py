@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 from tls_site import certificate
 from waiting import wait_until
 
-from pyplay.content.mirror.nginx import DEFAULT_PREFIX, write_snippet
-from pyplay.content.mirror.serve import MirrorHttpServer, make_tls_context
+from pyplay.galaxy.mirror.nginx import DEFAULT_PREFIX, write_snippet
+from pyplay.galaxy.mirror.serve import MirrorHttpServer, make_tls_context
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from importlib import import_module
 
-from pyplay.config.options import RunOptions
-from pyplay.contract.messages import Activity
+from pyplay.base.config.options import RunOptions
+from pyplay.tasks.contract.messages import Activity
 
 SIZE = 8_000_000
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from waiting import SimulatedLoop
 
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.tasks.background import Background, start_job, wait_for_job
 
 if TYPE_CHECKING:

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import make_task
 
-from pyplay.config.catalogue import find_row
-from pyplay.config.options import RunOptions
-from pyplay.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.config.settings import load_settings
-from pyplay.source.text import Trusted
+from pyplay.base.config.catalogue import find_row
+from pyplay.base.config.options import RunOptions
+from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
+from pyplay.base.config.settings import load_settings
+from pyplay.base.source.text import Trusted
 from pyplay.tasks.hosts.connection_options import OptionReader
 from pyplay.tasks.hosts.destinations import Destinations
 from pyplay.tasks.hosts.option_sources import defined_names

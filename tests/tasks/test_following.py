@@ -7,23 +7,23 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import Bench, make_task, started
 
-from pyplay.contract.executor import WorkerLost
-from pyplay.contract.messages import Round, TaskResult
+from pyplay.base.source.text import Trusted
 from pyplay.executor.inherited import WorkerSetup
 from pyplay.executor.shared_tasks import SharedTasks
-from pyplay.inventory.model import Inventory
-from pyplay.playbook.model import Role
-from pyplay.source.text import Trusted
-from pyplay.variables.codec import ValueCodec
-from pyplay.variables.log import Delta, LogReader, LogWriter
-from pyplay.variables.manager import VariableManager
-from pyplay.variables.store import Store
+from pyplay.language.inventory.model import Inventory
+from pyplay.language.playbook.model import Role
+from pyplay.language.variables.codec import ValueCodec
+from pyplay.language.variables.log import Delta, LogReader, LogWriter
+from pyplay.language.variables.manager import VariableManager
+from pyplay.language.variables.store import Store
+from pyplay.tasks.contract.executor import WorkerLost
+from pyplay.tasks.contract.messages import Round, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
 
 
 class Run:
@@ -121,7 +121,7 @@ def test_public_roles_reach_the_workers(made: list[Run], tmp_path: Path) -> None
 
 
 def test_secrets_that_a_worker_decrypts_reach_the_controller(made: list[Run], tmp_path: Path) -> None:
-    from pyplay.source.vault import Secret  # noqa: PLC0415  # for this test alone
+    from pyplay.base.source.vault import Secret  # noqa: PLC0415  # for this test alone
 
     run = Run(str(tmp_path), "debug: {msg: '{{ hidden }}'}\nvars: {hidden: x}")
     made.append(run)

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import make_task
 
-from pyplay.diagnostics.model import Origin
-from pyplay.source.text import Trusted
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.text import Trusted
 
 if TYPE_CHECKING:
     from bench import Bench
 
-    from pyplay.contract.messages import TaskResult
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 @pytest.mark.parametrize(

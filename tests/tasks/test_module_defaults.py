@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.model import Origin
-from pyplay.playbook.model import Task
-from pyplay.shipping.search import ModuleSearch
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
+from pyplay.language.playbook.model import Task
 from pyplay.tasks.module_defaults import defaults_of
+from pyplay.transport.shipping.search import ModuleSearch
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

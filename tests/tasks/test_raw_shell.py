@@ -2,9 +2,9 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.tasks.hosts.connection_options import Destination
 from pyplay.tasks.raw_commands import named_shell
+from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 
 @pytest.mark.parametrize(

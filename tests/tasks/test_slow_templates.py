@@ -10,19 +10,19 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.config.settings import Settings
-from pyplay.diagnostics.errors import TemplateError
-from pyplay.diagnostics.model import Origin
+from pyplay.base.config.settings import Settings
+from pyplay.base.diagnostics.errors import TemplateError
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.blocking import NotAhead, must_not_block, refuse_ahead, require_thread, without_blocking
+from pyplay.base.source.text import Trusted
+from pyplay.language.templating.environment import TemplateEnvironment
+from pyplay.language.templating.filters.regex import regex_search
+from pyplay.language.templating.scope import MapScope
+from pyplay.language.templating.templar import Templar
+from pyplay.language.templating.watch import SLOW_SECONDS, RenderWatch
 from pyplay.planning.snapshot.replay_keys import ReplayKey
-from pyplay.source.blocking import NotAhead, must_not_block, refuse_ahead, require_thread, without_blocking
-from pyplay.source.text import Trusted
 from pyplay.tasks.evaluate import Evaluator, seconds_on_loop
 from pyplay.tasks.lookahead.guard import running_ahead
-from pyplay.templating.environment import TemplateEnvironment
-from pyplay.templating.filters.regex import regex_search
-from pyplay.templating.scope import MapScope
-from pyplay.templating.templar import Templar
-from pyplay.templating.watch import SLOW_SECONDS, RenderWatch
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

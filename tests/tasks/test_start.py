@@ -11,7 +11,7 @@ import pytest
 from hosts import builder, drive, runner, write_module
 
 from pyplay.remote.module_utils.files import is_on
-from pyplay.shipping.result import parse_result
+from pyplay.transport.shipping.result import parse_result
 
 MODULE = "#!/usr/bin/python\nfrom ansible.module_utils.basic import AnsibleModule\n"
 

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.config.options import RunOptions
-from pyplay.contract import outcome
-from pyplay.diagnostics.model import Origin
-from pyplay.source.text import Trusted
+from pyplay.base.config.options import RunOptions
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.text import Trusted
+from pyplay.tasks.contract import outcome
 from pyplay.tasks.task_run import TaskRun
 
 if TYPE_CHECKING:

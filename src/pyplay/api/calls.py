@@ -30,12 +30,12 @@ from pyplay.api.values import (
     StatusOptions,
     Words,
 )
-from pyplay.contract.exit_codes import INTERRUPTED
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.source.shapes import JsonObject
+    from pyplay.base.source.shapes import JsonObject
 
 _CALLERS_OWN = ("on_event", "cwd", "env", "cancel")
 _SELECTIONS = ("limit", "tags", "target", "inventory", "done")

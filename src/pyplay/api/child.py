@@ -12,20 +12,20 @@ import sys
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.portable import allow_enough_open_files
 from pyplay.cli.edge import run_guarded
-from pyplay.contract.events import Reporter
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.flows import plain_run, plan_and_apply
+from pyplay.commands import plain_run, plan_and_apply
 from pyplay.planning.render.plan_text import PlanText
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import result_record
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
-from pyplay.startup.portable import allow_enough_open_files
+from pyplay.tasks.contract.events import Reporter
 
 if TYPE_CHECKING:
-    from pyplay.contract.events import HostEnd, PlayStart, RunEnd, TaskStart, Warned
-    from pyplay.source.shapes import JsonValue
+    from pyplay.base.source.shapes import JsonValue
+    from pyplay.tasks.contract.events import HostEnd, PlayStart, RunEnd, TaskStart, Warned
 
 
 class _Warnings(Reporter):
@@ -77,9 +77,9 @@ _STATUSES = ("ignored", "unreachable", "failed", "skipped", "changed")
 
 
 def _status(options: dict[str, Any], warnings: _Warnings) -> int:
-    from pyplay.history.queries import parse_time  # noqa: PLC0415  # the other calls need none of it
-    from pyplay.history.status import StatusFilter  # noqa: PLC0415
     from pyplay.run.fleet import status_of  # noqa: PLC0415
+    from pyplay.run.history.queries import parse_time  # noqa: PLC0415  # the other calls need none of it
+    from pyplay.run.history.status import StatusFilter  # noqa: PLC0415
 
     try:
         stale_before = parse_time(options["stale"]) if "stale" in options else None
@@ -107,7 +107,7 @@ def _serve(verb: str, descriptor: int) -> int:
     if verb == "run":
         code = plain_run.run(RunRequest.of(options), caller)
     elif verb == "resume":
-        from pyplay.flows.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # the other calls need none of it
+        from pyplay.commands.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # the other calls need none of it
 
         (run,) = options.pop("playbooks")
         names = {"start": "start", "limit": "limit", "done": "done", "check": "is_check", "yes": "is_confirmed"}

@@ -8,8 +8,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from typing import Any, Literal, TypeAlias, TypedDict
 
-from pyplay.source.shapes import JsonObject, ResultView, Variables  # noqa: TC001  # `calls` reads these annotations
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import JsonObject, ResultView, Variables  # noqa: TC001  # `calls` reads these annotations
 
 Path: TypeAlias = str | os.PathLike[str]
 Paths: TypeAlias = Path | Sequence[Path]

@@ -10,10 +10,10 @@ from typing import Any
 import click
 
 from pyplay import VERSION
+from pyplay.base.source.state import state_directory
 from pyplay.cli import options as o
 from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE
-from pyplay.source.state import state_directory
 
 _LINTER_ENVIRONMENT = {"ANSIBLE_DEVEL_WARNING": "false", "ANSIBLE_VERBOSE_TO_STDERR": "True"}
 
@@ -37,7 +37,7 @@ def ansible_version_text(program: Program) -> str:
     Tools that wrap Ansible parse the first line, `config file`, `executable location`, and the interpreter at the end
     of `python version`. pyplay adds only the last line. Source: observed with ansible-core 2.21.
     """
-    from pyplay.config.settings import load_settings  # noqa: PLC0415  # only this format needs the settings
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415  # only this format needs the settings
 
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # load_settings takes a str
     location = _editor_directory() if program.name == "ansible" else _package_directory()
@@ -77,7 +77,7 @@ def _editor_directory() -> str:
     directory = Path(state_directory(os.environ), f"editor-{VERSION}")
     with suppress(OSError):  # the version is wanted in a read-only home, too
         if not directory.is_dir():
-            from pyplay.doc.editor_files import write_editor_files  # noqa: PLC0415  # once for each release
+            from pyplay.commands.doc.editor_files import write_editor_files  # noqa: PLC0415  # once for each release
 
             directory.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_editor_files(directory)

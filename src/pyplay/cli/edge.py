@@ -22,6 +22,15 @@ from typing import TYPE_CHECKING
 
 import click
 
+from pyplay.base.diagnostics.errors import (
+    AuthorError,
+    OptionsError,
+    PlaybookError,
+    PyplayError,
+    TemplateError,
+    WorkerError,
+)
+from pyplay.base.diagnostics.memory import free_memory, is_out_of_memory
 from pyplay.cli.names import (
     COMMANDS,
     Program,
@@ -31,9 +40,7 @@ from pyplay.cli.names import (
     unsupported_program_error,
 )
 from pyplay.cli.streams import should_colour, silence
-from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError, PyplayError, TemplateError, WorkerError
-from pyplay.diagnostics.memory import free_memory, is_out_of_memory
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -73,8 +80,8 @@ def _is_command(word: str) -> bool:
 
 def _is_playbook(path: str) -> bool:
     """Whether a file is encrypted or starts as a list. A mistake further down is for the run to report."""
-    from pyplay.source.decoding import decode  # noqa: PLC0415  # keeps start-up fast
-    from pyplay.source.inputs import read_bytes  # noqa: PLC0415
+    from pyplay.base.source.decoding import decode  # noqa: PLC0415  # keeps start-up fast
+    from pyplay.base.source.inputs import read_bytes  # noqa: PLC0415
 
     try:
         lines = map(str.strip, decode(read_bytes(path), path).splitlines())
@@ -88,7 +95,7 @@ def _check_misspelling(word: str) -> None:
     """Raise click's UsageError if the first word is a misspelt command."""
     if word.startswith("-") or not word.isalpha() or os.path.exists(word):  # noqa: PTH110  # str paths
         return
-    from pyplay.diagnostics.suggest import nearest  # noqa: PLC0415  # only for arguments that are not files
+    from pyplay.base.diagnostics.suggest import nearest  # noqa: PLC0415  # only for arguments that are not files
 
     match = "playbook" if word == "run" else nearest(word, COMMANDS)  # `runs` is nearer, but runs nothing
     if match is not None:
@@ -112,7 +119,7 @@ def run_guarded(run: Callable[[], int], program: Program | None = None) -> int:
         _print_error(interrupt_message(name))
         return INTERRUPTED
     except AuthorError as error:
-        from pyplay.source import diagnostic_text  # noqa: PLC0415  # only needed for errors
+        from pyplay.base.source import diagnostic_text  # noqa: PLC0415  # only needed for errors
 
         write = (
             diagnostic_text.render_core_form
@@ -155,7 +162,7 @@ def _code_of(error: PyplayError) -> str:
 
 
 def _exit_code_of(error: AuthorError) -> int:
-    from pyplay.source.vault import VAULT_ERROR_CODES  # noqa: PLC0415  # only needed for errors
+    from pyplay.base.source.vault import VAULT_ERROR_CODES  # noqa: PLC0415  # only needed for errors
 
     if all(diagnostic.code in VAULT_ERROR_CODES for diagnostic in error.diagnostics):
         return 1
@@ -167,7 +174,7 @@ def _exit_code_of(error: AuthorError) -> int:
 def _report_unexpected(error: Exception, name: str) -> int:
     if is_out_of_memory(error):
         free_memory(error)  # even the next import needs some
-    from pyplay.diagnostics.bugs import describe_crash, is_out_of_resources  # noqa: PLC0415  # only if something broke
+    from pyplay.base.diagnostics.bugs import describe_crash, is_out_of_resources  # noqa: PLC0415  # only if something broke
 
     message, help_ = describe_crash(error)
     _print_error(error_line(name, "refused" if is_out_of_resources(error) else "bug", message))

@@ -11,10 +11,10 @@ import gc
 import sys
 from typing import TYPE_CHECKING
 
+from pyplay.base.portable import allow_enough_open_files, name_the_user, usable_cpus
 from pyplay.cli.names import interrupt_message, will_run
 from pyplay.cli.streams import open_missing
-from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.startup.portable import allow_enough_open_files, name_the_user, usable_cpus
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -60,7 +60,7 @@ def _start_zygote(command: str) -> Zygote | None:
 
         if command not in ("plan", "apply") and not preload.may_record_plain_runs():
             return preload.early_zygote()
-        from pyplay.flows.preload import applying_zygote, planning_zygote, recording_zygote  # noqa: PLC0415
+        from pyplay.commands.preload import applying_zygote, planning_zygote, recording_zygote  # noqa: PLC0415
 
         return {"plan": planning_zygote, "apply": applying_zygote}.get(command, recording_zygote)()
     except Exception:  # noqa: BLE001  # the error recurs when the run starts, and is reported then

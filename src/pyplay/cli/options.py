@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.diagnostics.deprecated import ADHOC_OPTIONS, OPTIONS, deprecated
 from pyplay.cli.abbreviations import expand_options
 from pyplay.cli.names import Program
-from pyplay.diagnostics.deprecated import ADHOC_OPTIONS, OPTIONS, deprecated
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.run.request import Caller, RunRequest
 
 

@@ -93,7 +93,7 @@ def silence(stream: TextIO) -> None:
 
 def should_colour(stream: TextIO) -> bool:
     """Whether to colour `stream` without reading the settings, which may be faulty. The environment decides."""
-    from pyplay.source.booleans import read_boolean  # noqa: PLC0415  # rarely needed
+    from pyplay.base.source.booleans import read_boolean  # noqa: PLC0415  # rarely needed
 
     if read_boolean(os.environ.get("ANSIBLE_FORCE_COLOR")):
         return True

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.connection.kinds import SSH_KINDS
-from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.playbook.action_table import traits_of
-from pyplay.templating.syntax import is_template
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
+from pyplay.transport.connection.kinds import SSH_KINDS
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import Variables
     from pyplay.executor.inputs import WorkerInputs
-    from pyplay.inventory.members import Host
-    from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Task
-    from pyplay.source.shapes import Variables
+    from pyplay.language.inventory.members import Host
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.playbook.model import Play, Task
 
 
 def actions_of(inputs: WorkerInputs) -> set[str]:

@@ -13,12 +13,12 @@ import operator
 from itertools import islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.contract.messages import ItemResult, TaskResult
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 if TYPE_CHECKING:
-    from pyplay.source.shapes import ResultView
+    from pyplay.base.source.shapes import ResultView
 
 _MIN_MEMBERS = 32  # smaller values are sent whole
 _FACTS = "ansible_facts"

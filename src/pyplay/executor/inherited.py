@@ -8,25 +8,25 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
 from pyplay.plugins.adapters.user_plugins import UserPlugins
-from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.run_mode import PLAIN_MODE, RunMode
 
 if TYPE_CHECKING:
     import socket
     from collections.abc import Callable
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.contract.messages import Round
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.vault import VaultSecrets
     from pyplay.executor.shared_tasks import SharedTasks
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.language.templating.environment import TemplateEnvironment
+    from pyplay.language.variables.codec import ValueCodec
+    from pyplay.language.variables.manager import VariableManager
+    from pyplay.tasks.contract.messages import Round
     from pyplay.tasks.hosts.connections import Transport
-    from pyplay.templating.environment import TemplateEnvironment
-    from pyplay.variables.codec import ValueCodec
-    from pyplay.variables.manager import VariableManager
+    from pyplay.transport.shipping.search import ModuleSearch
 
 
 class Notices:

@@ -5,19 +5,19 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source import inputs
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Role, Task
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.shapes import Variables
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.playbook.model import Play, Role, Task
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
-    from pyplay.source.shapes import Variables
-    from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.run_mode import RunMode
 
 

@@ -6,18 +6,18 @@ import asyncio
 import time
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract import outcome
-from pyplay.contract.messages import ItemResult, TaskResult
+from pyplay.base.source import inputs
 from pyplay.executor.frames import frame
 from pyplay.executor.increments import with_increments
 from pyplay.executor.wire import Records, Secrets, VariablesRead
-from pyplay.source import inputs
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.templating.secrets import SecretTexts
-    from pyplay.variables.codec import ValueCodec
+    from pyplay.language.templating.secrets import SecretTexts
+    from pyplay.language.variables.codec import ValueCodec
 
 _BATCH_SECONDS = 0.004
 """How long a message may be delayed, so that later messages can be sent in the same frame."""

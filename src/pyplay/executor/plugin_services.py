@@ -8,27 +8,27 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import Collections
-from pyplay.diagnostics.model import Origin
-from pyplay.inventory.patterns import select
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
+from pyplay.base.source.vault import HEAD_SIZE, VaultText, is_vault_text, vault_text_of
+from pyplay.language.collections.finder import Collections
+from pyplay.language.inventory.patterns import select
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.layered import all_lookups
-from pyplay.source import inputs
-from pyplay.source.vault import HEAD_SIZE, VaultText, is_vault_text, vault_text_of
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.diagnostics.model import Diagnostic
-    from pyplay.inventory.model import Inventory
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.templating.environment import TemplateEnvironment
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.source.vault import VaultSecrets
-    from pyplay.templating.environment import TemplateEnvironment
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.transport.shipping.search import ModuleSearch
 
 
 class PluginServices:
@@ -92,7 +92,7 @@ class PluginServices:
     @cached_property
     def search(self) -> ModuleSearch:
         """The search path for modules."""
-        from pyplay.shipping.search import ModuleSearch  # noqa: PLC0415  # only for names that are not built in
+        from pyplay.transport.shipping.search import ModuleSearch  # noqa: PLC0415  # only for names that are not built in
 
         return ModuleSearch(
             self._settings, self.directories, module_path=self._options.module_path, collections=self.collections
@@ -133,7 +133,7 @@ class PluginServices:
         from pyplay.plugins.api.standard import standard_environment  # noqa: PLC0415
 
         if self._options.planning:
-            from pyplay.templating.unknowns.environment import PlanEnvironment  # noqa: PLC0415  # only plans
+            from pyplay.language.templating.unknowns.environment import PlanEnvironment  # noqa: PLC0415  # only plans
 
             guards["kind"] = PlanEnvironment
         plugins = self.plugins

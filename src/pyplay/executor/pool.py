@@ -13,10 +13,9 @@ from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING
 
-from pyplay.contract.executor import Notice, Progress, StoppedTask, WorkerLost
-from pyplay.contract.interrupts import UNINTERRUPTED
-from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
-from pyplay.contract.terminal import Aborted, ControllerTerminal
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.portable import usable_cpus
+from pyplay.base.source import inputs
 from pyplay.executor.frames import FrameReader, frame
 from pyplay.executor.wire import (
     Bug,
@@ -32,21 +31,22 @@ from pyplay.executor.wire import (
     Stopped,
     VariablesRead,
 )
-from pyplay.source import inputs
-from pyplay.startup.dataclass import dataclass, replace
-from pyplay.startup.portable import usable_cpus
-from pyplay.templating.secrets import Derived
+from pyplay.language.templating.secrets import Derived
+from pyplay.tasks.contract.executor import Notice, Progress, StoppedTask, WorkerLost
+from pyplay.tasks.contract.interrupts import UNINTERRUPTED
+from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
+from pyplay.tasks.contract.terminal import Aborted, ControllerTerminal
 
 if TYPE_CHECKING:
     import socket
     from collections.abc import Iterable, Sequence
     from typing import Any
 
-    from pyplay.contract.terminal import Terminal
     from pyplay.executor.shared_tasks import SharedTasks
     from pyplay.executor.zygote import WorkerHandle, Zygote
-    from pyplay.playbook.model import Task
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.secrets import SecretTexts
+    from pyplay.tasks.contract.terminal import Terminal
 
 Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress | Activity | OutputLines | LoopStart
 

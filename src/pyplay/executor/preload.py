@@ -2,7 +2,7 @@
 
 The zygote is the process that later forks the workers. Starting it early lets it import the workers' code while the
 controller parses the playbooks. Modules that both processes need are imported once, before the fork.
-`flows.preload` adds those of plans and the ledger.
+`commands.preload` adds those of plans and the ledger.
 """
 
 from __future__ import annotations
@@ -22,33 +22,33 @@ SHARED = (
     "datetime",
     "json",
     "pathlib",
-    "pyplay.inventory.model",
-    "pyplay.playbook.workspace",
-    "pyplay.shipping.search",
-    "pyplay.config.settings",
-    "pyplay.source.vault",
+    "pyplay.language.inventory.model",
+    "pyplay.language.playbook.workspace",
+    "pyplay.transport.shipping.search",
+    "pyplay.base.config.settings",
+    "pyplay.base.source.vault",
     "pyplay.plugins.adapters.user_plugins",
-    "pyplay.variables.store",
-    "pyplay.playbook.keywords",
-    "pyplay.playbook.fields",
+    "pyplay.language.variables.store",
+    "pyplay.language.playbook.keywords",
+    "pyplay.language.playbook.fields",
     "pyplay.tasks.arguments",  # with Jinja and the templating
     "pyplay.executor.send_inputs",
     "pyplay.executor.inputs",
     "pyplay.executor.shared_tasks",
-    "pyplay.contract.messages",
-    "pyplay.contract.executor",
-    "pyplay.contract.hints",
-    "pyplay.contract.loop_progress",
-    "pyplay.contract.outcome",
-    "pyplay.contract.values",
-    "pyplay.actions.registry",
-    "pyplay.config.options",
+    "pyplay.tasks.contract.messages",
+    "pyplay.tasks.contract.executor",
+    "pyplay.tasks.contract.hints",
+    "pyplay.tasks.contract.loop_progress",
+    "pyplay.tasks.contract.outcome",
+    "pyplay.tasks.contract.values",
+    "pyplay.tasks.actions.registry",
+    "pyplay.base.config.options",
     "pyplay.executor.frames",
     "pyplay.executor.plugin_services",
-    "pyplay.inventory.varfiles",
-    "pyplay.source.name_facts",
-    "pyplay.templating.secrets",
-    "pyplay.templating.watch",
+    "pyplay.language.inventory.varfiles",
+    "pyplay.base.source.name_facts",
+    "pyplay.language.templating.secrets",
+    "pyplay.language.templating.watch",
 )
 """Modules that both the controller and workers need, imported once before the fork."""
 
@@ -61,7 +61,7 @@ def early_zygote() -> Zygote:
 
 def may_record_plain_runs() -> bool:
     """Guess whether `ledger = always` is set, without parsing the settings. A wrong guess only costs time."""
-    from pyplay.config.settings_load import find_config  # noqa: PLC0415  # only to read the file
+    from pyplay.base.config.settings_load import find_config  # noqa: PLC0415  # only to read the file
 
     if "PYPLAY_LEDGER" in os.environ:
         return os.environ["PYPLAY_LEDGER"] == "always"
@@ -85,7 +85,7 @@ def load_shared() -> None:
 
 def load() -> None:
     """Import the worker code. This normally runs in the zygote, while the controller continues with its own work."""
-    import_all("pyplay.executor.worker_setup", "pyplay.plugins.api.standard", "pyplay.shipping.search")
+    import_all("pyplay.executor.worker_setup", "pyplay.plugins.api.standard", "pyplay.transport.shipping.search")
 
 
 def unpack(fds: Sequence[int]) -> RunWorker:

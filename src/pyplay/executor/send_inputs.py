@@ -20,8 +20,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.executor.preload import load
 from pyplay.executor.zygote import Zygote
-from pyplay.playbook.model import Block, Task, TaskKind
-from pyplay.variables.log import open_memory
+from pyplay.language.playbook.model import Block, Task, TaskKind
+from pyplay.language.variables.log import open_memory
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

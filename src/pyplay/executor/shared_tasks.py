@@ -9,8 +9,8 @@ from pyplay.executor.wire import Define
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.playbook.model import Play, Role, Task
-    from pyplay.variables.codec import ValueCodec
+    from pyplay.language.playbook.model import Play, Role, Task
+    from pyplay.language.variables.codec import ValueCodec
 
 
 class SharedTasks:

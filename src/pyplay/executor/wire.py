@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Literal
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.contract.executor import StoppedTask
-    from pyplay.contract.messages import Round
-    from pyplay.playbook.model import Play, Role, Task
+    from pyplay.language.playbook.model import Play, Role, Task
+    from pyplay.tasks.contract.executor import StoppedTask
+    from pyplay.tasks.contract.messages import Round
 
 
 @dataclass(frozen=True, slots=True)

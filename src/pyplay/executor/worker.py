@@ -14,14 +14,12 @@ import time
 import traceback
 from typing import TYPE_CHECKING, Any, Literal, cast
 
-from pyplay.actions.base import ActionFailed
-from pyplay.contract import outcome
-from pyplay.contract.executor import Notice, Progress
-from pyplay.contract.messages import TaskResult
-from pyplay.contract.values import author_failure
-from pyplay.diagnostics.bugs import describe_crash
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.bugs import describe_crash
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Severity
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source.blocking import NotAhead
 from pyplay.executor.frames import FrameReader
 from pyplay.executor.outbox import Outbox
 from pyplay.executor.wire import (
@@ -38,10 +36,12 @@ from pyplay.executor.wire import (
     Secrets,
     Stopped,
 )
-from pyplay.source.blocking import NotAhead
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import ForkSafeLock
+from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.context import TaskContext
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.executor import Notice, Progress
+from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.evaluate import Evaluator
 from pyplay.tasks.hosts.access import HostAccess
 from pyplay.tasks.lookahead.guard import run_without_suspending, running_ahead
@@ -52,13 +52,13 @@ if TYPE_CHECKING:
     import socket
     from collections.abc import Awaitable, Callable, Coroutine, Sequence
 
-    from pyplay.actions.base import Prompter, Remote
-    from pyplay.contract.executor import StoppedTask
-    from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.executor.inherited import WorkerSetup
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
+    from pyplay.tasks.actions.base import Prompter, Remote
     from pyplay.tasks.context import RemoteRequest
+    from pyplay.tasks.contract.executor import StoppedTask
+    from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round
     from pyplay.tasks.remote import TaskPlugins
 
 _READ_SIZE = 1 << 18

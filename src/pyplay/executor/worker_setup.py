@@ -13,23 +13,23 @@ from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.registry import find_action
+from pyplay.base.source import inputs as outside
+from pyplay.base.source import limits
 from pyplay.executor.forecast import actions_of, will_connect, will_talk
 from pyplay.executor.inherited import Notices, WorkerSetup
 from pyplay.executor.plugin_services import PluginServices
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import fork_on_demand
-from pyplay.source import inputs as outside
-from pyplay.source import limits
+from pyplay.language.templating.secrets import SecretTexts
+from pyplay.language.variables.codec import ValueCodec
+from pyplay.language.variables.fact_cache import fact_cache
+from pyplay.language.variables.log import LogReader
+from pyplay.language.variables.manager import VariableManager
+from pyplay.language.variables.store import Store
+from pyplay.tasks.actions.registry import find_action
 from pyplay.tasks.evaluate import GuardedLookups
 from pyplay.tasks.run_mode import RunMode
-from pyplay.templating.secrets import SecretTexts
-from pyplay.variables.codec import ValueCodec
-from pyplay.variables.fact_cache import fact_cache
-from pyplay.variables.log import LogReader
-from pyplay.variables.manager import VariableManager
-from pyplay.variables.store import Store
 
 if TYPE_CHECKING:
     import socket
@@ -42,9 +42,9 @@ if TYPE_CHECKING:
 
 
 HOST_ACCESS_MODULES = (
-    "pyplay.connection.open",
-    "pyplay.shipping.build",
-    "pyplay.shipping.client",
+    "pyplay.transport.connection.open",
+    "pyplay.transport.shipping.build",
+    "pyplay.transport.shipping.client",
     "pyplay.tasks.hosts.connection_options",
     "pyplay.tasks.hosts.connections",
     "pyplay.tasks.hosts.host_keys",
@@ -109,7 +109,7 @@ def load_for_hosts(*, contacts_host: bool, connects: bool) -> None:
             importlib.import_module(name)
     if connects:
         with _without_compilers():
-            importlib.import_module("pyplay.connection.ssh.transport")
+            importlib.import_module("pyplay.transport.connection.ssh.transport")
 
 
 @contextmanager

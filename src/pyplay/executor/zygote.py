@@ -21,16 +21,16 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.contract.interrupts import UNINTERRUPTED, deferrable_ctrl_c
-from pyplay.diagnostics.bugs import (
+from pyplay.base import fork_safety
+from pyplay.base.diagnostics.bugs import (
     BUG_STATUS,
     OUT_OF_RESOURCES_STATUS,
     describe_crash,
     describe_out_of_resources,
     is_out_of_resources,
 )
-from pyplay.diagnostics.errors import WorkerError
-from pyplay.startup import fork_safety
+from pyplay.base.diagnostics.errors import WorkerError
+from pyplay.tasks.contract.interrupts import UNINTERRUPTED, deferrable_ctrl_c
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

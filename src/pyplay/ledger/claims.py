@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.drift import EXISTS, NO_DIFF, drifted_attributes, groups_of, names_to_watch, watched_groups
 from pyplay.ledger.model import (
     IDENTITY,
@@ -20,12 +21,11 @@ from pyplay.ledger.model import (
 )
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
-from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
-    from pyplay.source.shapes import JsonObject
+    from pyplay.base.source.shapes import JsonObject
 
 _MAX_SECRET_NAMES = 300
 MANY_CLAIMS = 16

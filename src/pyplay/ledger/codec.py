@@ -15,6 +15,7 @@ import sys
 import zlib
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.model import (
     IDENTITY,
     LAYOUT,
@@ -28,13 +29,12 @@ from pyplay.ledger.model import (
     Unreadable,
 )
 from pyplay.ledger.resources.model import Change, ResourceId
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions
     from pyplay.ledger.key import LedgerKey
-    from pyplay.source.shapes import JsonObject, ModuleOptions
 
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 """Return the canonical JSON text of a value."""

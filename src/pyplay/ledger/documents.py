@@ -7,11 +7,11 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.state import timed_name
+from pyplay.base.source.user import who_am_i
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Document
-from pyplay.source.state import timed_name
-from pyplay.source.user import who_am_i
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,17 +5,17 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_list
 from pyplay.ledger.model import Key, LedgerEntry, Unreadable
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, text_digest
-from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.resources.model import Resource
-    from pyplay.source.shapes import ModuleOptions
 
 EXISTS = "(exists)"
 """The pseudo-attribute that drifts when a resource appears or disappears."""

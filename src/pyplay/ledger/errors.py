@@ -9,7 +9,7 @@ LedgerError          the database cannot be opened, read or written
 
 from __future__ import annotations
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
 
 
 class LedgerError(AuthorError):

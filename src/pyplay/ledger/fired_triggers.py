@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.model import WATCHES, Transaction
 from pyplay.ledger.resources.model import Change
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection

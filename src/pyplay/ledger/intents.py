@@ -14,6 +14,8 @@ import json
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, update
@@ -22,8 +24,6 @@ from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
 from pyplay.ledger.resources.model import Attributes, Change, Resource
 from pyplay.ledger.writer import Writer, store_undo_data
-from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

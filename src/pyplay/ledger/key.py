@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.source.user_key import DecryptionError, Key
-from pyplay.startup.fork_safety import cached_property
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.user_key import DecryptionError, Key
 
 if TYPE_CHECKING:
     from collections.abc import Callable

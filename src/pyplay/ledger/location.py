@@ -12,20 +12,20 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Protocol
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.ownership import other_owner
+from pyplay.base.source.paths import LEDGER_PATH, directories_with_ledger, exists
+from pyplay.base.source.project_roots import is_project_root, project_name, project_root
+from pyplay.base.source.user_key import Key, ensure_key
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.store.sql import connect
-from pyplay.source.ownership import other_owner
-from pyplay.source.paths import LEDGER_PATH, directories_with_ledger, exists
-from pyplay.source.project_roots import is_project_root, project_name, project_root
-from pyplay.source.user_key import Key, ensure_key
-from pyplay.source.vault import VaultSecrets
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
 
 
 _SHARING_SETTINGS = ("ledger_url", "workspace")

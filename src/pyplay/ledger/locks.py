@@ -13,9 +13,9 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
+from pyplay.base.source.user import who_am_i
 from pyplay.ledger.errors import LedgerError, LockedError, abridged
 from pyplay.ledger.model import WORKSPACE, Holder
-from pyplay.source.user import who_am_i
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping

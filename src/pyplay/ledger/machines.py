@@ -20,11 +20,11 @@ from collections import defaultdict
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.documents import INTENT, MACHINE, VOID
 from pyplay.ledger.errors import abridged
 from pyplay.ledger.model import Key, Transaction
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

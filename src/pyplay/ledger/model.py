@@ -19,11 +19,11 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.dataclass import dataclass
 from pyplay.ledger.resources.model import Attributes, Change, ResourceId
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from pyplay.source.shapes import JsonObject
+    from pyplay.base.source.shapes import JsonObject
 
 
 CONTROLLER = "localhost"

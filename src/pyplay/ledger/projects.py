@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import INTENT, PROJECTS, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Transaction
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -18,9 +18,9 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.source.shapes import ModuleOptions
 
 _SCALARS = frozenset({bool, int, type(None)})
 _dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True, default=str, check_circular=False).encode

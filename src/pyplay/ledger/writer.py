@@ -10,6 +10,7 @@ import time
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import (
     MANY_CLAIMS,
     ClaimIndex,
@@ -28,13 +29,12 @@ from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Key,
 from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import JsonObject
 
 
 class EditChain:

@@ -1,4 +1,4 @@
-"""Plans, applies, removals and lifecycle rules. The commands enter here from `flows.plan_and_apply`.
+"""Plans, applies, removals and lifecycle rules. The commands enter here from `commands.plan_and_apply`.
 
 A *plan* predicts what each task will change on each host, and an *apply* runs the playbooks while checking each task
 against the plan. Both are ordinary runs with a special mode in the workers. Plain runs load only what chooses a mode.

@@ -9,13 +9,13 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.reserved import RESERVED
 from pyplay.playset.application import passed_parameters
 from pyplay.playset.playbook_names import PlaybookNames, names_read
 from pyplay.playset.search_paths import SearchPaths, search_paths
 from pyplay.playset.snapshots import Snapshots, file_in
 from pyplay.playset.values import for_display
-from pyplay.source.reserved import RESERVED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

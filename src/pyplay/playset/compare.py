@@ -11,9 +11,9 @@ import marshal
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_map
 from pyplay.playset.values import digest, is_tagged
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -8,24 +8,24 @@ import re
 import time
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.errors import ContentError
-from pyplay.content.network.download import chunks
-from pyplay.content.network.transport import CONNECTION_ERRORS, StatusError, Transport, cause_of
-from pyplay.content.network.urls import display_url
-from pyplay.content.network.web import HttpWeb
+from pyplay.base.source import inputs
+from pyplay.base.source.text import origin_of
+from pyplay.base.source.yaml import read_text
+from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.network.download import chunks
+from pyplay.galaxy.network.transport import CONNECTION_ERRORS, StatusError, Transport, cause_of
+from pyplay.galaxy.network.urls import display_url
+from pyplay.galaxy.network.web import HttpWeb
 from pyplay.playset.definition.parse import seconds
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import LimitError, run_limited
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.source import inputs
-from pyplay.source.text import origin_of
-from pyplay.source.yaml import read_text
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.base.source.vault import VaultSecrets
 
 MAX_RESPONSE_BYTES = 32 << 20
 

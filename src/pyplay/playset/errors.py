@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
 
 if TYPE_CHECKING:
     from collections.abc import Callable

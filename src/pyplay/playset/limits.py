@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.vault import VaultText
 from pyplay.playset.errors import PlaysetError
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.vault import VaultText
 
 _MAX_SIZE, _VALUE_SIZE, _MAX_DEPTH, _MAX_BITS = 64 << 20, 64, 40, 4096
 _SURROGATE = re.compile("[\\ud800-\\udfff]")

@@ -13,14 +13,14 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.graph.mentions import Mentions, literal_parts
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.reserved import RESERVED
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.yaml import load_file
+from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.playset.definition.selector import as_list
-from pyplay.source.prefixes import short_name
-from pyplay.source.reserved import RESERVED
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.yaml import load_file
-from pyplay.templating.environment import TemplateEnvironment
+from pyplay.scheduler.graph.mentions import Mentions, literal_parts
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping

@@ -15,10 +15,18 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 from urllib.parse import quote
 
-from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
-from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.inventory.export import InventoryView
-from pyplay.inventory.load import load_inventory
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError, PlaybookError
+from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.portable import path_of_descriptor
+from pyplay.base.source import inputs
+from pyplay.base.source.diagnostic_text import escape
+from pyplay.base.source.project_roots import project_name, project_root
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import SourceList, SourceMap, Trusted
+from pyplay.language.inventory.export import InventoryView
+from pyplay.language.inventory.load import load_inventory
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.locks import is_dead
 from pyplay.planning.record.opening import check_workspace, open_ledger
@@ -41,25 +49,17 @@ from pyplay.playset.text import Line, event_line
 from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
-from pyplay.source import inputs
-from pyplay.source.diagnostic_text import escape
-from pyplay.source.project_roots import project_name, project_root
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceList, SourceMap, Trusted
-from pyplay.startup.dataclass import dataclass
-from pyplay.startup.fork_safety import cached_property
-from pyplay.startup.portable import path_of_descriptor
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.inventory.model import Inventory
+    from pyplay.base.source.shapes import JsonValue
+    from pyplay.language.inventory.model import Inventory
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.endpoints import Endpoint
     from pyplay.playset.sync.events import Event
     from pyplay.run.request import Caller
-    from pyplay.source.shapes import JsonValue
 
 WATCHING = "playset sync --watch"
 """The operation in the lock of a controller that takes requests from `sync --app`."""

@@ -10,8 +10,10 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.inventory.patterns import select_names
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.text import origin_of
+from pyplay.language.inventory.patterns import select_names
 from pyplay.playset.application import Application, Spec
 from pyplay.playset.compare import Action, Difference, compare
 from pyplay.playset.errors import PlaysetError
@@ -20,8 +22,6 @@ from pyplay.playset.renames import declared_renames, matched_renames
 from pyplay.playset.render import render
 from pyplay.playset.rollout.transitions import desire, remove, rename
 from pyplay.playset.values import digest
-from pyplay.source.text import origin_of
-from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence

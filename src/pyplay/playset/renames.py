@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.text import origin_of
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.values import digest
-from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence

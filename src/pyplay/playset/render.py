@@ -10,8 +10,9 @@ import re
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.text import origin_of
 from pyplay.playset.definition.model import NAME_PATTERN, Playset
 from pyplay.playset.definition.parse import template_for
 from pyplay.playset.definition.selector import as_list
@@ -19,7 +20,6 @@ from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.generate import describe, kind_of
 from pyplay.playset.templates import contains_template
 from pyplay.playset.values import encode, for_display
-from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

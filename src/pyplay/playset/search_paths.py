@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.config.settings_load import read_config
+from pyplay.base.config.settings_load import read_config
 from pyplay.playset.values import digest
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ import time
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.planning.record.opening import check_workspace
 from pyplay.playset.compare import Action
 from pyplay.playset.project import Project, check_names

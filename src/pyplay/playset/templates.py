@@ -12,11 +12,11 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
+from pyplay.language.templating.syntax import has_template
 from pyplay.playset.errors import PlaysetError
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import Trusted, may_be_evaluated, origin_of
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

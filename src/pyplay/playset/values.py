@@ -20,10 +20,10 @@ from typing import Any
 
 import yaml
 
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import may_be_evaluated, origin_of
+from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.playset.errors import PlaysetError
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import may_be_evaluated, origin_of
-from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 
 _DATA, _VAULT, _TIME, _PAIRS = "!unsafe", "!vault", "!time", "!pairs"
 _DECRYPTED = (Secret, *SECRET_SCALARS)

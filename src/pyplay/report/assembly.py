@@ -7,17 +7,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.report.display_options import OutputOptions, ResultFormat
 from pyplay.report.names import MACHINE_READABLE
-from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.config.settings import Settings
-    from pyplay.contract.events import Reporter
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import Reporter
 
 _UNLIMITED_WIDTH = 1_000_000  # columns
 _VARIANTS = {

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import field
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

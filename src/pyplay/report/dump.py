@@ -9,7 +9,7 @@ from itertools import chain
 from json.encoder import encode_basestring
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.source.shapes import is_map
+from pyplay.base.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

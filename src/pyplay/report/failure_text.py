@@ -5,16 +5,16 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list
 from pyplay.report.dump import dump
 from pyplay.report.failures import failure_reason
 from pyplay.report.shown import clean
-from pyplay.source.shapes import is_list
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.source.shapes import ResultView
+    from pyplay.base.source.shapes import ResultView
 
 _TEXT_KEYS = ("stdout", "stderr", "module_stdout", "module_stderr", "exception")
 _NEVER_SHOWN = frozenset({"msg", "stdout_lines", "stderr_lines", "unreachable", "evaluated_to", "failed_when_result"})

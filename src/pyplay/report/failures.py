@@ -12,7 +12,7 @@ from pyplay.report.places import excerpt, origin_at
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.source.shapes import ResultView
+    from pyplay.base.source.shapes import ResultView
 
 _MAX_MESSAGE_LINES = 12
 """How many lines of a failure message are shown. The rest are replaced by "(N more lines)"."""

@@ -14,7 +14,7 @@ from pyplay.remote.module_utils.no_log import MASK
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.language.templating.secrets import SecretTexts
 
 MIN_MEMBERS = 32
 """Smaller values are masked whole."""

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import CENSORED_ITEM
 from pyplay.report.places import without_password_in
+from pyplay.tasks.contract.events import CENSORED_ITEM
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.contract.events import TaskStart
-    from pyplay.contract.messages import ItemResult, TaskResult
-    from pyplay.source.shapes import Result, ResultView
+    from pyplay.base.source.shapes import Result, ResultView
+    from pyplay.tasks.contract.events import TaskStart
+    from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 _META_MESSAGES: Mapping[str, str] = {
     "clear_facts": "facts cleared",

@@ -11,14 +11,14 @@ from dataclasses import fields
 from functools import cache
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.contract.events import Event, InterruptedTask, Subject, TaskStart
-from pyplay.contract.messages import ItemResult, JobReport, TaskResult
-from pyplay.diagnostics.model import Diagnostic
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.language.templating.secrecy.short import pair_of
+from pyplay.language.templating.secrets import join_fragments
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.growing import MIN_MEMBERS, RememberingMask
-from pyplay.startup.dataclass import replace
-from pyplay.templating.secrecy.short import pair_of
-from pyplay.templating.secrets import join_fragments
+from pyplay.tasks.contract.events import Event, InterruptedTask, Subject, TaskStart
+from pyplay.tasks.contract.messages import ItemResult, JobReport, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable

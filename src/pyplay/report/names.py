@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.content.collection_homes import home_hint
-from pyplay.diagnostics.deprecated import CALLBACKS, deprecated
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.source.prefixes import CORE_COLLECTIONS, POSIX_COLLECTION
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.deprecated import CALLBACKS, deprecated
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.prefixes import CORE_COLLECTIONS, POSIX_COLLECTION
+from pyplay.language.collections.homes import home_hint
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

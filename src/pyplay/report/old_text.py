@@ -17,15 +17,15 @@ from bisect import bisect
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.secrecy.index import mask_spans
 from pyplay.ledger.resources.model import text_digest
-from pyplay.playbook.action_table import traits_of
 from pyplay.remote.module_utils.no_log import MASK, texts_in
-from pyplay.templating.secrecy.index import mask_spans
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
 
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.language.templating.secrets import SecretTexts
 
 HIDDEN = "(hidden)"
 _ALSO_HIDDEN = "(also hidden)"  # on the new side, so that two hidden lines still differ

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.events import Reporter, RunEnd
+from pyplay.base.dataclass import dataclass
 from pyplay.report.colour import PALETTE, paint
 from pyplay.report.diffs import diff_text
 from pyplay.report.shown import escape_for_file, printable
-from pyplay.startup.dataclass import dataclass
+from pyplay.tasks.contract.events import Reporter, RunEnd
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -9,8 +9,8 @@ from pyplay.report.dump import dump
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from pyplay.contract.events import HostStats, InterruptedTask
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import HostStats, InterruptedTask
 
 
 _HOST_COLUMNS = 26

@@ -14,9 +14,9 @@ from pyplay.report.shown import NO_TRACEBACK, censor
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.contract.events import HostStats, PlayStart, RunEnd, TaskStart
-    from pyplay.contract.messages import ItemResult, TaskResult
-    from pyplay.source.shapes import ResultView
+    from pyplay.base.source.shapes import ResultView
+    from pyplay.tasks.contract.events import HostStats, PlayStart, RunEnd, TaskStart
+    from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 _STATE_KEYS = ("failed", "skipped")
 """Keys that a task's record has only if they are true. The records of loop items never have them."""

@@ -8,8 +8,8 @@ from pyplay.report.dump import dump
 from pyplay.report.shown import clean, is_verbose
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ResultView
     from pyplay.report.display_options import ResultFormat
-    from pyplay.source.shapes import ResultView
 
 
 def result_text(

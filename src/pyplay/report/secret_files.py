@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_map
 from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.model import DIGESTS, Resource, ResourceId, text_digest
 from pyplay.report.old_text import HIDDEN, OldText, Writer, without_removed_lines
-from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.templating.secrets import SecretTexts
 
     Diff = Mapping[str, Any]
 

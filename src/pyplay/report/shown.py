@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.playbook.action_table import traits_of
+from pyplay.language.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.source.shapes import Result, ResultView
+    from pyplay.base.source.shapes import Result, ResultView
 
 CENSORED = "the output has been hidden due to the fact that 'no_log: true' was specified for this result"
 _KEYS_KEPT_UNDER_NO_LOG = ("attempts", "changed", "retries")

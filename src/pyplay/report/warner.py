@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.deprecated import ONCE_PER_LOCATION, ONCE_PER_RUN
-from pyplay.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
+from pyplay.base.diagnostics.deprecated import ONCE_PER_LOCATION, ONCE_PER_RUN
+from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.report.places import origin_at, without_password
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.source.shapes import ResultView
     from pyplay.report.output import Output
-    from pyplay.source.shapes import ResultView
 
 
 _COLOURS = {Severity.DEPRECATION: "deprecate", Severity.NOTE: "verbose"}
@@ -21,7 +21,7 @@ _NO_LOG_NOTICE = "this task's warnings are hidden by no_log"
 
 def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
     """Format a warning: message, location, notes and help. `core_form` adds the prefix `[WARNING]: `."""
-    from pyplay.source.diagnostic_text import CORE_TAGS, render_text  # noqa: PLC0415
+    from pyplay.base.source.diagnostic_text import CORE_TAGS, render_text  # noqa: PLC0415
 
     tag = f"[{CORE_TAGS.get(diagnostic.severity, diagnostic.severity.upper())}]"
     head = tag if core_form else f"{diagnostic.severity}[{diagnostic.code}]"

@@ -10,23 +10,23 @@ import re
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import OptionsError, PlaybookError
-from pyplay.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
-from pyplay.inventory.patterns import select
-from pyplay.playbook.action_table import traits_of
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.splitter import parse_kv
+from pyplay.base.source.text import Trusted
+from pyplay.base.source.yaml import load_text
+from pyplay.language.inventory.patterns import select
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.names import ReporterChoice, select_reporters
 from pyplay.report.reporters.tree import TreeReporter
 from pyplay.run.runs import run_playbooks
-from pyplay.source.prefixes import short_name
-from pyplay.source.splitter import parse_kv
-from pyplay.source.text import Trusted
-from pyplay.source.yaml import load_text
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import RunRequest

@@ -10,7 +10,8 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.contract.events import Fanout, Reporter, Warned
+from pyplay.base.source import inputs
+from pyplay.language.variables.log import Delta, LogReader
 from pyplay.plugins.adapters import ara
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.command_line import command_line
@@ -23,13 +24,12 @@ from pyplay.plugins.callbacks.warnings import DisplayWarnings
 from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.report.masking import mask_value
-from pyplay.source import inputs
-from pyplay.variables.log import Delta, LogReader
+from pyplay.tasks.contract.events import Fanout, Reporter, Warned
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.executor.shared_tasks import SharedTasks
     from pyplay.executor.wire import Define
     from pyplay.plugins.callbacks.run_access import RunAccess

@@ -13,9 +13,10 @@ from functools import partial, partialmethod
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Self
 
-from pyplay.contract.events import EVENTS, Reporter
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
 from pyplay.executor.shared_tasks import SharedTasks
+from pyplay.language.variables.codec import ValueCodec
 from pyplay.plugins.callbacks.reporter import CallbackReporter
 from pyplay.plugins.callbacks.run_access import RunAccess
 from pyplay.plugins.isolation.containment import as_warning
@@ -23,19 +24,18 @@ from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter, missing_callback_warning
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.run.callback_host import CallbackHost, EventMessage
-from pyplay.source import inputs
-from pyplay.variables.codec import ValueCodec
+from pyplay.tasks.contract.events import EVENTS, Reporter
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
-    from pyplay.engine.run import LoadedPlaybook
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.variables.log import Delta, LogWriter
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.variables import LazyVariables
-    from pyplay.variables.log import Delta, LogWriter
+    from pyplay.scheduler.run import LoadedPlaybook
 
 _CONTINUES_WITHOUT = "the run continues without it"
 _PLANNED_EVENTS = ("run_started", "playbook_changed", "play_started", "task_started")

@@ -8,17 +8,17 @@ from importlib.util import find_spec
 from itertools import product
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
-from pyplay.diagnostics.libraries import library_command
-from pyplay.diagnostics.model import Diagnostic
-from pyplay.engine.render import Renderer
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
+from pyplay.base.diagnostics.libraries import library_command
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.inputs import view
 from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of
-from pyplay.inventory.model import LOCALHOST_NAMES
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.templating.syntax import has_template
 from pyplay.report.shown import join_names
 from pyplay.run.variables import LazyVariables
-from pyplay.source.inputs import view
+from pyplay.scheduler.render import Renderer
 from pyplay.tasks.loops import evaluate_loop, has_loop
-from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -29,9 +29,9 @@ if TYPE_CHECKING:
     from pyplay.executor.pool import WorkerPool
     from pyplay.executor.shared_tasks import SharedTasks
     from pyplay.executor.zygote import Zygote
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.run.project import Project
-    from pyplay.templating.templar import Templar
 
 _MAX_NAMED_HOSTS = 3
 

@@ -7,28 +7,28 @@ import sys
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TextIO
 
-from pyplay.diagnostics.errors import AuthorError, PyplayError
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, PyplayError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.contract.events import Fanout, Reporter
-    from pyplay.contract.terminal import Terminal
-    from pyplay.history.recorder import HistoryRecorder
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.report.assembly import ReporterFactory
     from pyplay.report.growing import RememberingMask
     from pyplay.report.live.screen import Screen
     from pyplay.report.names import ReporterChoice
     from pyplay.report.output import Output
     from pyplay.run.event_diffs import EventDiffs
+    from pyplay.run.history.recorder import HistoryRecorder
     from pyplay.run.project import Project
     from pyplay.run.run_log import RunLog
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.tasks.contract.events import Fanout, Reporter
+    from pyplay.tasks.contract.terminal import Terminal
 
 _CI_VARIABLES = frozenset({
     "CI", "CONTINUOUS_INTEGRATION", "BUILD_ID", "BUILD_NUMBER", "GITHUB_ACTIONS", "GITLAB_CI", "JENKINS_URL",
@@ -89,8 +89,8 @@ class Console:
     @cached_property
     def reporter(self) -> Fanout:
         """The reporter that forwards each event to all of the command's reporters."""
-        from pyplay.contract.events import Fanout  # noqa: PLC0415
         from pyplay.report.assembly import ReporterFactory, display_options_of  # noqa: PLC0415  # listings have nothing to report
+        from pyplay.tasks.contract.events import Fanout  # noqa: PLC0415
 
         fanout = Fanout(prepare=self._mask_event)
         display_options = display_options_of(self._settings, self.output, check=self._options.check)
@@ -242,7 +242,7 @@ class Console:
     def _log_diagnostic(self, diagnostic: Diagnostic) -> None:
         """Write a diagnostic into the log."""
         if self._log is not None:
-            from pyplay.source.diagnostic_text import render_text  # noqa: PLC0415  # only needed for errors
+            from pyplay.base.source.diagnostic_text import render_text  # noqa: PLC0415  # only needed for errors
 
             self._log.add(self._mask(render_text(diagnostic)))
 
@@ -336,7 +336,7 @@ class Console:
     @cached_property
     def terminal(self) -> Terminal:
         """The terminal for prompts, which removes the live view before it asks."""
-        from pyplay.contract.terminal import ControllerTerminal  # noqa: PLC0415  # listings ask nothing
+        from pyplay.tasks.contract.terminal import ControllerTerminal  # noqa: PLC0415  # listings ask nothing
 
         if self.screen is None:
             return ControllerTerminal(use_stderr=self.is_for_programs)

@@ -7,17 +7,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.graph.analyses import PlayAnalyses
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.run.variables import LazyVariables
+from pyplay.scheduler.graph_run.analyses import PlayAnalyses
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.engine.context import TemplarSource
-    from pyplay.engine.graph.targets import Targets
-    from pyplay.playbook.model import Play
+    from pyplay.language.playbook.model import Play
     from pyplay.run.project import Project
+    from pyplay.scheduler.context import TemplarSource
+    from pyplay.scheduler.graph_run.targets import Targets
 
 
 def analyses_of(project: Project, plays: Sequence[Play], variables: TemplarSource | None = None) -> PlayAnalyses:
@@ -42,7 +42,7 @@ def dependency_problems(project: Project, plays: Sequence[Play], variables: Temp
 
 def targets_of(project: Project) -> Targets:
     """Return what selects some of the project's tasks, with those that they need. Raises AuthorError."""
-    from pyplay.engine.graph.targets import Targets  # noqa: PLC0415  # only with --target
+    from pyplay.scheduler.graph_run.targets import Targets  # noqa: PLC0415  # only with --target
 
     # Use a separate loader, because loading an include modifies the play that contains it.
     loader = project.new_loader()

@@ -6,22 +6,22 @@ from contextlib import closing
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.events import HostEnd, ItemEnd
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.model import CONTROLLER
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import HOW_TO_REVEAL, path_in
 from pyplay.run.patience import without_hanging
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
+from pyplay.tasks.contract.events import HostEnd, ItemEnd
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.contract.messages import ItemResult, TaskResult
+    from pyplay.base.source.shapes import ModuleOptions, ResultView
     from pyplay.run.project import Project
-    from pyplay.source.shapes import ModuleOptions, ResultView
+    from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 
 class EventDiffs:

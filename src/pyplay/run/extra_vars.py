@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError, OptionsError
-from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.diagnostics.suggest import shell_word
-from pyplay.source import inputs
-from pyplay.source.combining import add_vars
-from pyplay.source.reserved import reserved_variables
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.splitter import parse_kv
-from pyplay.source.text import SourceMap, Trusted
-from pyplay.source.vault import VaultText
-from pyplay.source.yaml import load_file, load_text
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.diagnostics.suggest import shell_word
+from pyplay.base.source import inputs
+from pyplay.base.source.combining import add_vars
+from pyplay.base.source.reserved import reserved_variables
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.splitter import parse_kv
+from pyplay.base.source.text import SourceMap, Trusted
+from pyplay.base.source.vault import VaultText
+from pyplay.base.source.yaml import load_file, load_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.base.source.vault import VaultSecrets
 
 ORIGIN_NAME = "<extra vars>"
 _SYNTAX_HINT = "write -e 'name=value other=2', -e '{\"name\": 1}', or -e @file.yml"

@@ -6,25 +6,25 @@ import os
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.history.findings import EXPECTS, RETIRED, Finding
-from pyplay.history.identity import inventory_name
-from pyplay.history.selections import selections
-from pyplay.history.sharing import reading_shared
-from pyplay.history.status import fleet_status, has_workspace, unknown_playbooks
-from pyplay.inventory.patterns import select_names
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.state import state_directory
+from pyplay.language.inventory.patterns import select_names
 from pyplay.report.shown import one_line
+from pyplay.run.history.findings import EXPECTS, RETIRED, Finding
+from pyplay.run.history.identity import inventory_name
+from pyplay.run.history.selections import selections
+from pyplay.run.history.sharing import reading_shared
+from pyplay.run.history.status import fleet_status, has_workspace, unknown_playbooks
 from pyplay.run.remembering import remember_findings
-from pyplay.source.state import state_directory
 
 if TYPE_CHECKING:
     import sqlite3
     from collections.abc import Iterator
 
-    from pyplay.history.row_states import Document
-    from pyplay.history.status import StatusFilter
     from pyplay.run.console import Console
+    from pyplay.run.history.row_states import Document
+    from pyplay.run.history.status import StatusFilter
     from pyplay.run.project import Project
 
 

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.render import Renderer, comma_joined, flattened
-from pyplay.history.recorder import Course
-from pyplay.inventory.patterns import select_names
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
+from pyplay.base.source.blocking import AHEAD, NotAhead
+from pyplay.language.inventory.patterns import select_names
+from pyplay.language.templating.syntax import is_template
+from pyplay.run.history.recorder import Course
 from pyplay.run.variables import LazyVariables
-from pyplay.source import inputs
-from pyplay.source.blocking import AHEAD, NotAhead
-from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.syntax import is_template
+from pyplay.scheduler.render import Renderer, comma_joined, flattened
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
-    from pyplay.playbook.model import Play
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.playbook.model import Play
     from pyplay.run.project import Project
 
 

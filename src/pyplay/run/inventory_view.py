@@ -5,14 +5,14 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.inventory.export import InventoryView
-from pyplay.inventory.patterns import names_within
-from pyplay.inventory.varfiles import VarsFiles
-from pyplay.variables.magic import may_be_injected
-from pyplay.variables.store import UNEXPECTED_PREFIX
+from pyplay.language.inventory.export import InventoryView
+from pyplay.language.inventory.patterns import names_within
+from pyplay.language.inventory.varfiles import VarsFiles
+from pyplay.language.variables.magic import may_be_injected
+from pyplay.language.variables.store import UNEXPECTED_PREFIX
 
 if TYPE_CHECKING:
-    from pyplay.inventory.layers import Layer
+    from pyplay.language.inventory.layers import Layer
     from pyplay.run.project import Project
 
 

@@ -8,19 +8,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.playbook.action_table import SHORT_NAMES, traits_of
-from pyplay.playbook.builtin import is_builtin
-from pyplay.source import inputs
-from pyplay.source.prefixes import LEGACY_PREFIX
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import LEGACY_PREFIX
+from pyplay.language.playbook.action_table import SHORT_NAMES, traits_of
+from pyplay.language.playbook.builtin import is_builtin
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from pyplay.content.collection_finder import Collections
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.executor.plugin_services import PluginServices
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.collections.finder import Collections
+    from pyplay.language.playbook.model import Play, Task
 
 
 class InstalledServices:

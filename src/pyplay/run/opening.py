@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.run.console import Console
 from pyplay.run.project import Project
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
     from pyplay.report.names import ReporterChoice
     from pyplay.run.request import Caller, RunRequest
 

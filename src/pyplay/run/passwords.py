@@ -8,16 +8,16 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.decoding import BOM, decode, explain_failed_start, stray_bytes
-from pyplay.source.paths import is_file
-from pyplay.source.vault_sources import load_vault_secrets
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.decoding import BOM, decode, explain_failed_start, stray_bytes
+from pyplay.base.source.paths import is_file
+from pyplay.base.source.vault_sources import load_vault_secrets
 
 if TYPE_CHECKING:
-    from pyplay.config.settings import Settings
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.vault import VaultSecrets
     from pyplay.run.request import RunRequest
-    from pyplay.source.vault import VaultSecrets
 
 _FILE_HINT = "the file must hold only the password, or be a program that prints only the password"
 

@@ -8,7 +8,7 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, TypeVar
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -10,49 +10,49 @@ import os
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.settings import Settings, load_settings
-from pyplay.content.collection_finder import split_name
-from pyplay.diagnostics.errors import AuthorError, InventoryError, PlaybookError
-from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.diagnostics.suggest import shell_word
+from pyplay.base.config.settings import Settings, load_settings
+from pyplay.base.diagnostics.errors import AuthorError, InventoryError, PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.diagnostics.suggest import shell_word
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs, limits
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.ownership import is_world_writable, other_owner
+from pyplay.base.source.paths import directories_with_ledger
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.read_log import ReadLog
+from pyplay.base.source.state import timed_name
 from pyplay.executor.plugin_services import PluginServices
-from pyplay.inventory.load import load_inventory
-from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.inventory.patterns import select
-from pyplay.playbook.loader import PlaybookLoader
+from pyplay.language.collections.finder import split_name
+from pyplay.language.inventory.load import load_inventory
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.inventory.patterns import select
+from pyplay.language.playbook.loader import PlaybookLoader
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.loader_services import InstalledServices
 from pyplay.run.passwords import vault_secrets
 from pyplay.run.run_options import run_options
-from pyplay.source import inputs, limits
-from pyplay.source.booleans import read_boolean
-from pyplay.source.ownership import is_world_writable, other_owner
-from pyplay.source.paths import directories_with_ledger
-from pyplay.source.prefixes import short_name
-from pyplay.source.read_log import ReadLog
-from pyplay.source.state import timed_name
-from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.content.collection_finder import Collections
-    from pyplay.history.identity import HostIdentities
-    from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Task
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.source.shapes import Variables
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.collections.finder import Collections
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.environment import TemplateEnvironment
+    from pyplay.language.variables.fact_cache import Cache
+    from pyplay.language.variables.manager import VariableManager
+    from pyplay.language.variables.store import Store
     from pyplay.plugins.adapters.user_plugins import UserPlugins
     from pyplay.plugins.adapters.vars_plugins import VarsPlugins
     from pyplay.report.secret_files import SecretFiles
+    from pyplay.run.history.identity import HostIdentities
     from pyplay.run.request import Caller, RunRequest
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.source.shapes import Variables
-    from pyplay.source.vault import VaultSecrets
-    from pyplay.templating.environment import TemplateEnvironment
-    from pyplay.variables.fact_cache import Cache
-    from pyplay.variables.manager import VariableManager
-    from pyplay.variables.store import Store
+    from pyplay.transport.shipping.search import ModuleSearch
 
 _DISPLAY_SKIPPED_VARIABLE = "ansible_display_skipped_hosts"
 """The only output setting that can be set by a variable, and only with `-e`.
@@ -182,8 +182,8 @@ class Project:
     @cached_property
     def identities(self) -> HostIdentities:
         """What tells the inventory's hosts from their namesakes in others."""
-        from pyplay.history.identity import HostIdentities  # noqa: PLC0415  # listings need neither
-        from pyplay.inventory.varfiles import VarsFiles  # noqa: PLC0415
+        from pyplay.language.inventory.varfiles import VarsFiles  # noqa: PLC0415
+        from pyplay.run.history.identity import HostIdentities  # noqa: PLC0415  # listings need neither
 
         directory = next(iter(self.directories), self.directory)
         files = VarsFiles(directory, vault=self.vault, extensions=self.settings.yaml_valid_extensions)
@@ -287,8 +287,8 @@ class Project:
 
         Unless `running`, it leaves out the store and the vars plugins, and reads the inventory only on demand.
         """
-        from pyplay.variables.manager import VariableManager  # noqa: PLC0415  # most listings need no template engine
-        from pyplay.variables.store import Store  # noqa: PLC0415
+        from pyplay.language.variables.manager import VariableManager  # noqa: PLC0415  # most listings need no template engine
+        from pyplay.language.variables.store import Store  # noqa: PLC0415
 
         return VariableManager(
             self.inventory if running else lambda: self._parsed_inventory,
@@ -306,20 +306,20 @@ class Project:
     @cached_property
     def store(self) -> Store:
         """The controller's variable store, backed by the fact cache."""
-        from pyplay.variables.store import Store  # noqa: PLC0415  # listings have no facts
+        from pyplay.language.variables.store import Store  # noqa: PLC0415  # listings have no facts
 
         return Store(self.inventory, cache=self.open_fact_cache(), merging=self.settings.hash_behaviour == "merge")
 
     @cached_property
     def _fact_cache(self) -> Cache | None:
-        from pyplay.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
+        from pyplay.language.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
 
         return fact_cache(self.settings, self.warn, self.plugins.cache)
 
     def cached_facts(self, host: str) -> Variables:
         """Return the facts of `host` that are in the fact cache, for inventory plugins."""
-        from pyplay.variables.magic import may_be_injected  # noqa: PLC0415  # listings have no facts
-        from pyplay.variables.store import load_cached  # noqa: PLC0415
+        from pyplay.language.variables.magic import may_be_injected  # noqa: PLC0415  # listings have no facts
+        from pyplay.language.variables.store import load_cached  # noqa: PLC0415
 
         facts = {} if self._fact_cache is None else load_cached(self._fact_cache, host)
         return {name: value for name, value in facts.items() if may_be_injected(name)}
@@ -435,8 +435,8 @@ class Project:
 
     def render(self, value: Any, variables: Variables) -> Any:
         """Return `value` with its templates rendered against plain variables."""
-        from pyplay.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
-        from pyplay.templating.templar import Templar  # noqa: PLC0415
+        from pyplay.language.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
+        from pyplay.language.templating.templar import Templar  # noqa: PLC0415
 
         return Templar(self.environment, MapScope(variables)).resolve(value)
 

@@ -7,22 +7,22 @@ from abc import ABC, abstractmethod
 from glob import escape, glob
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.includes import ROLE_OPTIONS
-from pyplay.graph.units import is_include
-from pyplay.playbook.compile import compile_handlers, compile_play, role_handlers
-from pyplay.playbook.model import TaskKind
-from pyplay.playbook.walk import Position, Visitor
-from pyplay.source.booleans import read_boolean
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import Trusted, origin_of
-from pyplay.templating.syntax import has_template
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import Trusted, origin_of
+from pyplay.language.playbook.compile import compile_handlers, compile_play, role_handlers
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.walk import Position, Visitor
+from pyplay.language.templating.syntax import has_template
+from pyplay.scheduler.graph.units import is_include
+from pyplay.scheduler.includes import ROLE_OPTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from pyplay.playbook.loader import PlaybookLoader
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.playbook.loader import PlaybookLoader
+    from pyplay.language.playbook.model import Play, Task
 
 _TEMPLATE = re.compile(r"\{\{.*?\}\}", re.DOTALL)
 _LITERAL = re.compile(r"[^/*]*\w[^/*]*")

@@ -7,19 +7,19 @@ from contextlib import suppress
 from time import time
 from typing import TYPE_CHECKING, Self
 
-from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.diagnostics.errors import AuthorError, InventoryError, PyplayError
+from pyplay.base.diagnostics.errors import AuthorError, InventoryError, PyplayError
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.state import state_directory
 from pyplay.run.request import RunRequest
-from pyplay.source.state import state_directory
-from pyplay.startup.fork_safety import cached_property
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
     from types import TracebackType
 
-    from pyplay.history.findings import Finding
-    from pyplay.history.recorder import HistoryRecorder, RunHead
     from pyplay.run.console import Console
+    from pyplay.run.history.findings import Finding
+    from pyplay.run.history.recorder import HistoryRecorder, RunHead
     from pyplay.run.intentions import Intentions
     from pyplay.run.project import Project
 
@@ -114,7 +114,7 @@ class Remembering:
         if isinstance(error, KeyboardInterrupt):
             self.ended(INTERRUPTED)
         elif error is not None:
-            from pyplay.contract.events import is_output_closed  # noqa: PLC0415  # not before the zygote is forked
+            from pyplay.tasks.contract.events import is_output_closed  # noqa: PLC0415  # not before the zygote is forked
 
             self._ending = (
                 ("interrupted", None, "Its output was closed.") if is_output_closed(error) else ("error", None, "")
@@ -170,8 +170,8 @@ class _WatchedRun:
 
     @cached_property
     def recorder(self) -> HistoryRecorder:
-        from pyplay.history.recorder import HistoryRecorder, OutputRetention  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415
+        from pyplay.run.history.recorder import HistoryRecorder, OutputRetention  # noqa: PLC0415  # not before the zygote is forked
 
         settings, choice = self._project.settings, self._console.choice
         # What a callback plugin prints is unknown.
@@ -190,10 +190,10 @@ class _WatchedRun:
     def _describe(self) -> RunHead:
         from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
 
-        from pyplay.history.origin import ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
-        from pyplay.history.recorder import RunHead  # noqa: PLC0415
+        from pyplay.base.source.user import who_am_i  # noqa: PLC0415
+        from pyplay.run.history.origin import ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
+        from pyplay.run.history.recorder import RunHead  # noqa: PLC0415
         from pyplay.run.stack_names import playbook_name  # noqa: PLC0415
-        from pyplay.source.user import who_am_i  # noqa: PLC0415
 
         request, defaults = self._project.request, RunRequest().options()
         options = {name: value for name, value in request.options().items() if value not in (defaults[name], [])}
@@ -226,7 +226,7 @@ class _WatchedRun:
 
     def _own_name(self) -> str:
         """Return this machine's name if the run is a `pull`, whose limit lists all the names that it may have."""
-        from pyplay.inventory.patterns import HostNames  # noqa: PLC0415  # not before the zygote is forked
+        from pyplay.language.inventory.patterns import HostNames  # noqa: PLC0415  # not before the zygote is forked
 
         limit = self._project.request.limit
         if not isinstance(limit, HostNames):
@@ -238,7 +238,7 @@ class _WatchedRun:
     def end(self, outcome: str, code: int | None, summary: str, error: BaseException | None) -> bool:
         """Complete the run's log, store it and share it. Return whether the log was written."""
         try:
-            from pyplay.history.database import store_journals  # noqa: PLC0415  # needed only now
+            from pyplay.run.history.database import store_journals  # noqa: PLC0415  # needed only now
         except ImportError as missing:  # Python can be built without SQLite
             self.recorder.discard()
             self._remark(f"The run is not in the history: {missing}")
@@ -278,8 +278,8 @@ class _WatchedRun:
 
     def _last_findings(self, outcome: str, error: BaseException | None) -> Iterator[Finding]:
         """Yield what a real run says about the hosts that it has made no attempt on."""
-        from pyplay.history.findings import ERROR, NOT_REACHED, UNREAD, Finding  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.run import status_notes  # noqa: PLC0415
+        from pyplay.run.history.findings import ERROR, NOT_REACHED, UNREAD, Finding  # noqa: PLC0415  # not before the zygote is forked
         from pyplay.run.stack_names import declared_moves  # noqa: PLC0415
 
         project, recorder, head = self._project, self.recorder, self.recorder.head
@@ -309,8 +309,8 @@ class _WatchedRun:
         if not (head.destination and self.recorder.attempts.stages) or head.is_plan:
             return
         with suppress(AuthorError, ImportError, OSError):
-            from pyplay.history.journal import journal_path, read_journal  # noqa: PLC0415  # only with a shared history
-            from pyplay.history.sharing import Sharing  # noqa: PLC0415
+            from pyplay.run.history.journal import journal_path, read_journal  # noqa: PLC0415  # only with a shared history
+            from pyplay.run.history.sharing import Sharing  # noqa: PLC0415
             from pyplay.run.patience import without_hanging  # noqa: PLC0415
 
             sharing = Sharing(self._state, self._project.settings)
@@ -318,7 +318,7 @@ class _WatchedRun:
                 without_hanging(self._project, sharing.url, lambda: sharing.announce(tables), _START_SECONDS)
 
     def _share(self) -> None:
-        from pyplay.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history
+        from pyplay.run.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history
         from pyplay.run.patience import without_hanging  # noqa: PLC0415
 
         def upload() -> None:

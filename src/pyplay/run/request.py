@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.config.settings import Settings
-    from pyplay.contract.events import Reporter
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.executor.zygote import Zygote
+    from pyplay.tasks.contract.events import Reporter
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -9,14 +9,14 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.diagnostics.suggest import shell_word
-from pyplay.inventory.patterns import split_pattern
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.suggest import shell_word
+from pyplay.language.inventory.patterns import split_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
 
 
 class RetryFiles:

@@ -5,17 +5,17 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.options import RunOptions
+from pyplay.base.config.options import RunOptions
+from pyplay.base.source import inputs
 from pyplay.run.passwords import read_password
-from pyplay.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.run.request import RunRequest
-    from pyplay.source.shapes import Variables
-    from pyplay.templating.secrets import SecretTexts
 
 
 def run_options(

@@ -11,29 +11,29 @@ import gc
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.interrupts import deferrable_ctrl_c
+from pyplay.base.dataclass import replace
 from pyplay.executor.inputs import WorkerInputs
 from pyplay.executor.pool import WorkerPool
 from pyplay.executor.send_inputs import send_inputs
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.zygote import relax_garbage_collection
+from pyplay.language.templating.syntax import is_template
+from pyplay.language.variables.codec import ValueCodec
+from pyplay.language.variables.log import LogWriter
 from pyplay.run.variables import LazyVariables, preload_vars_plugins
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
-from pyplay.variables.codec import ValueCodec
-from pyplay.variables.log import LogWriter
+from pyplay.tasks.contract.interrupts import deferrable_ctrl_c
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
     from contextlib import AbstractContextManager
 
-    from pyplay.engine.context import Observer, RunContext
-    from pyplay.engine.run import LoadedPlaybook
     from pyplay.executor.zygote import Zygote
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
     from pyplay.run.callbacks import CallbackProcesses
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.scheduler.context import Observer, RunContext
+    from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.run_mode import RunMode
 
     Observing = Callable[[Observer], AbstractContextManager[Observer]]
@@ -137,18 +137,18 @@ def _run_plays(
     The engine is imported only here, so that this import runs in parallel with the zygote's import of the workers'
     code.
     """
-    from pyplay.actions.tables import OptionTables  # noqa: PLC0415  # see the docstring
-    from pyplay.engine.announcer import Announcer  # noqa: PLC0415
-    from pyplay.engine.changes import InventoryChanges  # noqa: PLC0415
-    from pyplay.engine.context import Observer, RunContext  # noqa: PLC0415
-    from pyplay.engine.interactive.stepper import Stepper  # noqa: PLC0415
-    from pyplay.engine.record import Recorder  # noqa: PLC0415
-    from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
+    from pyplay.language.templating.watch import RenderWatch  # noqa: PLC0415
+    from pyplay.language.variables.fact_cache import BoundedCache  # noqa: PLC0415
     from pyplay.run.checks.static import check_plays  # noqa: PLC0415
     from pyplay.run.retry_files import RetryFiles  # noqa: PLC0415
     from pyplay.run.signals import unwinding_on_signals  # noqa: PLC0415
-    from pyplay.templating.watch import RenderWatch  # noqa: PLC0415
-    from pyplay.variables.fact_cache import BoundedCache  # noqa: PLC0415
+    from pyplay.scheduler.announcer import Announcer  # noqa: PLC0415
+    from pyplay.scheduler.changes import InventoryChanges  # noqa: PLC0415
+    from pyplay.scheduler.context import Observer, RunContext  # noqa: PLC0415
+    from pyplay.scheduler.interactive.stepper import Stepper  # noqa: PLC0415
+    from pyplay.scheduler.record import Recorder  # noqa: PLC0415
+    from pyplay.scheduler.run import PlaybookRun  # noqa: PLC0415
+    from pyplay.tasks.actions.tables import OptionTables  # noqa: PLC0415  # see the docstring
 
     plays = [play for _, playbook_plays in playbooks for play in playbook_plays]
     variables = LazyVariables(project, plays)
@@ -235,7 +235,7 @@ def hash_answer(answer: str, prompt: Mapping[str, Any]) -> str:
     import secrets  # noqa: PLC0415  # rarely needed, and slow to import
     import string  # noqa: PLC0415
 
-    from pyplay.templating.filters.passwords import password_hash  # noqa: PLC0415
+    from pyplay.language.templating.filters.passwords import password_hash  # noqa: PLC0415
 
     alphabet = string.ascii_letters + string.digits
     salt = prompt.get("salt") or "".join(secrets.choice(alphabet) for _ in range(int(prompt.get("salt_size") or 8)))

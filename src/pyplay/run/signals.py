@@ -9,7 +9,7 @@ import time
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
-from pyplay.contract.interrupts import UNINTERRUPTED
+from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator

@@ -9,26 +9,26 @@ import shlex
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.registry import find_action
-from pyplay.config.settings import load_settings
-from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.open import Connector
-from pyplay.content.collection_finder import Collections
-from pyplay.diagnostics.errors import OptionsError, PlaybookError
-from pyplay.playbook.builtin import RAW_OPTIONS, takes_command_line
-from pyplay.shipping.build import ModuleBuilder
-from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.result import parse_result
-from pyplay.shipping.search import ModuleSearch
-from pyplay.source.decoding import decode_utf8
-from pyplay.source.splitter import parse_kv
-from pyplay.source.text import Trusted
+from pyplay.base.config.settings import load_settings
+from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.base.source.decoding import decode_utf8
+from pyplay.base.source.splitter import parse_kv
+from pyplay.base.source.text import Trusted
+from pyplay.language.collections.finder import Collections
+from pyplay.language.playbook.builtin import RAW_OPTIONS, takes_command_line
+from pyplay.tasks.actions.registry import find_action
+from pyplay.transport.connection.base import ConnectionOptions
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.shipping.build import ModuleBuilder
+from pyplay.transport.shipping.client import RunnerClient
+from pyplay.transport.shipping.result import parse_result
+from pyplay.transport.shipping.search import ModuleSearch
 
 if TYPE_CHECKING:
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.run.request import RunRequest
-    from pyplay.shipping.build import BuiltModule
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.transport.shipping.build import BuiltModule
 
 _SHEBANG = b"#!/usr/bin/env python3\n"
 _LOCALHOST = "localhost"

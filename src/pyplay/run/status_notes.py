@@ -7,19 +7,19 @@ import os
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.history.findings import DRIFT, ERROR, EXPECTS, MOVED, PROBE, SELECTS, STACK, Finding
-from pyplay.history.identity import source_identity
-from pyplay.history.origin import digest, playbook_identity
-from pyplay.history.rows import MOVE_SEPARATOR
-from pyplay.inventory.patterns import names_within
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.inventory.patterns import names_within
+from pyplay.run.history.findings import DRIFT, ERROR, EXPECTS, MOVED, PROBE, SELECTS, STACK, Finding
+from pyplay.run.history.identity import source_identity
+from pyplay.run.history.origin import digest, playbook_identity
+from pyplay.run.history.rows import MOVE_SEPARATOR
 from pyplay.run.stack_names import playbooks_of_stack, renamed_playbooks
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.history.rows import Playbook
     from pyplay.ledger.moves import Move
+    from pyplay.run.history.rows import Playbook
     from pyplay.run.project import Project
 
 

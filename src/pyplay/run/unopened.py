@@ -6,14 +6,14 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.config.settings import SETTINGS, Settings
-from pyplay.config.settings_load import read_settings
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.history.database import database_path
-from pyplay.inventory.model import Inventory
+from pyplay.base.config.settings import SETTINGS, Settings
+from pyplay.base.config.settings_load import read_settings
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.state import state_directory
+from pyplay.language.inventory.model import Inventory
+from pyplay.run.history.database import database_path
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
-from pyplay.source.state import state_directory
 
 if TYPE_CHECKING:
     from pyplay.run.console import Console

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.startup.fork_safety import cached_property
+from pyplay.base.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.variables.manager import VariableManager
     from pyplay.run.project import Project
-    from pyplay.templating.templar import Templar
-    from pyplay.variables.manager import VariableManager
 
 
 class LazyVariables:
@@ -54,7 +54,7 @@ def preload_vars_plugins(project: Project, plays: Sequence[Play]) -> None:
 
     Raises AuthorError.
     """
-    from pyplay.engine.render import Renderer  # noqa: PLC0415  # only if there are plugins
+    from pyplay.scheduler.render import Renderer  # noqa: PLC0415  # only if there are plugins
 
     variables = project.new_variables(plays)
     for play in plays:  # for the other hosts, the plugins run once they are known

@@ -5,21 +5,21 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import NO_JOB_KEY, ActionCall
-from pyplay.actions.registry import action_of
-from pyplay.contract import outcome
-from pyplay.contract.messages import JobReport
-from pyplay.diagnostics.errors import BecomeError
+from pyplay.base.diagnostics.errors import BecomeError
+from pyplay.tasks.actions.base import NO_JOB_KEY, ActionCall
+from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.background import JOB_START_SECONDS, start_job, wait_for_job
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.messages import JobReport
 from pyplay.tasks.predictions import LACKS, unpredictable_message
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
-    from pyplay.contract.messages import JobState
-    from pyplay.source.shapes import Result
+    from pyplay.base.source.shapes import Result
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.contract.messages import JobState
 
 
 class ActionRunner:

@@ -6,13 +6,13 @@ import asyncio
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.contract.messages import Activity
+from pyplay.tasks.contract.messages import Activity
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
-    from pyplay.contract.messages import ActivityKind
-    from pyplay.shipping.call_status import CallStatus
+    from pyplay.tasks.contract.messages import ActivityKind
+    from pyplay.transport.shipping.call_status import CallStatus
 
 INTERVAL = 0.25
 """Seconds between two looks at a call. A call that ends sooner reports nothing."""

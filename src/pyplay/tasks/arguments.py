@@ -5,25 +5,25 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.builtin import is_builtin, resolve_action, takes_free_form
-from pyplay.source.read_log import logged
-from pyplay.source.reads import OPTION_KEYWORDS
-from pyplay.source.shapes import is_map
-from pyplay.source.splitter import parse_kv
-from pyplay.source.text import Computed, origin_of
-from pyplay.source.vault import VaultText
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source.read_log import logged
+from pyplay.base.source.reads import OPTION_KEYWORDS
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.splitter import parse_kv
+from pyplay.base.source.text import Computed, origin_of
+from pyplay.base.source.vault import VaultText
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.builtin import is_builtin, resolve_action, takes_free_form
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.own_variables import for_variable
+from pyplay.language.variables.trust import render_with_trust, resolve_tracking_data
 from pyplay.tasks.module_defaults import defaults_of
-from pyplay.templating.omit import OMIT
-from pyplay.templating.own_variables import for_variable
-from pyplay.variables.trust import render_with_trust, resolve_tracking_data
 
 if TYPE_CHECKING:
-    from pyplay.playbook.model import Task
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.templating.templar import Templar
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.transport.shipping.search import ModuleSearch
 
 RAW = "_raw_params"
 

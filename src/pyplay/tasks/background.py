@@ -7,21 +7,21 @@ import os
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.messages import JobState
-from pyplay.contract.values import number, resolve_keyword, variable
-from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.omit import OMIT
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.language.templating.omit import OMIT
+from pyplay.tasks.contract.messages import JobState
+from pyplay.tasks.contract.values import number, resolve_keyword, variable
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
-    from pyplay.actions.base import Remote
-    from pyplay.config.settings import Settings
-    from pyplay.playbook.model import Task
-    from pyplay.shipping.client import AsyncJob
-    from pyplay.source.shapes import Result
-    from pyplay.templating.templar import Templar
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.shapes import Result
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.tasks.actions.base import Remote
+    from pyplay.transport.shipping.client import AsyncJob
 
 
 _GRACE_SECONDS = 5.0  # how long the host may take to answer the last poll
@@ -46,7 +46,7 @@ class Background:
         """Return a new job with a unique id."""
         import secrets  # noqa: PLC0415  # imported late, because many runs never need it
 
-        from pyplay.shipping.client import AsyncJob  # noqa: PLC0415
+        from pyplay.transport.shipping.client import AsyncJob  # noqa: PLC0415
 
         return AsyncJob(f"j{secrets.randbelow(10**12):012d}.{os.getpid()}", self.seconds, self.directory)
 

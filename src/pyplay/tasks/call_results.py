@@ -5,27 +5,27 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.hints import add_become_hint
-from pyplay.diagnostics.errors import RunnerError
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.fact_rules import FactRule, third_party_rule
-from pyplay.shipping.quota import cost_of
-from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
-from pyplay.shipping.sanitizer import limit_facts
-from pyplay.source.shapes import is_map
-from pyplay.source.text import may_be_evaluated
+from pyplay.base.diagnostics.errors import RunnerError
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.text import may_be_evaluated
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_secrets import learn_from_result
+from pyplay.tasks.contract.hints import add_become_hint
+from pyplay.transport.shipping.fact_rules import FactRule, third_party_rule
+from pyplay.transport.shipping.quota import cost_of
+from pyplay.transport.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
+from pyplay.transport.shipping.sanitizer import limit_facts
 
 if TYPE_CHECKING:
-    from pyplay.shipping.build import BuiltModule
-    from pyplay.shipping.interpreter import Interpreter
-    from pyplay.shipping.quota import Quota
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.tasks.context import RemoteRequest
     from pyplay.tasks.evaluate import Evaluator
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.transport.shipping.build import BuiltModule
+    from pyplay.transport.shipping.interpreter import Interpreter
+    from pyplay.transport.shipping.quota import Quota
 
 _MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
 

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.shapes import is_list
 from pyplay.remote.module_utils.no_log import logins_in, texts_in
-from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.source.shapes import ModuleOptions, Result
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.templating.secrets import SecretTexts
 
 _MAX_SECRETS = 5000
 _MIN_TOKEN = 20

@@ -8,29 +8,29 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.shipping.quota import Quota
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 from pyplay.tasks.hosts.container_settings import EngineSettings
 from pyplay.tasks.hosts.destinations import Destinations
 from pyplay.tasks.keywords import needs_value_check
 from pyplay.tasks.predictions import Predictions
+from pyplay.transport.shipping.quota import Quota
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
-    from pyplay.actions.base import Prompter, Remote
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, TaskResult
-    from pyplay.diagnostics.errors import HostUnreachable
-    from pyplay.playbook.model import Play, Task
-    from pyplay.shipping.call_status import CallStatus
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.errors import HostUnreachable
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.tasks.actions.base import Prompter, Remote
     from pyplay.tasks.background import Background
+    from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, TaskResult
     from pyplay.tasks.evaluate import Evaluator
     from pyplay.tasks.gate import Gate
-    from pyplay.templating.templar import Templar
+    from pyplay.transport.shipping.call_status import CallStatus
+    from pyplay.transport.shipping.search import ModuleSearch
 
 
 class TaskVariables(Protocol):

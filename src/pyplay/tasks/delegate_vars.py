@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.text import Trusted
+from pyplay.base.source.text import Trusted
 
 if TYPE_CHECKING:
     from collections.abc import Collection

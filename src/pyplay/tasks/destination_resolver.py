@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.source.blocking import without_blocking
-from pyplay.source.text import origin_of
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source.blocking import without_blocking
+from pyplay.base.source.text import origin_of
+from pyplay.language.templating.syntax import is_template
+from pyplay.tasks.contract.values import variable
 from pyplay.tasks.hosts import option_sources
 from pyplay.tasks.hosts.option_sources import RoutePlugins, defined_names
 from pyplay.tasks.keywords import environment_of
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.shipping.build import BuiltModule
+    from pyplay.language.templating.templar import Templar
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.connection_options import Destination, OptionReader
-    from pyplay.templating.templar import Templar
+    from pyplay.transport.shipping.build import BuiltModule
 
 _OPEN_FILES = "ansible_python_module_rlimit_nofile"
 
@@ -95,7 +95,7 @@ class DestinationResolver:
             if text and text not in secrets:
                 secrets.add(text)
         if environment := environment_of(request.templar, request.task):
-            from pyplay.shipping.interpreter import under_environment  # noqa: PLC0415
+            from pyplay.transport.shipping.interpreter import under_environment  # noqa: PLC0415
 
             if (interpreter := under_environment(destination.interpreter, environment)) != destination.interpreter:
                 destination = replace(destination, interpreter=interpreter)

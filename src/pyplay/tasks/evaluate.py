@@ -17,11 +17,11 @@ import functools
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.source.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
-from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.effects import effects_of
-from pyplay.templating.marks import is_lazy
-from pyplay.templating.watch import RenderWatch
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
+from pyplay.language.templating.effects import effects_of
+from pyplay.language.templating.marks import is_lazy
+from pyplay.language.templating.watch import RenderWatch
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

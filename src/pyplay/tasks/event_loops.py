@@ -9,7 +9,7 @@ import asyncio
 import sys
 import weakref
 
-from pyplay.templating.marks import TASK_STATE
+from pyplay.language.templating.marks import TASK_STATE
 
 
 class _Lease:

@@ -8,22 +8,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.values import variable
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.combining import add_vars
+from pyplay.base.source.combining import add_vars
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.scope import MISSING, unwrapped
+from pyplay.language.variables.magic import may_be_injected
+from pyplay.language.variables.scope import VariableScope
+from pyplay.language.variables.store import UNEXPECTED_PREFIX, new_layer, strip_fact_prefixes
+from pyplay.tasks.contract.values import variable
 from pyplay.tasks.projections import TASK, projections
-from pyplay.templating.scope import MISSING, unwrapped
-from pyplay.variables.magic import may_be_injected
-from pyplay.variables.scope import VariableScope
-from pyplay.variables.store import UNEXPECTED_PREFIX, new_layer, strip_fact_prefixes
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import Result, Variables
-    from pyplay.templating.scope import Scope
-    from pyplay.templating.templar import Templar
+    from pyplay.base.source.shapes import Result, Variables
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.scope import Scope
+    from pyplay.language.templating.templar import Templar
 
 CACHEABLE = "_ansible_facts_cacheable"
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.messages import Round
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.keywords import notifications_of
 from pyplay.tasks.task_run import NO_GATE, TaskGate
@@ -14,8 +14,8 @@ from pyplay.tasks.task_run import NO_GATE, TaskGate
 if TYPE_CHECKING:
     from collections.abc import Container, Mapping
 
-    from pyplay.contract.loop_progress import LoopProgress
-    from pyplay.contract.messages import ItemResult
+    from pyplay.tasks.contract.loop_progress import LoopProgress
+    from pyplay.tasks.contract.messages import ItemResult
     from pyplay.tasks.loops import Loop
     from pyplay.tasks.task_run import Outcomes, TaskRun
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from pyplay.shipping.build import BuiltModule
-    from pyplay.shipping.client import RunnerClient
-    from pyplay.shipping.module_call import ModuleCall
-    from pyplay.shipping.result import CallResult
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.tasks.hosts.connection_options import Destination
+    from pyplay.transport.shipping.build import BuiltModule
+    from pyplay.transport.shipping.client import RunnerClient
+    from pyplay.transport.shipping.module_call import ModuleCall
+    from pyplay.transport.shipping.result import CallResult
 
 
 class Gate:

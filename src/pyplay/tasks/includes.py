@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract import outcome
-from pyplay.contract.messages import IncludeCall
-from pyplay.playbook.model import TaskKind
-from pyplay.source import inputs
+from pyplay.base.source import inputs
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.lookups.search import candidates
 from pyplay.tasks.arguments import render_apply, render_arguments
-from pyplay.templating.lookups.search import candidates
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.messages import IncludeCall
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.tasks.context import TaskContext
-    from pyplay.templating.templar import Templar
 
 INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 

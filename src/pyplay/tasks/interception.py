@@ -6,24 +6,24 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import ObservedRemote, Remote
+from pyplay.tasks.actions.base import ObservedRemote, Remote
 from pyplay.tasks.parts import PREFETCHED, CallMiddleware, FindUnchanged, RemoteCall, chain
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.actions.base import Action
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.connection.peer import Peer
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.shipping.build import BuiltModule
-    from pyplay.shipping.quota import Quota
-    from pyplay.shipping.result import CallResult
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.actions.base import Action
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.remote import Device, TaskRemote
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.transport.connection.peer import Peer
+    from pyplay.transport.shipping.build import BuiltModule
+    from pyplay.transport.shipping.quota import Quota
+    from pyplay.transport.shipping.result import CallResult
 
 
 class InterceptedRemote:

@@ -5,15 +5,15 @@ from __future__ import annotations
 import traceback
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import REQUEST_KEY
-from pyplay.contract import outcome
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.tasks.actions.base import REQUEST_KEY
+from pyplay.tasks.contract import outcome
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.contract.messages import IncludeCall, TaskResult
-    from pyplay.source.shapes import Result
+    from pyplay.base.source.shapes import Result
+    from pyplay.tasks.contract.messages import IncludeCall, TaskResult
 
 
 @dataclass(slots=True)

@@ -7,17 +7,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.messages import ItemResult
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.call_status import CallState
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.tasks.contract.messages import ItemResult
+from pyplay.transport.shipping.call_status import CallState
 
 if TYPE_CHECKING:
-    from pyplay.playbook.model import Task
-    from pyplay.shipping.call_status import CallStatus
-    from pyplay.source.shapes import Variables
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.playbook.model import Task
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_outcome import ItemOutcome
+    from pyplay.transport.shipping.call_status import CallStatus
 
 
 @dataclass(slots=True, eq=False)

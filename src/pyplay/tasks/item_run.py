@@ -10,17 +10,18 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, Any, final
 
-from pyplay.actions.base import NO_LOG_KEY, REQUEST_KEY, ActionCall, ActionFailed, ActionRefused
-from pyplay.contract import outcome
-from pyplay.contract.values import add_notices, author_failure, explain, variable
-from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.reads import check_user_written
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.reads import check_user_written
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.action_runner import ActionRunner
+from pyplay.tasks.actions.base import NO_LOG_KEY, REQUEST_KEY, ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.arguments import module_defaults, render_action_name, render_arguments
 from pyplay.tasks.background import background_of
 from pyplay.tasks.context import RemoteRequest
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.values import add_notices, author_failure, explain, variable
 from pyplay.tasks.deadline import DEADLINE
 from pyplay.tasks.delegate_vars import delegate_connection_vars, delegated_vars
 from pyplay.tasks.hosts.become_options import may_have_unknown_become
@@ -45,20 +46,19 @@ from pyplay.tasks.keywords import (
 from pyplay.tasks.parts import NO_PARTS, ActionOptions, ItemParts, RunItem, chain
 from pyplay.tasks.projections import TASK
 from pyplay.tasks.touched import touched_by
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.config.settings import Settings
-    from pyplay.playbook.model import Play, Task
-    from pyplay.shipping.call_status import CallStatus
-    from pyplay.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.gate import Gate
     from pyplay.tasks.loop_state import LoopState
-    from pyplay.templating.templar import Templar
+    from pyplay.transport.shipping.call_status import CallStatus
 
 
 @final

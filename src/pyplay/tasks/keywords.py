@@ -7,24 +7,24 @@ from collections.abc import Mapping
 from types import NoneType
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.contract.values import KEYWORD_ERROR_PREFIX, number, resolve_keyword, truth
-from pyplay.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.fields import READERS, BadValueError
-from pyplay.playbook.keywords import DESTINATION, TASK, Takes, keywords_of
-from pyplay.source.read_log import logged
-from pyplay.source.shapes import is_scope_name
-from pyplay.source.text import Trusted, origin_of
-from pyplay.startup.dataclass import dataclass, replace
-from pyplay.templating.omit import OMIT
-from pyplay.templating.syntax import is_template
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.read_log import logged
+from pyplay.base.source.shapes import is_scope_name
+from pyplay.base.source.text import Trusted, origin_of
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.fields import READERS, BadValueError
+from pyplay.language.playbook.keywords import DESTINATION, TASK, Takes, keywords_of
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.syntax import is_template
+from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, resolve_keyword, truth
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.playbook.model import Task
-    from pyplay.templating.templar import Templar
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
 
 _DEBUGGER_VALUES = ("always", "never", "on_failed", "on_unreachable", "on_skipped")
 _DEFAULT_RETRIES = 3

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Self
 
-from pyplay.contract.messages import OutputLines
+from pyplay.tasks.contract.messages import OutputLines
 
 if TYPE_CHECKING:
     from collections.abc import Callable

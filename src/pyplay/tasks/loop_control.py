@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.values import explain
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.shipping.sanitizer import NOTICE_KEYS, normalize_notices
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.templating.omit import OMIT
+from pyplay.tasks.contract.values import explain
 from pyplay.tasks.keywords import first_false
 from pyplay.tasks.projections import TASK
-from pyplay.templating.omit import OMIT
+from pyplay.transport.shipping.sanitizer import NOTICE_KEYS, normalize_notices
 
 if TYPE_CHECKING:
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import Result, ResultView, Variables
+    from pyplay.base.source.shapes import Result, ResultView, Variables
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.loops import Loop
     from pyplay.tasks.parts import Conditions
-    from pyplay.templating.templar import Templar
 
 _LOOP_OVERRIDES = frozenset({"msg", "rc"})
 """Result keys that a loop variable of the same name replaces. Source: observed with ansible-core 2.21."""

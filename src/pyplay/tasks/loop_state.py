@@ -6,19 +6,19 @@ from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract import outcome
-from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.tasks.contract import outcome
 from pyplay.tasks.facts import FactStore, facts_as_variables, overruled_facts
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.projections import TASK, projections, task_variable
 
 if TYPE_CHECKING:
-    from pyplay.actions.base import ActionCall
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import Result
+    from pyplay.base.source.shapes import Result
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.unknowns.value import Unknown
+    from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.context import TaskContext
-    from pyplay.templating.unknowns.value import Unknown
 
 
 @dataclass(slots=True)

@@ -8,34 +8,34 @@ from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.contract.loop_progress import digest
-from pyplay.contract.values import number, resolve_keyword, truth
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
-from pyplay.playbook.model import LoopControl
-from pyplay.source import limits
-from pyplay.source.prefixes import short_name
-from pyplay.source.read_log import logged
-from pyplay.source.reads import is_data
-from pyplay.source.shapes import is_list
-from pyplay.source.text import SourceMap, TemplateKey, origin_of
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source import limits
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.read_log import logged
+from pyplay.base.source.reads import is_data
+from pyplay.base.source.shapes import is_list
+from pyplay.base.source.text import SourceMap, TemplateKey, origin_of
+from pyplay.language.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
+from pyplay.language.playbook.model import LoopControl
+from pyplay.language.templating import field_reads
+from pyplay.language.templating.atoms import Placeholder
+from pyplay.language.templating.effects import effects_by_name
+from pyplay.language.templating.filters.errors import FilterError
+from pyplay.language.templating.lazy import LazyMap
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.syntax import has_template
+from pyplay.language.variables.trust import run_tracking_data
 from pyplay.tasks.arguments import sets_variables_from_mapping
-from pyplay.templating import field_reads
-from pyplay.templating.atoms import Placeholder
-from pyplay.templating.effects import effects_by_name
-from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.lazy import LazyMap
-from pyplay.templating.omit import OMIT
-from pyplay.templating.scope import MISSING
-from pyplay.templating.syntax import has_template
-from pyplay.variables.trust import run_tracking_data
+from pyplay.tasks.contract.loop_progress import digest
+from pyplay.tasks.contract.values import number, resolve_keyword, truth
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.playbook.model import Task
-    from pyplay.templating.templar import Templar
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
 
 _MAX_LITERAL_LENGTH = 200_000  # Python's parser takes up to 500 bytes per character, and other hosts wait for it
 _JSON_CONSTANTS = {"true": True, "false": False, "null": None}
@@ -236,7 +236,7 @@ def _parse_literal(text: str) -> list[Any] | dict[Any, Any] | None:
     if text[:1] not in ("[", "{") or len(text) > _MAX_LITERAL_LENGTH:
         return None
 
-    from pyplay.templating.filters.bounds import check_bounds  # noqa: PLC0415  # rarely needed
+    from pyplay.language.templating.filters.bounds import check_bounds  # noqa: PLC0415  # rarely needed
 
     try:
         value = ast.literal_eval(_JsonConstants().visit(ast.parse(text, mode="eval")))

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.tasks.call_secrets import learn_from_arguments
 
 if TYPE_CHECKING:
-    from pyplay.shipping.build import BuiltModule
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.connection_options import Destination
+    from pyplay.transport.shipping.build import BuiltModule
 
 _USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
 

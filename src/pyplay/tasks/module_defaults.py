@@ -10,17 +10,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.playbook.builtin import is_builtin
-from pyplay.source.prefixes import OVERRIDE_PREFIX
-from pyplay.source.text import origin_of
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source.prefixes import OVERRIDE_PREFIX
+from pyplay.base.source.text import origin_of
+from pyplay.language.playbook.builtin import is_builtin
 
 if TYPE_CHECKING:
     from collections.abc import Container
 
-    from pyplay.playbook.model import Task
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.templating.templar import Templar
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.transport.shipping.search import ModuleSearch
 
 GROUP = "group/"
 

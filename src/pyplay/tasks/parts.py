@@ -10,19 +10,19 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple, ParamSpec, TypeAlias, TypeVar
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 from pyplay.tasks.keywords import FalseCondition, first_false
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
     from typing import Concatenate
 
-    from pyplay.actions.base import ActionCall
-    from pyplay.source.shapes import ModuleOptions, Result, ResultView
+    from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.templating.unknowns.value import Unknown
+    from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.background import Background
     from pyplay.tasks.remote import TaskRemote
-    from pyplay.templating.templar import Templar
-    from pyplay.templating.unknowns.value import Unknown
 
 P = ParamSpec("P")
 T = TypeVar("T")

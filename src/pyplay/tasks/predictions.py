@@ -11,11 +11,11 @@ import posixpath
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playbook.action_table import ActionTraits, traits_of
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.language.playbook.action_table import ActionTraits, traits_of
 
 if TYPE_CHECKING:
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.base.source.shapes import ModuleOptions, Result
 
 LACKS = "_lacks"
 """The key of a failed check-mode result that names the missing object: [kind, name]."""

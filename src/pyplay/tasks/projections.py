@@ -17,16 +17,16 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.contract import outcome
-from pyplay.contract.values import explain
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import Trusted, origin_of
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import Trusted, origin_of
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.values import explain
 
 if TYPE_CHECKING:
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import Result
-    from pyplay.templating.templar import Templar
+    from pyplay.base.source.shapes import Result
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
 
 TASK = "_task"
 _TASK_WORD = re.compile(r"\b_task\b")

@@ -14,22 +14,22 @@ import shlex
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.connection.base import DEFAULT_SHELL, Completed
-from pyplay.connection.become.start import END_PREFIX, NotStarted, start_program
-from pyplay.connection.kinds import LOGIN_KINDS
-from pyplay.connection.shells import exports, run_input_until
-from pyplay.diagnostics.errors import PyplayError, RunnerError
-from pyplay.shipping.session import MAX_OUTPUT
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import PyplayError, RunnerError
+from pyplay.transport.connection.base import DEFAULT_SHELL, Completed
+from pyplay.transport.connection.become.start import END_PREFIX, NotStarted, start_program
+from pyplay.transport.connection.kinds import LOGIN_KINDS
+from pyplay.transport.connection.shells import exports, run_input_until
+from pyplay.transport.shipping.session import MAX_OUTPUT
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
-    from pyplay.connection.base import Connection
-    from pyplay.connection.become.start import StartedProgram
-    from pyplay.shipping.quota import Quota
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.live_output import LineStream, LiveOutput
+    from pyplay.transport.connection.base import Connection
+    from pyplay.transport.connection.become.start import StartedProgram
+    from pyplay.transport.shipping.quota import Quota
 
 _CHUNK = 1 << 16
 _EXIT_SECONDS = 1.0  # for the outer shell to exit after its report

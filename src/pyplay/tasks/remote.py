@@ -12,43 +12,43 @@ import asyncio
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from pyplay.connection.base import DEFAULT_SHELL, CommandConnection, Completed
-from pyplay.connection.kinds import DEVICE_ACTIONS
-from pyplay.connection.peer import Peer, host_key_of
-from pyplay.diagnostics.errors import AuthorError, PyplayError, RunnerEnded, RunnerError
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.call_status import CallState, CallStatus
-from pyplay.shipping.quota import cost_of
-from pyplay.shipping.sanitizer import add_deprecators
-from pyplay.source.blocking import refuse_ahead
-from pyplay.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, PyplayError, RunnerEnded, RunnerError
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.base.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_become
 from pyplay.tasks.call_secrets import learn_url_logins
 from pyplay.tasks.destination_resolver import DestinationResolver
 from pyplay.tasks.hosts.departures import blocking_users
 from pyplay.tasks.hosts.option_sources import RoutePlugins
 from pyplay.tasks.module_arguments import arguments_for_host, for_json, internal_arguments
+from pyplay.transport.connection.base import DEFAULT_SHELL, CommandConnection, Completed
+from pyplay.transport.connection.kinds import DEVICE_ACTIONS
+from pyplay.transport.connection.peer import Peer, host_key_of
+from pyplay.transport.shipping.call_status import CallState, CallStatus
+from pyplay.transport.shipping.quota import cost_of
+from pyplay.transport.shipping.sanitizer import add_deprecators
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from contextlib import AbstractAsyncContextManager, AbstractContextManager
 
-    from pyplay.actions.base import Action, ActionCall
-    from pyplay.connection.base import BecomeOptions, Connection, ConnectionOptions
-    from pyplay.content.collection_finder import ResolvedPlugin
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
+    from pyplay.language.collections.finder import ResolvedPlugin
     from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.shipping.build import BuiltModule, ModuleBuilder
-    from pyplay.shipping.client import RunnerClient
-    from pyplay.shipping.quota import Quota
-    from pyplay.shipping.result import CallResult
-    from pyplay.shipping.search import ModuleFile
-    from pyplay.source.shapes import JsonObject, ModuleOptions, Result
+    from pyplay.tasks.actions.base import Action, ActionCall
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import Destination, OptionReader
     from pyplay.tasks.live_output import LiveOutput
+    from pyplay.transport.connection.base import BecomeOptions, Connection, ConnectionOptions
+    from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.transport.shipping.client import RunnerClient
+    from pyplay.transport.shipping.quota import Quota
+    from pyplay.transport.shipping.result import CallResult
+    from pyplay.transport.shipping.search import ModuleFile
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
 
@@ -374,7 +374,7 @@ class TaskRemote:
             live, shell = self._live_output(), executable or named_shell(destination)
             environment = self._resolver.environment if with_environment else {}
             if destination.connection.plugin is not None:
-                from pyplay.connection.shells import exports, with_arguments  # noqa: PLC0415
+                from pyplay.transport.connection.shells import exports, with_arguments  # noqa: PLC0415
 
                 argv = with_arguments(shell or DEFAULT_SHELL, "-c", exports(environment) + command)
                 done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)

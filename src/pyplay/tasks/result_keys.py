@@ -15,17 +15,17 @@ from contextlib import suppress
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from pyplay.actions.registry import ACTIONS
-from pyplay.actions.tables import action_path
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.search import ModuleSearch, builtin_directory
-from pyplay.source import inputs
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.tasks.actions.registry import ACTIONS
+from pyplay.tasks.actions.tables import action_path
+from pyplay.transport.shipping.search import ModuleSearch, builtin_directory
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
 
 _COMMON = frozenset({
     "changed", "failed", "skipped", "unreachable", "exception", "attempts", "diff", "warnings", "deprecations",

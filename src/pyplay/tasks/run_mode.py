@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.language.templating.read_hook import read_plainly
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-from pyplay.templating.read_hook import read_plainly
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.contract.messages import Round, TaskResult
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.read_hook import Call
     from pyplay.tasks.context import TaskContext
-    from pyplay.templating.read_hook import Call
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 
 class RunnableTask(Protocol):

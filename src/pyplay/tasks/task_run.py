@@ -12,14 +12,16 @@ from functools import partial
 from time import time
 from typing import TYPE_CHECKING, Any, TypeAlias, final
 
-from pyplay.contract import outcome
-from pyplay.contract.messages import Activity, LoopStart, TaskResult
-from pyplay.contract.values import add_notices, author_failure, number
-from pyplay.diagnostics.errors import AuthorError, RunnerError
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.quota import ITEM_COST
-from pyplay.source.blocking import BlockingLookup, without_blocking
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, RunnerError
+from pyplay.base.source.blocking import BlockingLookup, without_blocking
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.marks import TASK_STATE
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.syntax import is_template
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.messages import Activity, LoopStart, TaskResult
+from pyplay.tasks.contract.values import add_notices, author_failure, number
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.includes import INCLUDES
 from pyplay.tasks.item_outcome import ItemOutcome, merge_outcomes, touched_resources, unexpected_failure, with_requests
@@ -31,17 +33,15 @@ from pyplay.tasks.loop_state import LoopState
 from pyplay.tasks.loops import Loop, evaluate_loop, has_loop
 from pyplay.tasks.parts import KNOWN, Conditions
 from pyplay.tasks.projections import TASK, project, projections, reads_own_result, task_variable
-from pyplay.templating.marks import TASK_STATE
-from pyplay.templating.omit import OMIT
-from pyplay.templating.syntax import is_template
+from pyplay.transport.shipping.quota import ITEM_COST
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
 
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import Result, Variables
+    from pyplay.base.source.shapes import Result, Variables
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.tasks.context import TaskContext
-    from pyplay.templating.templar import Templar
 
 
 Outcomes: TypeAlias = "AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]"

@@ -13,14 +13,14 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.language.templating.watch import rendering_at, too_slow
 from pyplay.tasks.event_loops import provide_event_loops
-from pyplay.templating.watch import rendering_at, too_slow
 
 if TYPE_CHECKING:
     from collections.abc import Callable
     from concurrent.futures import Future
 
-    from pyplay.templating.watch import Rendering
+    from pyplay.language.templating.watch import Rendering
 
 T = TypeVar("T")
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.prefixes import short_name
-from pyplay.source.shapes import is_list
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from pyplay.source.shapes import ModuleOptions, ResultView
+    from pyplay.base.source.shapes import ModuleOptions, ResultView
 
 _OTHER_PACKAGE_MODULES = ("apk", "pacman", "pkgng", "yum", "zypper")
 

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
-from pyplay.config.catalogue import BASE_SETTINGS
-from pyplay.config.settings import SETTINGS, Settings, load_settings
+from pyplay.base.config.catalogue import BASE_SETTINGS
+from pyplay.base.config.settings import SETTINGS, Settings, load_settings
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.playbook.keywords import KEYWORDS
+from pyplay.language.playbook.keywords import KEYWORDS
 
 if TYPE_CHECKING:
     from command_line import CommandLine

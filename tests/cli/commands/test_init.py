@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 from starts import PYPLAY, run_command
 
-from pyplay.content.errors import ContentError
-from pyplay.content.starter import new_project
+from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.starter import new_project
 
 ROOT = Path(__file__).parents[3]
 

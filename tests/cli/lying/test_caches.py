@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from pyplay.base.source.json_cache import JsonCache
+from pyplay.base.source.name_facts import CHECKED
 from pyplay.plugins.api.inventory_cache import InventoryCache
-from pyplay.source.json_cache import JsonCache
-from pyplay.source.name_facts import CHECKED
 
 if TYPE_CHECKING:
     from pathlib import Path

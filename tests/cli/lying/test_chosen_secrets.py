@@ -9,7 +9,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from pyplay.templating.secrets import SecretTexts
+from pyplay.language.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
     from command_line import CommandLine, Done

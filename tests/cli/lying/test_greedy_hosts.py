@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.shipping.quota import VALUE_COST, cost_of
+from pyplay.transport.shipping.quota import VALUE_COST, cost_of
 
 if TYPE_CHECKING:
     from command_line import CommandLine

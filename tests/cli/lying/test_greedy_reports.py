@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from ledger_rows import KEY, ledger_at, report
 
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
 from pyplay.ledger.model import Key
 from pyplay.planning.record import recovery

@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from markupsafe import Markup
 
-from pyplay.config.settings import Settings
-from pyplay.engine.changes import MAX_GROUPS
-from pyplay.playbook.fields import _text
+from pyplay.base.config.settings import Settings
+from pyplay.base.source.reads import is_data, with_computed_name
+from pyplay.base.source.text import Trusted
+from pyplay.language.playbook.fields import _text
 from pyplay.remote.module_utils.options import ConversionError, to_dict
 from pyplay.report.diffs import diff_text
 from pyplay.report.display_options import ResultFormat
@@ -20,8 +21,7 @@ from pyplay.report.dump import dump
 from pyplay.report.masking import mask_value
 from pyplay.report.yaml_dump import dump_yaml
 from pyplay.run.retry_files import RetryFiles
-from pyplay.source.reads import is_data, with_computed_name
-from pyplay.source.text import Trusted
+from pyplay.scheduler.changes import MAX_GROUPS
 
 if TYPE_CHECKING:
     from pathlib import Path

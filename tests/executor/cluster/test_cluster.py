@@ -15,7 +15,7 @@ import pytest
 from clusters import play, redis_client, running, start_worker
 from waiting import shell_wait, wait_until
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 
 def test_hosts_go_to_their_zones_and_two_runs_share_the_cluster(run, cluster):

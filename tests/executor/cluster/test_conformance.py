@@ -12,7 +12,7 @@ from clusters import is_running
 from starts import PYPLAY
 from waiting import shell_wait, wait_until
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 PROJECT = {
     "password.sh": "#!/bin/sh\necho sesame\n",

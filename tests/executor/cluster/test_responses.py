@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from waiting import wait_until
 
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.executor.cluster.cipher import Cipher
 from pyplay.executor.cluster.responses import BATCH_BYTES, Request, Responses
 from pyplay.executor.cluster.sessions import Answers

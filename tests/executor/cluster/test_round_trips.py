@@ -7,7 +7,7 @@ import os
 import pytest
 from clusters import play, redis_client
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 pytestmark = pytest.mark.long
 MANY = range(150)

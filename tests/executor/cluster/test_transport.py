@@ -14,13 +14,13 @@ pytest.importorskip("celery", reason="the extra `cluster`, for Redis, is not ins
 import asyncssh
 from local_cluster import write_certificates
 
-from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.ssh.credentials import LocalCredentials
-from pyplay.diagnostics.errors import HostUnreachable, OptionsError
+from pyplay.base.diagnostics.errors import HostUnreachable, OptionsError
 from pyplay.executor.cluster.logins import LoginService
 from pyplay.executor.cluster.server import Server
 from pyplay.executor.frames import frame
+from pyplay.transport.connection.base import ConnectionOptions
+from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.ssh.credentials import LocalCredentials
 
 FILES = "ssl_ca_certs=a&ssl_certfile=b&ssl_keyfile=c"
 

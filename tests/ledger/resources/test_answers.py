@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from resource_cases import BUILDER, Machine
 
-from pyplay.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.declarations import Declaration, Declarations
 from pyplay.ledger.resources.entries import BadEntryError, resources_of

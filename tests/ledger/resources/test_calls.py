@@ -11,7 +11,7 @@ from resource_cases import BUILDER, CALLS, UNTRIED, Caller, Machine, call_of, ro
 
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.calls.protocol import observing_call
-from pyplay.shipping.search import builtin_directory
+from pyplay.transport.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
     from pyplay.planning.calls.examine import Finding

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger.resources.cloud import ById
 from pyplay.ledger.resources.declarations import Declarations, declaration_of
 

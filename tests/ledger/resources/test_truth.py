@@ -11,7 +11,7 @@ import yaml
 from hosts import LAB
 from resource_cases import CALLS, FOLDER, HOST, UNTRIED, Machine, Project, call_of, rows
 
-from pyplay.playbook.builtin import BUILTIN
+from pyplay.language.playbook.builtin import BUILTIN
 
 if TYPE_CHECKING:
     from pathlib import Path

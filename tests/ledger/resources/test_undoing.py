@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from resource_cases import CALLS, FOLDER, UNTRIED, Machine, Project, call_of, rows
 
-from pyplay.actions.tables import read_table
+from pyplay.tasks.actions.tables import read_table
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -57,18 +57,7 @@ def _load_core() -> Callable[[list[str]], None]:
 
 
 def _load_pyplay() -> Callable[[list[str]], None]:
-    for name in (
-        "actions",
-        "cli",
-        "connection",
-        "engine",
-        "inventory",
-        "report",
-        "shipping",
-        "templating",
-        "tasks",
-        "executor",
-    ):
+    for name in ("cli", "transport", "scheduler", "language", "report", "tasks", "executor"):
         for module in pkgutil.walk_packages(import_module(f"pyplay.{name}").__path__, f"pyplay.{name}."):
             if ".cluster" not in module.name:  # an extra
                 import_module(module.name)

@@ -8,7 +8,7 @@ from contextlib import closing
 
 import pytest
 
-from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.base.source.vault import VaultSecret, encrypt
 
 pytestmark = pytest.mark.long
 TEXT, PASSWORD = "name=app\nport=80\n", "hunter2-of-the-vault"

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.user_key import Key, ensure_key, find_key
 from pyplay.planning.file.archive import check_destination, read_archive, write_archive
-from pyplay.source.user_key import Key, ensure_key, find_key
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -9,14 +9,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyplay.diagnostics.model import Origin, Severity
+from pyplay.base.diagnostics.model import Origin, Severity
+from pyplay.base.source.text import Computed, SourceMap, Trusted
+from pyplay.base.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.codec import decode, encode
 from pyplay.planning.model.records import RECORDS
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
 from pyplay.planning.model.values import Pending
-from pyplay.source.text import Computed, SourceMap, Trusted
-from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
 
 KEYS = st.sampled_from(["$", "@", "()", "v", "a", 1, None, ("a", 1)])
 VALUES = st.recursive(

@@ -15,8 +15,8 @@ from guides import run_examples
 from ledger_rows import KEY, ledger_at
 from postgres import server
 
+from pyplay.base.source.vault import VaultSecret, encrypt
 from pyplay.ledger.locks import Locks, scope_lock
-from pyplay.source.vault import VaultSecret, encrypt
 
 DOCUMENT = Path(__file__).parents[3] / "docs/guides/ledger.md"
 SECRETS = """

@@ -18,7 +18,7 @@ PLAY = """
 # Runs pyplay, and has an accident in the first call of a method once the file is there.
 DRIVER = """
 import os, runpy, signal
-from pyplay.engine.results import Results
+from pyplay.scheduler.results import Results
 from pyplay.executor.frames import FrameReader
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.writer import Writer

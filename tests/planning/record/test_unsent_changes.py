@@ -13,12 +13,12 @@ from hosts import drive, embedded
 from ledger_rows import KEY, ledger_at, report
 from waiting import shell_wait, wait_until
 
-from pyplay.contract.executor import StoppedTask
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.model import Key
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
+from pyplay.tasks.contract.executor import StoppedTask
 from pyplay.tasks.lookahead.items import WINDOW
 
 INVENTORY = "-i", "fleet/inventory.ini"

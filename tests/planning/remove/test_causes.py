@@ -7,8 +7,8 @@ import json
 import pytest
 from prunes import apply, copy, write
 
+from pyplay.base.source.user_key import find_key
 from pyplay.planning.file.plan_file import read_proposal
-from pyplay.source.user_key import find_key
 
 pytestmark = pytest.mark.long
 

@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
+from pyplay.base.source.vault import VaultSecret, encrypt
 from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.remove.undo_module import outcome_of
 from pyplay.remote.module_utils.module import call
 from pyplay.remote.module_utils.undo import take_back
-from pyplay.source.vault import VaultSecret, encrypt
 
 
 def write(pyplay: Any, name: str, *tasks: Any, **keywords: Any) -> None:

@@ -6,18 +6,18 @@ import json
 
 import pytest
 
-from pyplay.actions.tables import builtin_table
+from pyplay.language.playbook.action_table import all_traits
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
 from pyplay.planning.model.values import Pending
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.plan_text import PlanText
-from pyplay.playbook.action_table import all_traits
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.report.diffs import diff_text
 from pyplay.report.output import Output
 from pyplay.report.secret_files import SecretFiles
-from pyplay.templating.secrets import SecretTexts
+from pyplay.tasks.actions.tables import builtin_table
 
 CHANGING = [row for row in all_traits() if (row.may_manage or row.runs_command) and builtin_table(row.name).options]
 SECRET_FOR_OTHER_REASONS = {

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.planning.model.steps import Step
 from pyplay.planning.render.contradictions import edited_lines
-from pyplay.templating.secrets import SecretTexts
 
 
 @pytest.mark.parametrize(

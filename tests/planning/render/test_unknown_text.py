@@ -6,8 +6,8 @@ import difflib
 
 import pytest
 
+from pyplay.language.templating.unknowns.value import AFTER_APPLY
 from pyplay.planning.render.unknown_text import without_unknown_deletions
-from pyplay.templating.unknowns.value import AFTER_APPLY
 
 
 @pytest.mark.parametrize(

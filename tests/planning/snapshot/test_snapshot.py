@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.templating.globs import matching_files
 from pyplay.planning.snapshot.recorder import MAX_FILE, Recorder
 from pyplay.planning.snapshot.replay import Replay
-from pyplay.startup.dataclass import replace
-from pyplay.templating.globs import matching_files
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -10,19 +10,19 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.config.settings import Settings, load_settings
-from pyplay.diagnostics.errors import TemplateError
+from pyplay.base.config.settings import Settings, load_settings
+from pyplay.base.diagnostics.errors import TemplateError
+from pyplay.base.source.text import Trusted
+from pyplay.language.templating.scope import MapScope
+from pyplay.language.templating.templar import Templar
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.standard import standard_environment
 from pyplay.plugins.loading.importer import shim_names
-from pyplay.source.text import Trusted
-from pyplay.templating.scope import MapScope
-from pyplay.templating.templar import Templar
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
 
 FILTER = """
     from __future__ import absolute_import, division, print_function

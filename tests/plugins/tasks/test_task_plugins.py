@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.source.reads import SetBy, who_may_set_plugin_option
+from pyplay.base.source.reads import SetBy, who_may_set_plugin_option
 
 if TYPE_CHECKING:
     from command_line import CommandLine

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from pyplay.contract.events import HostStats, PlayStart
-from pyplay.contract.messages import ItemResult, TaskResult
-from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.reporters.json_document import JsonReporter
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import HostStats, PlayStart
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 
 def document(*, custom: bool = False, indent: int = 4, **output: Any) -> Any:

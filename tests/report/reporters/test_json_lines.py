@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 
-from pyplay.contract.events import HostStats, PlayStart
-from pyplay.contract.messages import TaskResult
-from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.reporters.json_lines import JsonLinesReporter
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import HostStats, PlayStart
+from pyplay.tasks.contract.messages import TaskResult
 
 
 def test_each_event_is_a_line() -> None:

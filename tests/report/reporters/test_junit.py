@@ -7,11 +7,11 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from pyplay.contract.events import PlayStart
-from pyplay.contract.messages import TaskResult
-from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.reporters.junit import JunitOptions, JunitReporter
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import PlayStart
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from pathlib import Path

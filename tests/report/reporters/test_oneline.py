@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from pyplay.contract.messages import TaskResult
-from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.reporters.oneline import OneLineReporter
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.messages import TaskResult
 
 
 def result(value: dict[str, Any], **more: Any) -> TaskResult:

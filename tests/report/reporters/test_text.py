@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from pyplay.contract.events import HostStats, PlayStart
-from pyplay.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
-from pyplay.engine.announcer import Announcer
 from pyplay.report.display_options import OutputOptions, ResultFormat
 from pyplay.report.output import Output
 from pyplay.report.reporters.text import TextReporter
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import HostStats, PlayStart
+from pyplay.tasks.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
 
 
 def reporter(look: OutputOptions = OutputOptions(), **options: Any) -> tuple[Announcer, list[str], list[str]]:  # noqa: B008  # frozen

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.reporters.timing import TimerReporter
+from pyplay.scheduler.announcer import Announcer
 
 
 @pytest.mark.parametrize(

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from pyplay.contract.events import TaskStart
-from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.reporters.timing import ProfileOptions, ProfileRolesReporter, ProfileTasksReporter, Stopwatch
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.events import TaskStart
 
 TASKS = [
     TaskStart(name="r : one", id=1, role="r", action="command"),

@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.messages import TaskResult
-from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.reporters.tree import TreeReporter
+from pyplay.scheduler.announcer import Announcer
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from loading import plain_loader
 
-from pyplay.actions.tables import OptionTables
-from pyplay.config.options import RunOptions
-from pyplay.config.settings import Settings
+from pyplay.base.config.options import RunOptions
+from pyplay.base.config.settings import Settings
+from pyplay.base.source.diagnostic_text import render_text
 from pyplay.run.checks.plays import EarlyCheck
-from pyplay.shipping.search import ModuleSearch
-from pyplay.source.diagnostic_text import render_text
+from pyplay.tasks.actions.tables import OptionTables
+from pyplay.transport.shipping.search import ModuleSearch
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Play, Task
 
 
 class Elsewhere:

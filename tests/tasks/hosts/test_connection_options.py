@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import make_task
 
-from pyplay.config.options import RunOptions
-from pyplay.config.settings import load_settings
-from pyplay.connection.base import BecomeOptions
-from pyplay.diagnostics.errors import BecomeError, OptionsError
-from pyplay.source.text import Trusted
+from pyplay.base.config.options import RunOptions
+from pyplay.base.config.settings import load_settings
+from pyplay.base.diagnostics.errors import BecomeError, OptionsError
+from pyplay.base.source.text import Trusted
 from pyplay.tasks.hosts.connection_options import OptionReader
 from pyplay.tasks.hosts.option_sources import defined_names
+from pyplay.transport.connection.base import BecomeOptions
 
 if TYPE_CHECKING:
     from bench import Bench

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.connection.base import BecomeOptions, ConnectionOptions
-from pyplay.connection.become.start import NotStarted
-from pyplay.connection.ssh.time_limits import SlowLogin
-from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
+from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.tasks.hosts.connection_options import Destination
 from pyplay.tasks.hosts.connections import Connections
 from pyplay.tasks.hosts.login_limiter import MIN_WINDOW
+from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+from pyplay.transport.connection.become.start import NotStarted
+from pyplay.transport.connection.ssh.time_limits import SlowLogin
 
 if TYPE_CHECKING:
     from collections.abc import Coroutine

@@ -13,17 +13,17 @@ import pytest
 from bench import Bench, make_task
 from standins import stand_in
 
-from pyplay.config.options import RunOptions
-from pyplay.connection.containers.base import PRIVATE_FILE, EngineTarget
-from pyplay.connection.containers.registry import ALL_ENGINES, ENGINES
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.config.options import RunOptions
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.tasks.hosts.connection_options import OptionReader
 from pyplay.tasks.hosts.option_sources import defined_names
+from pyplay.transport.connection.containers.base import PRIVATE_FILE, EngineTarget
+from pyplay.transport.connection.containers.registry import ALL_ENGINES, ENGINES
 
 if TYPE_CHECKING:
-    from pyplay.connection.base import ConnectionOptions
-    from pyplay.connection.containers.base import CommandPrefix, Engine
     from pyplay.tasks.hosts.connection_options import Destination
+    from pyplay.transport.connection.base import ConnectionOptions
+    from pyplay.transport.connection.containers.base import CommandPrefix, Engine
 
 KNOWN: list[dict[str, Any]] = json.loads((Path(__file__).parents[1] / "ansible_container_options.json").read_text())
 """The plugins' options and the names that set each, according to `ansible-doc` of the package `ansible` 14."""

@@ -9,9 +9,9 @@ import re
 import pytest
 from waiting import simulate
 
-from pyplay.shipping.call_status import CallState, CallStatus
 from pyplay.tasks.hosts.open_calls import OpenCalls
 from pyplay.tasks.hosts.silence import SilenceWatch
+from pyplay.transport.shipping.call_status import CallState, CallStatus
 
 
 class Session:

@@ -19,14 +19,14 @@ from profiled import calls_of
 from starts import run_command
 from waiting import shell_wait, wait_for_age
 
-from pyplay.diagnostics.errors import RunnerEnded
-from pyplay.diagnostics.model import Origin
-from pyplay.playbook.model import LoopControl, Task, TaskKind
-from pyplay.shipping.module_call import CallHeld, PipelinePlace
-from pyplay.shipping.session import RunnerSession
-from pyplay.shipping.upload import Upload
+from pyplay.base.diagnostics.errors import RunnerEnded
+from pyplay.base.diagnostics.model import Origin
+from pyplay.language.playbook.model import LoopControl, Task, TaskKind
 from pyplay.tasks.lookahead.guard import TIMESTAMP_LAG_NS
 from pyplay.tasks.lookahead.items import may_send_items_ahead
+from pyplay.transport.shipping.module_call import CallHeld, PipelinePlace
+from pyplay.transport.shipping.session import RunnerSession
+from pyplay.transport.shipping.upload import Upload
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -53,7 +53,7 @@ ADHOC = (
 @click.argument("pattern", metavar="PATTERN")
 def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
-    from pyplay.flows.plain_run import mode_of  # noqa: PLC0415  # --help and --version need none of it
+    from pyplay.commands.plain_run import mode_of  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.run import adhoc, opening  # noqa: PLC0415
     from pyplay.run.remembering import remembered  # noqa: PLC0415
 

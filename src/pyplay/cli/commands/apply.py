@@ -7,10 +7,10 @@ from typing import Any
 import click
 from click.core import ParameterSource
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.commands.plan import PLANNING_OPTIONS, check_options
 from pyplay.cli.tools.ledger_options import LOCK
-from pyplay.diagnostics.errors import OptionsError
 
 APPLY_OPTIONS = (
     *LOCK,
@@ -39,7 +39,7 @@ def command(**params: Any) -> int:
 
     A saved plan is applied without asking, and accepts only apply, connection, password, forks and output options.
     """
-    from pyplay.flows import plan_and_apply  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands import plan_and_apply  # noqa: PLC0415  # --help needs none of it
     from pyplay.planning.file.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)

@@ -192,10 +192,10 @@ def _complete_in_list(word: str, all_names: Iterable[str]) -> list[str]:
 
 def _runs(command: str, start: str) -> Iterable[str]:
     """Return the newest runs that `command` can take, and whose ids begin with `start`."""
-    from pyplay.history.database import reading  # noqa: PLC0415  # only for the ids of runs
-    from pyplay.history.queries import History  # noqa: PLC0415
-    from pyplay.resume import checkpoint_files  # noqa: PLC0415
-    from pyplay.source.state import state_directory  # noqa: PLC0415
+    from pyplay.base.source.state import state_directory  # noqa: PLC0415
+    from pyplay.run.history.database import reading  # noqa: PLC0415  # only for the ids of runs
+    from pyplay.run.history.queries import History  # noqa: PLC0415
+    from pyplay.run.resume import checkpoint_files  # noqa: PLC0415
 
     if command == "resume":
         return [name.partition(".")[0] for name in checkpoint_files.unexpired()]
@@ -207,9 +207,9 @@ def _runs(command: str, start: str) -> Iterable[str]:
 
 def _modules(start: str) -> Iterable[str]:
     """Return the built-in and the installed modules. The full names of the former follow once `start` has a dot."""
-    from pyplay.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.doc.files import DocFiles  # noqa: PLC0415  # only for names of modules
-    from pyplay.playbook.action_table import SHORT_NAMES  # noqa: PLC0415
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.commands.doc.files import DocFiles  # noqa: PLC0415  # only for names of modules
+    from pyplay.language.playbook.action_table import SHORT_NAMES  # noqa: PLC0415
 
     directory = os.getcwd()  # noqa: PTH109  # str paths
     installed = DocFiles(load_settings(os.environ, directory), directory).paths("module")

@@ -11,17 +11,17 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.source.decoding import to_utf8
+from pyplay.base.source.diagnostic_text import render_text
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.diagnostics.errors import AuthorError, OptionsError
-from pyplay.source.decoding import to_utf8
-from pyplay.source.diagnostic_text import render_text
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.config.plugin_settings import PluginOption
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.plugin_settings import PluginOption
+    from pyplay.base.config.settings import Settings
 
 KINDS = (
     *("all", "base", "become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup"),
@@ -74,7 +74,7 @@ def command(**_params: Any) -> None:
 @PLUGINS
 def list_settings(**params: Any) -> int:
     """Describe all settings."""
-    from pyplay.config.listing import describe_settings  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.base.config.listing import describe_settings  # noqa: PLC0415  # the tables of settings are long
 
     return _print_data(describe_settings(params["kind"], _plugins(params)), params["form"])
 
@@ -84,8 +84,8 @@ def list_settings(**params: Any) -> int:
 @PLUGINS
 def dump(**params: Any) -> int:
     """Show the value and origin of every setting."""
-    from pyplay.config.catalogue import Catalogue  # noqa: PLC0415
-    from pyplay.config.listing import dump_settings, format_dump  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.base.config.catalogue import Catalogue  # noqa: PLC0415
+    from pyplay.base.config.listing import dump_settings, format_dump  # noqa: PLC0415  # the tables of settings are long
 
     settings = _settings(params)
     if settings.config_file is None and params["verbose"]:
@@ -121,7 +121,7 @@ def view(**params: Any) -> int:
 @PLUGINS
 def init(**params: Any) -> int:
     """Print a configuration with every setting at its default."""
-    from pyplay.config.listing import default_config  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.base.config.listing import default_config  # noqa: PLC0415  # the tables of settings are long
 
     sys.stdout.write(default_config(params["form"], params["kind"], _plugins(params), disabled=params["disabled"]))
     return 0
@@ -135,9 +135,9 @@ def validate(**params: Any) -> int:
 
     Checks the configuration file or the environment. The settings of all plugins are accepted.
     """
-    from pyplay.config.catalogue import Catalogue  # noqa: PLC0415
-    from pyplay.config.validation import unknown_in_file, unknown_variables  # noqa: PLC0415  # keeps start-up fast
-    from pyplay.doc.plugin_settings import unknown_settings  # noqa: PLC0415
+    from pyplay.base.config.catalogue import Catalogue  # noqa: PLC0415
+    from pyplay.base.config.validation import unknown_in_file, unknown_variables  # noqa: PLC0415  # keeps start-up fast
+    from pyplay.commands.doc.plugin_settings import unknown_settings  # noqa: PLC0415
 
     settings = _settings(params)
     Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for invalid values
@@ -158,9 +158,9 @@ def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
 
     Raises OptionsError for an unknown plugin.
     """
-    from pyplay.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415
-    from pyplay.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.doc.plugin_settings import all_plugin_options, plugin_options  # noqa: PLC0415  # long tables
+    from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.commands.doc.plugin_settings import all_plugin_options, plugin_options  # noqa: PLC0415  # long tables
 
     if params["kind"] == "base":
         return PLUGIN_OPTIONS
@@ -187,7 +187,7 @@ def _environ(params: Mapping[str, Any]) -> dict[str, str]:
 
 def _settings(params: Mapping[str, Any]) -> Settings:
     """Load the settings and print their warnings. Raises OptionsError."""
-    from pyplay.config.settings import load_settings  # noqa: PLC0415  # --help needs no table
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415  # --help needs no table
 
     settings = load_settings(_environ(params), os.getcwd())  # noqa: PTH109  # str paths
     for warning in settings.warnings:

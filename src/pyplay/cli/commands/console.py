@@ -24,7 +24,7 @@ _CONSOLE = (
 def command(**params: Any) -> int:
     """Run modules on hosts from a prompt, over connections that stay open."""
     from pyplay.cli.edge import run_command  # noqa: PLC0415  # --help and --version need none of it
-    from pyplay.repl.shell import Shell  # noqa: PLC0415
+    from pyplay.commands.repl.shell import Shell  # noqa: PLC0415
     from pyplay.run import adhoc, opening  # noqa: PLC0415
 
     if params["list_hosts"]:

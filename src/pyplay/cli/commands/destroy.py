@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.tools.ledger_options import REVERT_OPTIONS, STACK
-from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

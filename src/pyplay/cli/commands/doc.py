@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -74,8 +74,8 @@ def command(**params: Any) -> int:
 
 def _text(params: Mapping[str, Any]) -> str:
     """Return what the options ask for: the schema, a list, snippets or descriptions."""
-    from pyplay.config.settings import load_settings  # noqa: PLC0415  # --help needs none of it
-    from pyplay.doc import builtin, files, lookup, text  # noqa: PLC0415
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands.doc import builtin, files, lookup, text  # noqa: PLC0415
 
     if params["schema"]:
         return json.dumps(builtin.schema(), indent=2) + "\n"

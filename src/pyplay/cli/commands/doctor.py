@@ -18,10 +18,10 @@ from pyplay.cli import options as o
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check whether a project can switch to pyplay, without contacting a host."""
-    from pyplay.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.config.validation import unknown_in_file  # noqa: PLC0415  # --help needs none of it
-    from pyplay.doc.plugin_settings import unknown_settings  # noqa: PLC0415
-    from pyplay.doctor.examine import examine  # noqa: PLC0415
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.base.config.validation import unknown_in_file  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands.doc.plugin_settings import unknown_settings  # noqa: PLC0415
+    from pyplay.commands.doctor.examine import examine  # noqa: PLC0415
 
     findings = examine(o.request({**params, "verbose": 0}), o.caller(params), portable=params["portable"])
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths

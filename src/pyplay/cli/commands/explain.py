@@ -24,8 +24,8 @@ def command(**params: Any) -> int:
     """Show a variable's value on a host, and every definition of it."""
     import json  # noqa: PLC0415  # --help needs none of it
 
-    from pyplay.explain.text import as_text  # noqa: PLC0415
-    from pyplay.explain.walk import explain  # noqa: PLC0415
+    from pyplay.commands.explain.text import as_text  # noqa: PLC0415
+    from pyplay.commands.explain.walk import explain  # noqa: PLC0415
 
     found = explain(o.request(params), o.caller(params), params["host"], params["variable"], reveal=params["reveal"])
     click.echo(json.dumps(found, indent=2) + "\n" if params["as_json"] else as_text(found), nl=False)

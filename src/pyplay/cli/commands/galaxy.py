@@ -15,24 +15,24 @@ from typing import TYPE_CHECKING, Any
 import click
 import yaml
 
+from pyplay.base.dataclass import replace
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.install_options import current_environment, operations_of, print_line, print_warning
-from pyplay.content import installed
-from pyplay.content.collections import CollectionSelector
-from pyplay.content.errors import ContentError
-from pyplay.content.metadata import read_collection
-from pyplay.content.names import ContentKind, Requirement
-from pyplay.content.ownership import check_download_list
-from pyplay.content.pack import pack_collection
-from pyplay.content.requirements import parse_collection, parse_role, read_requirements, validate_requirement
-from pyplay.content.skeleton import ROLE_TYPES, new_collection, new_role
-from pyplay.startup.dataclass import replace
+from pyplay.galaxy import installed
+from pyplay.galaxy.collections import CollectionSelector
+from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.metadata import read_collection
+from pyplay.galaxy.names import ContentKind, Requirement
+from pyplay.galaxy.ownership import check_download_list
+from pyplay.galaxy.pack import pack_collection
+from pyplay.galaxy.requirements import parse_collection, parse_role, read_requirements, validate_requirement
+from pyplay.galaxy.skeleton import ROLE_TYPES, new_collection, new_role
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.content.lock import LockEntry
+    from pyplay.galaxy.lock import LockEntry
 
 _SERVER = (
     o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server."),

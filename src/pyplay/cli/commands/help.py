@@ -6,9 +6,9 @@ import importlib
 
 import click
 
+from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.cli.names import COMMANDS, GROUPS
 from pyplay.cli.options import Command, option
-from pyplay.diagnostics.suggest import did_you_mean
 
 TOPICS = {
     "patterns": """\

@@ -21,7 +21,7 @@ def command(directory: str, **_params: Any) -> int:
 
     Its tasks run on this machine, and change nothing outside DIRECTORY. Existing files are never replaced.
     """
-    from pyplay.content.starter import FILES, new_project  # noqa: PLC0415  # --help needs none of it
+    from pyplay.galaxy.starter import FILES, new_project  # noqa: PLC0415  # --help needs none of it
 
     if not directory:
         raise click.UsageError("DIRECTORY is empty; write . for the current directory")

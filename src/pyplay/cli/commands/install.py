@@ -20,16 +20,16 @@ from pyplay.cli.tools.install_options import (
     print_line,
     read_sets,
 )
-from pyplay.content import installed
-from pyplay.content.context import InstallOptions
-from pyplay.content.metadata import read_collection
-from pyplay.content.names import ContentKind
-from pyplay.content.network.watcher import DownloadReporter
-from pyplay.content.operations import Operations
-from pyplay.content.ownership import check_removable
-from pyplay.content.pack import pack_collection
-from pyplay.content.requirement_sets import RequirementSet
-from pyplay.content.requirements import parse_collection, parse_role, validate_requirement
+from pyplay.galaxy import installed
+from pyplay.galaxy.context import InstallOptions
+from pyplay.galaxy.metadata import read_collection
+from pyplay.galaxy.names import ContentKind
+from pyplay.galaxy.network.watcher import DownloadReporter
+from pyplay.galaxy.operations import Operations
+from pyplay.galaxy.ownership import check_removable
+from pyplay.galaxy.pack import pack_collection
+from pyplay.galaxy.requirement_sets import RequirementSet
+from pyplay.galaxy.requirements import parse_collection, parse_role, validate_requirement
 
 DEFAULT_SUBCOMMAND = "add"
 _ROLE = o.option("--role", is_flag=True, help="Treat the names as roles.")

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project
@@ -57,7 +57,7 @@ def command(**params: Any) -> int:
 
 
 def _format_inventory(project: Project, params: dict[str, Any]) -> str:
-    from pyplay.inventory import show  # noqa: PLC0415  # keeps start-up fast
+    from pyplay.language.inventory import show  # noqa: PLC0415  # keeps start-up fast
     from pyplay.run.inventory_view import view_of  # noqa: PLC0415
 
     view, reveal = view_of(project, export=params["export"]), params["reveal"]

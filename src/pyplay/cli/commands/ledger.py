@@ -220,7 +220,7 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def import_resources(**params: Any) -> int:
     """Record the current state of the existing resources that playbooks manage."""
-    from pyplay.flows.plan_and_apply import import_existing  # noqa: PLC0415  # the other subcommands run no task
+    from pyplay.commands.plan_and_apply import import_existing  # noqa: PLC0415  # the other subcommands run no task
     from pyplay.planning.edit.importing import skipped_note  # noqa: PLC0415
 
     plan, entries = import_existing(o.request(params), o.caller(params), patterns=params["only"], own=params["own"])

@@ -9,11 +9,11 @@ from typing import Any
 
 import click
 
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.names import ANSIBLE_NAMES
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.diagnostics.model import Diagnostic
 
 SCRIPT = "pyplay"
 

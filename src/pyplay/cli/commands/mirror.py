@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 
 import click
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.tools.install_options import (
     LOCK_OPTIONS,
@@ -17,18 +18,17 @@ from pyplay.cli.tools.install_options import (
     print_line,
     read_sets,
 )
-from pyplay.content.errors import ContentError
-from pyplay.content.mirror.content import ContentMirror
-from pyplay.content.mirror.layout import CONTENT, MirrorLayout, find_zips, verified_archives
-from pyplay.content.mirror.network import base_url
-from pyplay.content.mirror.nginx import DEFAULT_PREFIX, write_snippet
-from pyplay.content.mirror.serve import MirrorHttpServer, make_tls_context
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.mirror.content import ContentMirror
+from pyplay.galaxy.mirror.layout import CONTENT, MirrorLayout, find_zips, verified_archives
+from pyplay.galaxy.mirror.network import base_url
+from pyplay.galaxy.mirror.nginx import DEFAULT_PREFIX, write_snippet
+from pyplay.galaxy.mirror.serve import MirrorHttpServer, make_tls_context
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.content.mirror.address import ProviderAddress
+    from pyplay.galaxy.mirror.address import ProviderAddress
 
 _BASE_URL = re.compile(r"https://[^/]+[A-Za-z0-9._~/-]*")
 _REQUIREMENTS_HELP = "A file with roles, collections and providers, or a .terraform.lock.hcl; repeatable."

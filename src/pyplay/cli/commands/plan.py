@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import PLAYBOOK, TAGS
 from pyplay.cli.tools.ledger_options import PRUNE, STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, refuse_other_options, show
-from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -75,7 +75,7 @@ _REFUSED_OPTIONS = {
 @click.argument("playbooks", nargs=-1, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:
     """Show what a run would change, and change nothing."""
-    from pyplay.flows import plan_and_apply  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands import plan_and_apply  # noqa: PLC0415  # --help needs none of it
 
     check_options(params)
     path, output_format = params["out"], format_of(params)

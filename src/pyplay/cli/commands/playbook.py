@@ -63,6 +63,6 @@ def command(**params: Any) -> int:
         from pyplay.cli.tools.listing import print_listing  # noqa: PLC0415  # only needed for listings
 
         return print_listing(params)
-    from pyplay.flows.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
+    from pyplay.commands.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
 
     return run(o.request(params), o.caller(params))

@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.source import inputs
 from pyplay.cli import options as o
 from pyplay.cli.options import PositiveInt, option
 from pyplay.cli.tools.ledger_options import WORKSPACE
-from pyplay.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -160,9 +160,9 @@ def schema() -> int:
 @click.argument("file")
 def from_argo(file: str) -> int:
     """Print the playsets for Argo CD ApplicationSets, and list what does not carry over."""
+    from pyplay.base.source.diagnostic_text import escape
+    from pyplay.base.source.yaml import read_text
     from pyplay.playset.argo.convert import convert
-    from pyplay.source.diagnostic_text import escape
-    from pyplay.source.yaml import read_text
 
     click.echo(escape(convert(read_text(inputs.named_by_user(file))[0], file)), nl=False)
     return 0

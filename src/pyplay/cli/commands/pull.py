@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.commands.playbook import TAGS
-from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     from pyplay.run.request import Caller, RunRequest
@@ -54,9 +54,9 @@ _PULL = (
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check a repository out, and run a playbook from it on this machine."""
-    from pyplay.flows.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
-    from pyplay.pull.checkout import Repository  # noqa: PLC0415
-    from pyplay.pull.flow import PullRequest, pull  # noqa: PLC0415
+    from pyplay.commands.plain_run import run  # noqa: PLC0415  # --help and --version need none of it
+    from pyplay.commands.pull.checkout import Repository  # noqa: PLC0415
+    from pyplay.commands.pull.flow import PullRequest, pull  # noqa: PLC0415
 
     if not params["url"]:
         raise OptionsError.of("pull-url", "URL for repository not specified", help="pass it with -U")

@@ -49,7 +49,7 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
         if given - {"run", "check", "yes"}:
             raise click.UsageError("--discard takes only a run and --check")
         return _discard(params["run"], is_check=params["check"])
-    from pyplay.flows.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # --help needs none of it
 
     request = ResumeRequest(
         **{name: params[name] for name in ("run", "start", "limit", "done")},
@@ -61,7 +61,7 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
 
 
 def _list(*, as_json: bool) -> int:
-    from pyplay.resume.stopped_runs import describe_all  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.resume.stopped_runs import describe_all  # noqa: PLC0415  # --help needs none of it
 
     runs = describe_all()
     if as_json:
@@ -74,8 +74,8 @@ def _list(*, as_json: bool) -> int:
 
 
 def _discard(run: str | None, *, is_check: bool) -> int:
-    from pyplay.resume.checkpoint import discard  # noqa: PLC0415  # --help needs none of it
-    from pyplay.resume.stopped_runs import describe, find  # noqa: PLC0415
+    from pyplay.run.resume.checkpoint import discard  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.resume.stopped_runs import describe, find  # noqa: PLC0415
 
     path = find(run)
     text = _text_of(describe(path))
@@ -88,7 +88,7 @@ def _discard(run: str | None, *, is_check: bool) -> int:
 def _text_of(run: Mapping[str, Any]) -> str:
     """Return the lines for a run as `describe` has it."""
     from pyplay.report.shown import printable  # noqa: PLC0415  # --help needs none of it
-    from pyplay.resume.journal import some_of  # noqa: PLC0415
+    from pyplay.run.resume.journal import some_of  # noqa: PLC0415
 
     places: dict[str, list[str]] = {}
     for host, place in run["hosts"].items():

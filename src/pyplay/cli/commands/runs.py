@@ -11,23 +11,23 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.config.settings import Settings, load_settings
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.state import state_directory
 from pyplay.cli import options as o
 from pyplay.cli.tools.history_options import painted, time_option, write_out
-from pyplay.config.settings import Settings, load_settings
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.history import text, trimming
-from pyplay.history.comparing import compare
-from pyplay.history.database import writing
-from pyplay.history.queries import Document, History, RunFilter
-from pyplay.history.schema import OUTCOMES
-from pyplay.history.sharing import Sharing, reading_shared
-from pyplay.resume import checkpoint_files
-from pyplay.source.state import state_directory
+from pyplay.run.history import text, trimming
+from pyplay.run.history.comparing import compare
+from pyplay.run.history.database import writing
+from pyplay.run.history.queries import Document, History, RunFilter
+from pyplay.run.history.schema import OUTCOMES
+from pyplay.run.history.sharing import Sharing, reading_shared
+from pyplay.run.resume import checkpoint_files
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
 
 _JSON = o.option("--json", "as_json", is_flag=True, help="Show the answer as JSON.")
 _DIFFS = o.option("-D", "--diff", "diffs", is_flag=True, help="Include the diffs that the run printed.")
@@ -159,7 +159,7 @@ def changes(*, path: str | None, as_json: bool, count: int | None, **wanted: Any
 @_subcommand("report", _RUN, o.option("-o", "--out", required=True, metavar="FILE", help="The file to write."), _DIFFS)
 def report(*, run: str, out: str, diffs: bool) -> None:
     """Write a run as one HTML page that needs no network."""
-    from pyplay.history.page import report_page  # noqa: PLC0415  # only this command needs it
+    from pyplay.run.history.page import report_page  # noqa: PLC0415  # only this command needs it
 
     details = _details(run, diffs=diffs)
     write_out(out, report_page(details), is_private=True)  # it holds output that the history keeps encrypted

@@ -16,12 +16,12 @@ from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 @click.argument("path", metavar="PLAN")
 def command(*, path: str, verbose: int, **params: Any) -> int:
     """Show a saved plan."""
-    from pyplay.config.options import RunOptions  # noqa: PLC0415
-    from pyplay.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.base.config.options import RunOptions  # noqa: PLC0415
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.base.source.user_key import find_key  # noqa: PLC0415
+    from pyplay.language.templating.secrets import SecretTexts  # noqa: PLC0415
     from pyplay.planning.file.plan_file import read_document  # noqa: PLC0415
     from pyplay.run.console import Console  # noqa: PLC0415
-    from pyplay.source.user_key import find_key  # noqa: PLC0415
-    from pyplay.templating.secrets import SecretTexts  # noqa: PLC0415
 
     document = read_document(path, find_key(os.environ))
     settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # str paths

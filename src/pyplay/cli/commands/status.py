@@ -10,10 +10,10 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.cli.tools.ledger_options import WORKSPACE
-from pyplay.history import status_text
-from pyplay.history.row_states import PROBLEMS, STATES, Document
-from pyplay.history.status import StatusFilter
 from pyplay.report.shown import one_line
+from pyplay.run.history import status_text
+from pyplay.run.history.row_states import PROBLEMS, STATES, Document
+from pyplay.run.history.status import StatusFilter
 
 _FORMATS = ("table", "json", "names", "prometheus", "html")
 _OPTIONS = (
@@ -77,7 +77,7 @@ def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retir
 
 def _text(status: Document, form: str | None, *, is_coloured: bool) -> str:
     if form == "html":
-        from pyplay.history.page import fleet_page  # noqa: PLC0415  # only this format needs it
+        from pyplay.run.history.page import fleet_page  # noqa: PLC0415  # only this format needs it
 
         return fleet_page(status)
     if form == "json":

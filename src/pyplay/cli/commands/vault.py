@@ -10,21 +10,21 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.config.settings import load_settings
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.source import vault_files as files
+from pyplay.base.source.diagnostic_text import render_text
+from pyplay.base.source.vault import VaultSecret, VaultSecrets, encrypt
+from pyplay.base.source.vault_sources import load_vault_secrets, split_id
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.config.settings import load_settings
-from pyplay.diagnostics.errors import OptionsError
 from pyplay.run.passwords import ask_hidden, vault_secrets
 from pyplay.run.request import RunRequest
-from pyplay.source import vault_files as files
-from pyplay.source.diagnostic_text import render_text
-from pyplay.source.vault import VaultSecret, VaultSecrets, encrypt
-from pyplay.source.vault_sources import load_vault_secrets, split_id
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
 
 INDENT = " " * 10
 ENCRYPT_ID = (

@@ -6,9 +6,9 @@ import shlex
 
 import click
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.commands import ledger
-from pyplay.diagnostics.errors import OptionsError
 
 
 @click.group(cls=o.Group)

@@ -7,14 +7,14 @@ import time
 from typing import TYPE_CHECKING
 
 from pyplay.cli.options import running_program
-from pyplay.content.network.watcher import DownloadReporter
+from pyplay.galaxy.network.watcher import DownloadReporter
 from pyplay.report.live.rows import Row, format_duration, format_transfer
 from pyplay.run.console import is_watched
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
     from pyplay.report.live.screen import Screen
 
 

@@ -9,15 +9,15 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.cli import options as o
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.graph.document import document_of
-from pyplay.graph.formats import format_document
 from pyplay.planning.render.pictures import pictures
 from pyplay.report.shown import printable
 from pyplay.run.dependencies import analyses_of
 from pyplay.run.opening import open_quietly
+from pyplay.scheduler.graph.document import document_of
+from pyplay.scheduler.graph.formats import format_document
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -42,7 +42,7 @@ def show_graphs(params: Mapping[str, Any]) -> int:
     """Write the graphs that `params` ask for, and return the exit code. Raises AuthorError."""
     if not params["plan"]:
         return _print_graphs(*open_quietly(o.request(params), o.caller(params)), params, None)
-    from pyplay.flows import plan_and_apply  # noqa: PLC0415  # slow, and only needed for --plan
+    from pyplay.commands import plan_and_apply  # noqa: PLC0415  # slow, and only needed for --plan
 
     proposal = plan_and_apply.restore(params["plan"])
     for name in _OPTIONS_FIXED_BY_PLAN:

@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.diagnostic_text import escape, render_text
 from pyplay.cli import options as o
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.content.context import InstallOptions
-from pyplay.content.environment import InstallEnvironment
-from pyplay.content.operations import Operations
-from pyplay.content.requirement_sets import RequirementSet, read_requirement_sets
-from pyplay.source.diagnostic_text import escape, render_text
-from pyplay.startup.dataclass import replace
+from pyplay.galaxy.context import InstallOptions
+from pyplay.galaxy.environment import InstallEnvironment
+from pyplay.galaxy.operations import Operations
+from pyplay.galaxy.requirement_sets import RequirementSet, read_requirement_sets
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
 
 UPGRADE = o.option(
     "-U",

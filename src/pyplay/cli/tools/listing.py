@@ -5,16 +5,16 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli import options as o
-from pyplay.engine.listing import as_text, check_plays, list_plays
-from pyplay.flows.loading import load
+from pyplay.commands.loading import load
 from pyplay.run.opening import open_project
 from pyplay.run.variables import LazyVariables
+from pyplay.scheduler.listing import as_text, check_plays, list_plays
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.engine.run import LoadedPlaybook
     from pyplay.run.project import Project
+    from pyplay.scheduler.run import LoadedPlaybook
 
 
 def print_listing(params: Mapping[str, Any]) -> int:

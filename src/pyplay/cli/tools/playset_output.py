@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 import click
 import yaml
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.planning.record.opening import check_workspace
 from pyplay.planning.render.plan_text import PlanText, pluralize
 from pyplay.playset.documents import (

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 import click
 from click.core import ParameterSource
 
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
-from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
 
 FORMAT = (
     o.option(

@@ -27,7 +27,8 @@ from celery.worker.control import control_command, inspect_command  # pyright: i
 from kombu.entity import Exchange
 
 from pyplay import VERSION
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.executor.cluster.consumer import BackgroundEvents, PromptConsumer, lanes
 from pyplay.executor.cluster.nodes import PYTHON
 from pyplay.executor.cluster.requests import results_queue
@@ -35,7 +36,6 @@ from pyplay.executor.cluster.responses import Request
 from pyplay.executor.cluster.server import SERVER_ERRORS, Server, connected, validity
 from pyplay.executor.cluster.sessions import Sessions
 from pyplay.executor.cluster.zones import DEFAULT_ZONE
-from pyplay.startup.dataclass import replace
 
 _MEMORY = "/dev/shm"  # noqa: S108  # only as the parent of a private directory
 _MAX_WAITING_TASKS = 4096

@@ -17,9 +17,9 @@ from functools import partial
 from types import BuiltinFunctionType, FunctionType
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source import inputs
 from pyplay.executor.cluster.calls import dumps
-from pyplay.source import inputs
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping

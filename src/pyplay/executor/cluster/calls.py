@@ -19,13 +19,13 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from pyplay.config.settings import Settings
-from pyplay.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.base.config.settings import Settings
+from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.language.templating.undefined import Undefined, UndefinedUse
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.store.sql import Ledger
 from pyplay.plugins.isolation.channel import PluginPickler
-from pyplay.source.vault import VaultSecrets
-from pyplay.templating.undefined import Undefined, UndefinedUse
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Collection

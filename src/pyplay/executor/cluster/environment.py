@@ -11,12 +11,12 @@ from collections import UserDict
 from collections.abc import Mapping, MutableMapping
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source import inputs
+from pyplay.base.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.base.source.vault import VaultSecrets
 
 _PUBLIC = ("HOME", "LANG", "LOGNAME", "PATH", "TZ", "USER")  # libraries read these in every run
 

@@ -15,18 +15,18 @@ from itertools import dropwhile
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 import pyplay
-from pyplay.content.collection_finder import full_names_in, list_plugins
+from pyplay.base.dataclass import dataclass
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source import inputs
+from pyplay.base.source.blocking import BlockingLookup, is_repeatable, require_thread
 from pyplay.executor.cluster import bundles
 from pyplay.executor.cluster.bundles import PIECE_BYTES, announced, hashable, plain
 from pyplay.executor.cluster.calls import Pipelined, outcome_of
 from pyplay.executor.cluster.environment import RunEnvironment, run_variable
 from pyplay.executor.cluster.read_ahead import CODE_TOPICS
 from pyplay.executor.cluster.vault import decrypt
-from pyplay.shipping.search import builtin_directory, list_modules
-from pyplay.source import inputs
-from pyplay.source.blocking import BlockingLookup, is_repeatable, require_thread
-from pyplay.startup.dataclass import dataclass
-from pyplay.startup.fork_safety import ForkSafeLock
+from pyplay.language.collections.finder import full_names_in, list_plugins
+from pyplay.transport.shipping.search import builtin_directory, list_modules
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Mapping, Sequence

@@ -10,22 +10,22 @@ from typing import TYPE_CHECKING, Any
 
 import asyncssh
 
-from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.ssh.host_keys import KnownKeys
-from pyplay.connection.ssh.keys import KeyStore, OfferedKeys
-from pyplay.connection.ssh.tickets import has_gssapi, may_have_tickets
-from pyplay.connection.ssh.transport import jump_host_options
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.executor.cluster.calls import Shared
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, check_worker_can_log_in
-from pyplay.startup.dataclass import replace
+from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.ssh.host_keys import KnownKeys
+from pyplay.transport.connection.ssh.keys import KeyStore, OfferedKeys
+from pyplay.transport.connection.ssh.tickets import has_gssapi, may_have_tickets
+from pyplay.transport.connection.ssh.transport import jump_host_options
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Sequence
 
-    from pyplay.connection.base import ConnectionOptions
-    from pyplay.connection.login.target import SshTarget
-    from pyplay.connection.ssh.credentials import Credentials
+    from pyplay.transport.connection.base import ConnectionOptions
+    from pyplay.transport.connection.login.target import SshTarget
+    from pyplay.transport.connection.ssh.credentials import Credentials
 
 _KEY_LISTS = ("trusted", "portless", "authorities", "revoked")
 _USERAUTH_REQUEST = b"\x32"

@@ -8,25 +8,25 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import short_name
 from pyplay.executor.cluster.calls import Shared
-from pyplay.source import inputs
-from pyplay.source.prefixes import short_name
-from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.effects import effects_of
-from pyplay.templating.lookup_call import run_lookup
-from pyplay.templating.lookups.registry import LOOKUPS
-from pyplay.templating.marks import is_lazy
-from pyplay.templating.scope import MISSING
-from pyplay.templating.templar import Templar
-from pyplay.variables.hostvars import HostVars
+from pyplay.language.templating.effects import effects_of
+from pyplay.language.templating.lookup_call import run_lookup
+from pyplay.language.templating.lookups.registry import LOOKUPS
+from pyplay.language.templating.marks import is_lazy
+from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.templar import Templar
+from pyplay.language.variables.hostvars import HostVars
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
     from pyplay.executor.cluster.files import ControllerView
     from pyplay.executor.inherited import WorkerSetup
-    from pyplay.templating.lookups.base import LookupCall
-    from pyplay.templating.scope import Scope
+    from pyplay.language.templating.lookups.base import LookupCall
+    from pyplay.language.templating.scope import Scope
 
 
 class ForwardedLookups(Mapping[str, "Callable[..., Any]"]):

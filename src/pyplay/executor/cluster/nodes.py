@@ -9,9 +9,9 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay import VERSION
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.executor.cluster.server import SERVER_ERRORS, connected
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection

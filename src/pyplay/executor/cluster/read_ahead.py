@@ -19,19 +19,19 @@ from typing import TYPE_CHECKING, Any
 import jinja2
 from jinja2 import nodes
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, split_name
+from pyplay.base.source import inputs
 from pyplay.executor.cluster.bundles import PIECE_BYTES, digest_of
-from pyplay.shipping.build import ModuleBuilder
-from pyplay.shipping.imports import find_imports
-from pyplay.source import inputs
-from pyplay.templating.file_variables import describe_file
-from pyplay.templating.globs import matching_files
-from pyplay.templating.lookups.search import find_file, find_in_role_tasks
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
+from pyplay.language.templating.file_variables import describe_file
+from pyplay.language.templating.globs import matching_files
+from pyplay.language.templating.lookups.search import find_file, find_in_role_tasks
+from pyplay.transport.shipping.build import ModuleBuilder
+from pyplay.transport.shipping.imports import find_imports
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.shipping.search import ModuleSearch
+    from pyplay.transport.shipping.search import ModuleSearch
 
 CODE_TOPICS = frozenset({"collection_module", "library_module", "plugin", "plugin_folder", "code"})
 """A worker loads code only once, so it needs each of these only once."""

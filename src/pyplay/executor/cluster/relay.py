@@ -17,8 +17,11 @@ from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.executor import Notice
-from pyplay.diagnostics.model import Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Severity
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.executor.cluster import tunnels
 from pyplay.executor.cluster.bundles import Bundle, Bundler, NotingView, noting
 from pyplay.executor.cluster.calls import Peer, Shared, compressed, dumps, expanded, reduce_vault
@@ -35,26 +38,23 @@ from pyplay.executor.frames import FrameReader, frame
 from pyplay.executor.wire import Bug, CancelAll, Define, PromptAnswer, Records, RunRound, Unopened
 from pyplay.executor.worker import RemotePrompter, run_worker
 from pyplay.executor.worker_setup import fork_server_for, load_for_hosts, setup_of
-from pyplay.shipping.reject_list import DEFAULT_FILE
-from pyplay.source import inputs
-from pyplay.source.vault import VaultSecrets
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
+from pyplay.language.variables import codec
+from pyplay.tasks.contract.executor import Notice
 from pyplay.tasks.hosts.host_keys import host_key_asker
 from pyplay.tasks.hosts.passphrases import passphrase_asker
 from pyplay.tasks.run_mode import PLAIN_MODE
-from pyplay.variables import codec
+from pyplay.transport.shipping.reject_list import DEFAULT_FILE
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Sequence
 
-    from pyplay.connection.base import ConnectionOptions
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.cluster.server import Server
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.executor.inputs import WorkerInputs
     from pyplay.executor.zygote import RunWorker
+    from pyplay.transport.connection.base import ConnectionOptions
 
 _READ_SIZE = 1 << 18
 _MAX_THREADS = 256

@@ -13,7 +13,7 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.executor.cluster.cipher import Cipher
 from pyplay.executor.frames import FrameReader, frame
 

@@ -10,28 +10,28 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import split_name
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.base.source.blocking import BlockingLookup, without_blocking
+from pyplay.base.source.booleans import read_boolean
 from pyplay.executor.cluster.bundles import announced, plain
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.builtin import is_builtin
-from pyplay.playbook.places import search_path
-from pyplay.source import inputs
-from pyplay.source.blocking import BlockingLookup, without_blocking
-from pyplay.source.booleans import read_boolean
+from pyplay.language.collections.finder import split_name
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.builtin import is_builtin
+from pyplay.language.playbook.places import search_path
+from pyplay.language.templating.syntax import has_template
 from pyplay.tasks.keywords import first_false
 from pyplay.tasks.loops import evaluate_loop, has_loop
-from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from pyplay.contract.messages import Round
     from pyplay.executor.cluster.bundles import Question
     from pyplay.executor.cluster.files import ControllerView
     from pyplay.executor.inherited import WorkerSetup
-    from pyplay.playbook.model import Play, Task
-    from pyplay.templating.templar import Templar
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.tasks.contract.messages import Round
 
 _MAX_TRIALS = 4  # a reply may lead to the next question: a pattern, its files, their decryption
 

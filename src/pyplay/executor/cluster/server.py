@@ -20,8 +20,8 @@ from kombu.exceptions import KombuError
 from kombu.transport import TRANSPORT_ALIASES
 from kombu.transport import redis as kombu_redis
 
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     import datetime as dt

@@ -15,9 +15,10 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.messages import TaskResult
-from pyplay.diagnostics.bugs import describe_crash
-from pyplay.diagnostics.errors import AuthorError, HostUnreachable
+from pyplay.base.diagnostics.bugs import describe_crash
+from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable
+from pyplay.base.portable import name_the_user
+from pyplay.base.source import inputs, limits
 from pyplay.executor.cluster.calls import Peer, compressed, counterparts, expanded
 from pyplay.executor.cluster.environment import adopt
 from pyplay.executor.cluster.files import ControllerView
@@ -33,20 +34,19 @@ from pyplay.executor.wire import Bug, PromptRequest, Stopped
 from pyplay.executor.worker import run_worker
 from pyplay.executor.worker_setup import setup_of
 from pyplay.executor.zygote import relax_garbage_collection
-from pyplay.source import inputs, limits
-from pyplay.startup.portable import name_the_user
-from pyplay.templating.secrets import SecretTexts
-from pyplay.variables import codec
+from pyplay.language.templating.secrets import SecretTexts
+from pyplay.language.variables import codec
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from multiprocessing.connection import Connection
 
-    from pyplay.contract.messages import Round
     from pyplay.executor.cluster.bundles import Bundle
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.executor.inputs import WorkerInputs
-    from pyplay.templating.environment import TemplateEnvironment
+    from pyplay.language.templating.environment import TemplateEnvironment
+    from pyplay.tasks.contract.messages import Round
 
 _READ_SIZE = 1 << 18
 _LETTING_GO_SECONDS = 45  # modules get 30 s to end

@@ -6,21 +6,21 @@ import asyncio
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.kinds import LOCAL_KINDS, SSH_KINDS
-from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.open import Connector
-from pyplay.connection.peer import host_key_of
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.fork_safety import cached_property
 from pyplay.executor.cluster.calls import Shared
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, only_from_controller
-from pyplay.shipping.session import LIMITS
-from pyplay.startup.fork_safety import cached_property
+from pyplay.transport.connection.kinds import LOCAL_KINDS, SSH_KINDS
+from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.open import Connector
+from pyplay.transport.connection.peer import host_key_of
+from pyplay.transport.shipping.session import LIMITS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.connection.base import Connection, ConnectionOptions
-    from pyplay.connection.ssh.credentials import Credentials
+    from pyplay.transport.connection.base import Connection, ConnectionOptions
+    from pyplay.transport.connection.ssh.credentials import Credentials
 
 _READ_BYTES = 1 << 18
 

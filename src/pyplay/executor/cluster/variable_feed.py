@@ -10,27 +10,27 @@ from contextlib import suppress
 from copy import copy
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.text import SourceMap
 from pyplay.executor.cluster.calls import dumps
 from pyplay.executor.cluster.variables import Changes
 from pyplay.executor.wire import NewVariables
-from pyplay.inventory.members import NO_VARS, Host
-from pyplay.source.text import SourceMap
-from pyplay.templating.views import viewing
-from pyplay.variables.log import Delta, LogReader
-from pyplay.variables.store import HOST_LAYERS
+from pyplay.language.inventory.members import NO_VARS, Host
+from pyplay.language.templating.views import viewing
+from pyplay.language.variables.log import Delta, LogReader
+from pyplay.language.variables.store import HOST_LAYERS
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from pyplay.contract.messages import Round
+    from pyplay.base.source.shapes import Variables
     from pyplay.executor.cluster.variables import Reading, Roots
     from pyplay.executor.inherited import WorkerSetup
-    from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Role, Task
-    from pyplay.source.shapes import Variables
-    from pyplay.templating.views import View
-    from pyplay.variables.log import LogEntry
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.playbook.model import Play, Role, Task
+    from pyplay.language.templating.views import View
+    from pyplay.language.variables.log import LogEntry
+    from pyplay.tasks.contract.messages import Round
 
 HOLDS_VAULT = b"VaultSecrets"
 """A pickle that holds the vault's passwords has these bytes."""

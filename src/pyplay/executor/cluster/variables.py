@@ -9,25 +9,25 @@ import pickle
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.scope import MISSING
-from pyplay.templating.views import VIEW
-from pyplay.variables import codec
-from pyplay.variables.log import Delta
-from pyplay.variables.manager import VariableManager
-from pyplay.variables.precedence import PRECEDENCE
-from pyplay.variables.scope import VariableScope
-from pyplay.variables.store import Store
+from pyplay.base.dataclass import dataclass
+from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.views import VIEW
+from pyplay.language.variables import codec
+from pyplay.language.variables.log import Delta
+from pyplay.language.variables.manager import VariableManager
+from pyplay.language.variables.precedence import PRECEDENCE
+from pyplay.language.variables.scope import VariableScope
+from pyplay.language.variables.store import Store
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from pyplay.base.source.shapes import Variables
     from pyplay.executor.wire import NewVariables
-    from pyplay.inventory.model import Inventory
-    from pyplay.source.shapes import Variables
-    from pyplay.templating.templar import Templar
-    from pyplay.variables.precedence import Layer
-    from pyplay.variables.versions import Versions
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.variables.precedence import Layer
+    from pyplay.language.variables.versions import Versions
 
 Roots = tuple[str, ...]
 """The directories whose `group_vars` and `host_vars` apply."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source import inputs
+from pyplay.base.source.vault import Unlocked, VaultSecret, VaultSecrets
 from pyplay.executor.cluster.calls import counterpart, counterparts
-from pyplay.source import inputs
-from pyplay.source.vault import Unlocked, VaultSecret, VaultSecrets
 
 if TYPE_CHECKING:
-    from pyplay.diagnostics.model import Origin
+    from pyplay.base.diagnostics.model import Origin
 
 _UNKNOWN = VaultSecret("", b"")
 

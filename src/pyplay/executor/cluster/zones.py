@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.open import reason_for_system_ssh
-from pyplay.content.plugin_refusals import is_portable_device_action
-from pyplay.contract.values import variable
-from pyplay.playbook.action_table import traits_of
-from pyplay.source import inputs
+from pyplay.base.source import inputs
+from pyplay.language.collections.refusals import is_portable_device_action
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.tasks.contract.values import variable
+from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.open import reason_for_system_ssh
 
 if TYPE_CHECKING:
-    from pyplay.config.options import RunOptions
-    from pyplay.connection.base import ConnectionOptions
-    from pyplay.connection.login.target import SshTarget
-    from pyplay.playbook.model import Task
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.templating.templar import Templar
+    from pyplay.base.config.options import RunOptions
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.transport.connection.base import ConnectionOptions
+    from pyplay.transport.connection.login.target import SshTarget
+    from pyplay.transport.shipping.search import ModuleSearch
 
 ZONE = "pyplay_zone"
 DEFAULT_ZONE = "default"

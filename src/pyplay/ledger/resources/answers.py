@@ -11,16 +11,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.shapes import is_scope_name
 from pyplay.ledger.resources.entries import BadEntryError
 from pyplay.ledger.resources.model import DIGESTS, Change
-from pyplay.source.shapes import is_scope_name
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions, ResultView
     from pyplay.ledger.resources.declarations import DesiredResources
     from pyplay.ledger.resources.model import Resource
-    from pyplay.source.shapes import ModuleOptions, ResultView
 
 _IMPLIED_KINDS = ("path", "group")  # any module may affect these, such as a new user's home and group
 

@@ -10,15 +10,15 @@ import re
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import is_list, is_map, is_scope_name
 from pyplay.ledger.resources.entries import is_name
-from pyplay.source.booleans import read_boolean
-from pyplay.source.shapes import is_list, is_map, is_scope_name
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
 
 SHAPE = (
     "{scope: NAME, read: MODULE, read_args: {OPTION: '{ids}'}, found: PATH, id: PATH}; the other keys are name, "

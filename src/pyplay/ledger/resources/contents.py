@@ -6,7 +6,7 @@ import math
 import re
 from typing import Any
 
-from pyplay.source.shapes import JsonObject, is_list, is_map
+from pyplay.base.source.shapes import JsonObject, is_list, is_map
 
 COUNTS = ("files", "directories", "bytes")
 

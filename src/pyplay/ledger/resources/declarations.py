@@ -11,23 +11,23 @@ from dataclasses import field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.source import inputs
+from pyplay.base.source.decoding import to_utf8
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import SourceMap
+from pyplay.base.source.yaml import load_file, load_text
 from pyplay.ledger.resources import cloud
 from pyplay.ledger.resources.entries import is_name
 from pyplay.ledger.resources.undo import SHAPE, is_undo_table
-from pyplay.source import inputs
-from pyplay.source.decoding import to_utf8
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceMap
-from pyplay.source.yaml import load_file, load_text
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from pyplay.diagnostics.model import Origin
-    from pyplay.source.shapes import JsonObject, ModuleOptions
+    from pyplay.base.diagnostics.model import Origin
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions
 
 FILE = "resources.yml"
 TOP_KEY = "pyplay_resources"

@@ -8,11 +8,11 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.ledger.resources.bounds import exceeded_bound
 from pyplay.ledger.resources.contents import validate_contents
 from pyplay.ledger.resources.kept import altered_attributes, validate_undo_data
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -38,9 +38,9 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any, TypeGuard
 
+from pyplay.base.source.shapes import JsonObject, is_list, is_map
 from pyplay.ledger.resources.bounds import merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, Attributes
-from pyplay.source.shapes import JsonObject, is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection

@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar
 
-from pyplay.source.booleans import read_boolean
-from pyplay.source.shapes import is_list
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import is_list
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.resources.model import Resource
-    from pyplay.source.shapes import ModuleOptions
 
 MEMBERSHIP = "groups:"
 """`groups:adm` is watched instead of `groups` if a task only appends the group adm."""

@@ -12,10 +12,10 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from pyplay.source.shapes import JsonObject
+    from pyplay.base.source.shapes import JsonObject
 
 FILE_CONTENT = "file_content"
 """The attribute that holds the digest of the whole file, in a resource that is part of a file (such as a line).

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -8,9 +8,9 @@ from abc import ABC, abstractmethod
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.ledger.errors import DroppedError, LedgerError
 from pyplay.ledger.store.schema import prepare
-from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence

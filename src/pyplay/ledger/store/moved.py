@@ -8,6 +8,8 @@ from __future__ import annotations
 import shlex
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.state import timed_name
 from pyplay.ledger.documents import MACHINE, MOVES, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_proven, merged, renamed
@@ -15,8 +17,6 @@ from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
 from pyplay.ledger.store.sql import Ledger
-from pyplay.source.state import timed_name
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

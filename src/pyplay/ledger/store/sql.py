@@ -10,7 +10,7 @@ from dataclasses import asdict
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.diagnostics.libraries import library_command
+from pyplay.base.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.model import WATCHES, WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable

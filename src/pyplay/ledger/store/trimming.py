@@ -10,13 +10,13 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MOVES, RUN
 from pyplay.ledger.drift import text_blob
 from pyplay.ledger.locks import is_dead, is_this_process
 from pyplay.ledger.model import Transaction, Unreadable
 from pyplay.ledger.moves import Move, apply_moves
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator

@@ -10,21 +10,21 @@ from __future__ import annotations
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.apply.intents import IntentWriter
 from pyplay.planning.apply.observations import inventory_of, may_write_anywhere
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call, Step, Verdict
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, has_same_state
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import refuse_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.ledger.resources.model import ResourceId
     from pyplay.planning.record.item_recorder import ItemRecorder
-    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.item_outcome import HaltError
     from pyplay.tasks.parts import RemoteCall, SendCall
 

@@ -15,9 +15,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import ActionFailed, ActionRefused
-from pyplay.actions.registry import action_of
-from pyplay.contract import outcome
+from pyplay.base.dataclass import replace
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.variables.versions import ABSENT, VERSIONS
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.apply.applied_calls import AppliedCalls
 from pyplay.planning.apply.deviations import difference_line
@@ -37,22 +38,21 @@ from pyplay.planning.model.steps import Expectation, HostStatus, Step, Verdict
 from pyplay.planning.model.values import differences, to_stored
 from pyplay.planning.predict.read_only_tasks import is_declared
 from pyplay.planning.record.item_recorder import ItemRecorder, contacts_host
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.call_status import CallState
-from pyplay.source.blocking import refuse_ahead
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import ActionFailed, ActionRefused
+from pyplay.tasks.actions.registry import action_of
+from pyplay.tasks.contract import outcome
 from pyplay.tasks.item_outcome import HaltError, ItemOutcome
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts
 from pyplay.tasks.predictions import LACKS
-from pyplay.variables.versions import ABSENT, VERSIONS
+from pyplay.transport.shipping.call_status import CallState
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.actions.base import ActionCall
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.transfers import Transfer
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.interception import InterceptedRemote
 
 

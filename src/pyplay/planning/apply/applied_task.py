@@ -19,7 +19,9 @@ from __future__ import annotations
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.outcome import without_internal_keys
+from pyplay.base.dataclass import replace
+from pyplay.base.source.blocking import BlockingLookup, without_blocking
+from pyplay.language.variables.versions import VERSIONS, Versions
 from pyplay.planning.apply.applied_item import AppliedItem
 from pyplay.planning.apply.changed_reads import ReadTrail
 from pyplay.planning.apply.deviations import DeviationCheck
@@ -30,28 +32,26 @@ from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.record.attachments import Attachments, notes_of, steps_of
 from pyplay.planning.record.task_recorder import TaskRecorder
 from pyplay.planning.render.contradictions import halting_result
-from pyplay.source.blocking import BlockingLookup, without_blocking
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.contract.outcome import without_internal_keys
 from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.loops import has_loop
 from pyplay.tasks.projections import TASK, project
 from pyplay.tasks.task_run import TaskHooks, TaskRun
-from pyplay.variables.versions import VERSIONS, Versions
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterator, Sequence
     from contextlib import AbstractContextManager
 
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.shapes import Result, Variables
+    from pyplay.language.variables.store import Store
     from pyplay.planning.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.model.approvals import Approvals
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.source.shapes import Result, Variables
+    from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
-    from pyplay.variables.store import Store
 
 
 class AppliedTask(TaskHooks):

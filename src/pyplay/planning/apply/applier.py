@@ -16,9 +16,12 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.messages import TaskResult
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.context import Observer
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.templating.views import View, viewing
+from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.changed_reads import ReadTrail, explanation, flipped, source_of
@@ -33,25 +36,22 @@ from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.trigger_history import TriggerHistory
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import stable_address
-from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.views import View, viewing
-from pyplay.variables.versions import VERSIONS
+from pyplay.scheduler.context import Observer
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.contract.executor import StoppedTask
-    from pyplay.contract.messages import Round
-    from pyplay.engine.context import RunContext, TemplarSource
-    from pyplay.engine.iterator import PlayIterator
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.conditional import ConditionResult
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.variables.store import Store
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
-    from pyplay.playbook.model import Play, Task
-    from pyplay.templating.conditional import ConditionResult
-    from pyplay.templating.templar import Templar
-    from pyplay.variables.store import Store
+    from pyplay.scheduler.context import RunContext, TemplarSource
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.executor import StoppedTask
+    from pyplay.tasks.contract.messages import Round
 
 
 class ReplacementProgress:

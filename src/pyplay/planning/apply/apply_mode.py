@@ -13,29 +13,29 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.comparison import ComparisonRound
-from pyplay.contract.uncertainty import OpenEndedRound
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.planning.apply.applied_task import AppliedTask
 from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
 from pyplay.planning.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.apply.unplanned import PlanExemption, note_result
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.snapshot.assumed_sources import is_record_outdated
-from pyplay.playbook.addresses import stable_address
-from pyplay.startup.fork_safety import cached_property
+from pyplay.tasks.contract.comparison import ComparisonRound
+from pyplay.tasks.contract.uncertainty import OpenEndedRound
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.contract.messages import Round
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.read_hook import Call
     from pyplay.planning.apply.task_checks import ApplyOptions
     from pyplay.planning.model.steps import Plan
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.playbook.model import Task
     from pyplay.tasks.context import TaskContext
-    from pyplay.templating.read_hook import Call
+    from pyplay.tasks.contract.messages import Round
 
 
 class ApplyMode(RunMode):

@@ -12,8 +12,10 @@ from contextlib import nullcontext
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.documents import RUN, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Transaction
@@ -32,16 +34,13 @@ from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import stable_address
 from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.engine.run import LoadedPlaybook
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
@@ -49,6 +48,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.removals import Removal
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.scheduler.run import LoadedPlaybook
 
 CONTRADICTED = 6
 """The exit code of an apply when a host or the ledger differs from the plan."""

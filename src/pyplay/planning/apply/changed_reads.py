@@ -18,15 +18,15 @@ from itertools import islice
 from os.path import commonprefix
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.source.shapes import is_list, is_map
-from pyplay.variables.read_watch import host_of, watched
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.variables.read_watch import host_of, watched
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
-    from pyplay.playbook.model import Task
-    from pyplay.templating.templar import Templar
-    from pyplay.variables.store import Store
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.variables.store import Store
 
 _IDENTIFYING_KEYS = ("path", "mount")  # of the members of a list, such as the files that `find` returns
 _MAX_PATH = 200

@@ -17,10 +17,9 @@ from collections import defaultdict
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.actions.base import ActionFailed
-from pyplay.contract.comparison import COMPARISON, Comparison, Mismatch
-from pyplay.contract.messages import TaskResult
-from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT
@@ -33,17 +32,18 @@ from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.render.contradictions import edited_lines, halting_result
 from pyplay.planning.render.document import HIDDEN
-from pyplay.playbook.addresses import SEPARATOR
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.contract.comparison import COMPARISON, Comparison, Mismatch
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.contract.comparison import ComparisonRound
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.language.playbook.model import Task
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.steps import Plan, Step
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import JsonObject
+    from pyplay.tasks.contract.comparison import ComparisonRound
     from pyplay.tasks.remote import TaskRemote
     from pyplay.tasks.task_run import TaskRun
 

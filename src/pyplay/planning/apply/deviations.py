@@ -21,7 +21,13 @@ from __future__ import annotations
 from enum import Enum
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, TypeVar
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.views import VIEW, View, viewing
+from pyplay.language.variables.versions import Versions
 from pyplay.planning.apply.changed_reads import both_values, flipped, relevant, source_of
 from pyplay.planning.model.steps import WHOLE_TASK
 from pyplay.planning.model.values import differences, is_known, to_stored
@@ -29,24 +35,18 @@ from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
 from pyplay.planning.render.arguments import SUBJECTS
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.fork_safety import cached_property
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.keywords import FalseCondition, delegate_of, first_false
 from pyplay.tasks.loops import evaluate_loop, has_loop
-from pyplay.templating.syntax import is_template
-from pyplay.templating.views import VIEW, View, viewing
-from pyplay.variables.versions import Versions
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions, Variables
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.apply.changed_reads import ChangedRead, ReadTrail
     from pyplay.planning.model.approvals import Approvals
-    from pyplay.source.shapes import ModuleOptions, Variables
     from pyplay.tasks.task_run import TaskRun
-    from pyplay.templating.templar import Templar
 
 T = TypeVar("T")
 Mask: TypeAlias = "Callable[[str], str]"

@@ -23,27 +23,27 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import ActionFailed
-from pyplay.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, MAY_SAVE, REPLACED, REQUESTS
+from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.planning.snapshot.reserve import plugin_source
-from pyplay.playbook.action_table import traits_of
-from pyplay.source import inputs
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, MAY_SAVE, REPLACED, REQUESTS
 from pyplay.tasks.item_outcome import HaltError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
-    from pyplay.actions.base import ActionCall
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.model.steps import Step
     from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.plugins.network.device import Device
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.parts import RemoteCall, RunAction, SendCall
     from pyplay.tasks.remote import TaskRemote

@@ -16,10 +16,9 @@ from __future__ import annotations
 from collections import defaultdict, deque
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.comparison import COMPARISON, Comparison, ComparisonRound, Mismatch
-from pyplay.contract.executor import Notice, WorkerLost
-from pyplay.contract.messages import TaskResult
-from pyplay.inventory.model import LOCALHOST_NAMES
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.model import Block
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.observations import observations_of
 from pyplay.planning.apply.transfers import ALL_TRANSFERS, BUILT_TRANSFERS
@@ -27,18 +26,19 @@ from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.forecast import OPAQUE, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Verdict
 from pyplay.planning.record.attachments import steps_of
-from pyplay.playbook.addresses import SEPARATOR
-from pyplay.playbook.model import Block
+from pyplay.tasks.contract.comparison import COMPARISON, Comparison, ComparisonRound, Mismatch
+from pyplay.tasks.contract.executor import Notice, WorkerLost
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from pyplay.contract.messages import Round
-    from pyplay.engine.context import RunContext
-    from pyplay.engine.iterator import PlayIterator
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.resources.model import ResourceId
     from pyplay.planning.model.steps import Plan
-    from pyplay.playbook.model import Play, Task
+    from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.messages import Round
 
 NAME = "Compare the host with the plan"
 _MAX_SHOWN = 10  # resources in one message

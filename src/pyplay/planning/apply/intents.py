@@ -17,14 +17,14 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, cast
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.blocking import refuse_ahead
 from pyplay.ledger.documents import update
 from pyplay.ledger.machines import recording_batch
 from pyplay.ledger.resources.model import Resource, text_digest
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call, Step, Verdict
 from pyplay.planning.record.claiming import may_manage
-from pyplay.source.blocking import refuse_ahead
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.lookahead.guard import is_ahead
 from pyplay.tasks.task_run import NO_GATE
 

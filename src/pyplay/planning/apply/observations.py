@@ -13,11 +13,11 @@ from __future__ import annotations
 import glob
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.ledger.resources.model import FILE_CONTENT, Change
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.render.contradictions import added_lines, state_differences
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

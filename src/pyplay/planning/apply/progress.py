@@ -10,22 +10,22 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, stored_handlers
-from pyplay.resume.pending_handlers import handler_key
-from pyplay.resume.unfinished import unfinished_hosts
+from pyplay.run.resume.pending_handlers import handler_key
+from pyplay.run.resume.unfinished import unfinished_hosts
 from pyplay.run.stack_names import playbook_name
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Sequence
 
-    from pyplay.engine.batch import Batch
-    from pyplay.engine.context import Observer, RunContext
-    from pyplay.engine.run import LoadedPlaybook
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.planning.model.steps import Plan
     from pyplay.planning.record.recorded_runs import Recording
-    from pyplay.playbook.model import Play, Task
-    from pyplay.resume.pending_handlers import ByHost
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.run.resume.pending_handlers import ByHost
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import Observer, RunContext
+    from pyplay.scheduler.run import LoadedPlaybook
 
 
 class ApplyProgress(PendingNotifications):

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.model import WATCHES
 from pyplay.planning.calls.direct_mode import DirectAccess
 from pyplay.planning.model.removals import RemovalAnswer, Status
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.planning.model.steps import Step, Verdict
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.planning.lifecycle.item import ItemRules

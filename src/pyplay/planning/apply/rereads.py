@@ -16,21 +16,21 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.outcome import without_internal_keys
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.variables.versions import ABSENT, Versions
 from pyplay.planning.apply.changed_reads import ChangedRead, differences_of, identity_of
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.values import Pending
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass
-from pyplay.variables.versions import ABSENT, Versions
+from pyplay.tasks.contract.outcome import without_internal_keys
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
+    from pyplay.base.source.shapes import Result, ResultView
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.model.steps import Step
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import Result, ResultView
 
 _SPACE = r"(size_available|(block|inode)_(available|used))"
 _VOLATILE = re.compile(

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass
 from pyplay.planning.apply.changed_reads import ReadTrail, explanation, source_of
 from pyplay.planning.render.contradictions import halting_result
-from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.item_outcome import HaltError
 
 if TYPE_CHECKING:

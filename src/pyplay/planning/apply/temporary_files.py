@@ -8,11 +8,11 @@ from __future__ import annotations
 import posixpath
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.traits import TEMPORARY_PATH
 from pyplay.planning.model.values import Pending
-from pyplay.playbook.action_table import traits_of
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

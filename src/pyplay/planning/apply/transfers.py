@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.actions.base import ActionCall
+from pyplay.base.dataclass import replace
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.calls.transfers import dry_run
 from pyplay.planning.render.document import HIDDEN
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import ActionCall
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence

@@ -10,6 +10,8 @@ from collections import defaultdict
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.calls.examine import Terms, examine
@@ -17,8 +19,6 @@ from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.values import differences, is_known, to_stored
 from pyplay.planning.record.claiming import may_destroy, may_manage
 from pyplay.planning.record.protection import destruction_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import refuse_ahead
 
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource

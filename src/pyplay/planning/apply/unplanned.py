@@ -19,27 +19,27 @@ from contextvars import ContextVar
 from itertools import chain
 from typing import TYPE_CHECKING
 
-from pyplay.contract.uncertainty import ANY_VARIABLE, OpenEndedRound
+from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.vars_files import choices, places
+from pyplay.language.variables.read_watch import watched
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.snapshot.assumed_sources import is_other_result, was_rewritten
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import SEPARATOR, stable_address
-from pyplay.playbook.vars_files import choices, places
-from pyplay.source import inputs
-from pyplay.source.booleans import read_boolean
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import replace
-from pyplay.variables.read_watch import watched
+from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, OpenEndedRound
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterator, Sequence
 
-    from pyplay.contract.messages import Round, TaskResult
-    from pyplay.engine.context import RunContext
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.scope import Scope
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.model.steps import Plan
-    from pyplay.playbook.model import Play, Task
-    from pyplay.templating.scope import Scope
-    from pyplay.templating.templar import Templar
+    from pyplay.scheduler.context import RunContext
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 _WATCHING: ContextVar[PlanExemption | None] = ContextVar("exemption", default=None)
 _IN_HOSTVARS = "hostvars."

@@ -9,12 +9,12 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.apply.transfers import unlisted_deletions, unlisted_files
 from pyplay.planning.model.steps import Expectation, Verdict
 from pyplay.planning.render.document import HIDDEN
 from pyplay.planning.render.plan_text import pluralize
-from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -16,6 +16,7 @@ from __future__ import annotations
 from contextlib import ExitStack, closing, contextmanager
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.user import who_am_i
 from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
@@ -28,7 +29,6 @@ from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
 from pyplay.report.shown import printable
-from pyplay.source.user import who_am_i
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable

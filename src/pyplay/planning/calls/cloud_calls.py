@@ -20,24 +20,24 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.base.source.shapes import is_list
 from pyplay.ledger.resources.cloud import ById, texts_at, value_at
 from pyplay.ledger.resources.declarations import has_any_value
 from pyplay.ledger.resources.entries import BadEntryError, resources_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.planning.calls.protocol import CANDIDATES, CERTAIN, IDS
-from pyplay.source.blocking import refuse_ahead
-from pyplay.source.shapes import is_list
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.calls.protocol import Finding
     from pyplay.planning.model.steps import Call
-    from pyplay.source.shapes import ModuleOptions, Result
 
     _Entry = dict[str, Any]
 

@@ -11,27 +11,27 @@ import copy
 import json
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.diagnostics.model import AD_HOC
-from pyplay.engine.context import Observer
-from pyplay.inventory.model import LOCALHOST_NAMES
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import AD_HOC
+from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.documents import MACHINE
 from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.scheduler.context import Observer
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
-    from pyplay.contract.messages import TaskResult
-    from pyplay.engine.iterator import PlayIterator
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.executor.zygote import Zygote
+    from pyplay.language.playbook.model import Task
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.playbook.model import Task
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.source.shapes import JsonObject
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.messages import TaskResult
 
 _GROUP = "visited_by_pyplay"
 

@@ -12,8 +12,11 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
-from pyplay.connection.peer import HostKey, host_key_of
-from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.shapes import JsonObject, Result, is_list
+from pyplay.base.source.text import Computed
+from pyplay.language.playbook.model import Task
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.machines import bindings_of, is_reached, may_use
@@ -22,32 +25,29 @@ from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.calls.routes import anchor_of, machine_identity_of
 from pyplay.planning.model.removals import OWNER
-from pyplay.playbook.model import Task
-from pyplay.source.shapes import JsonObject, Result, is_list
-from pyplay.source.text import Computed
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.parts import ItemParts, RunAttempts
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
+from pyplay.transport.connection.peer import HostKey, host_key_of
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
 
-    from pyplay.actions.base import Remote
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.shapes import Result, Variables
     from pyplay.ledger.model import Claim, Key
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.shipping.client import RunnerClient
-    from pyplay.shipping.module_call import ModuleCall
-    from pyplay.shipping.result import CallResult
-    from pyplay.source.shapes import Result, Variables
+    from pyplay.tasks.actions.base import Remote
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.remote import TaskRemote
+    from pyplay.transport.shipping.client import RunnerClient
+    from pyplay.transport.shipping.module_call import ModuleCall
+    from pyplay.transport.shipping.result import CallResult
 
 _MAX_REASON_LENGTH = 500
 _CALL_SECONDS = 1800

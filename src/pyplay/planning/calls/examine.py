@@ -16,6 +16,9 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
 from pyplay.planning.calls.protocol import (
@@ -35,21 +38,18 @@ from pyplay.planning.calls.protocol import (
 )
 from pyplay.planning.calls.routes import machine_identity_of
 from pyplay.planning.model.values import to_stored
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.parts import PREFETCHED
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable, Mapping, Sequence
 
-    from pyplay.actions.base import Remote
+    from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
     from pyplay.ledger.resources.declarations import DesiredResources
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.steps import Call
-    from pyplay.shipping.build import BuiltModule, ModuleBuilder
-    from pyplay.source.shapes import ModuleOptions, Result, ResultView
+    from pyplay.tasks.actions.base import Remote
     from pyplay.tasks.remote import TaskRemote
+    from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
 
 JOB_STATUS = "async_status"
 

@@ -12,10 +12,10 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, TypeAlias
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import Result, is_list
 from pyplay.ledger.machines import digest_of
 from pyplay.remote.module_utils.resources.kinds import SURVEYS
-from pyplay.source.shapes import Result, is_list
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping

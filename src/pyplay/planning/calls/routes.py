@@ -11,19 +11,19 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.peer import way_digest
+from pyplay.language.variables.scope import VariableScope
 from pyplay.ledger.machines import LOCAL, binding_of, digest_of, route_anchor
-from pyplay.variables.scope import VariableScope
+from pyplay.transport.connection.peer import way_digest
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.connection.peer import Peer
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import JsonObject
-    from pyplay.templating.scope import Scope
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.scope import Scope
+    from pyplay.language.templating.secrets import SecretTexts
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.transport.connection.peer import Peer
 
 _USER_VARIABLES = frozenset({"ansible_user", "ansible_ssh_user"})
 

@@ -15,8 +15,11 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
+from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.model import IDENTITY, LAYOUT, PLAIN_TEXT, SECRET_TEXT, SELECTOR
 from pyplay.ledger.receipts import portable_arguments
@@ -24,19 +27,16 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Resource
 from pyplay.remote.module_utils.secret_names import may_hold_login
 from pyplay.report.old_text import layout_of
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
+from pyplay.tasks.contract.values import variable
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Play
+    from pyplay.language.templating.secrets import SecretTexts
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.model.steps import Call
-    from pyplay.playbook.model import Play
-    from pyplay.source.shapes import ModuleOptions
-    from pyplay.templating.secrets import SecretTexts
-    from pyplay.templating.templar import Templar
 
 _DESCRIPTIVE_OPTIONS = frozenset({
     "path", "dest", "name", "pkg", "package", "state", "mode", "owner", "group", "groups", "user", "uid", "gid", "home",

@@ -8,17 +8,17 @@ from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.actions.registry import action_of
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.model.snapshot import file_digest
 from pyplay.planning.model.transfers import Transfer
-from pyplay.playbook.action_table import traits_of
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.registry import action_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.actions.base import ActionCall
-    from pyplay.source.shapes import Result
+    from pyplay.base.source.shapes import Result
+    from pyplay.tasks.actions.base import ActionCall
 
 # Source: `--itemize-changes` in rsync(1). An item with blanks for its attributes is unchanged.
 _SENT = re.compile(r"^(?:[<>ch][fdLDS].{7,9}|\.[fdLDS]\S{7,9}) (.+)", re.MULTILINE)
@@ -32,7 +32,7 @@ def is_transfer(action: str) -> bool:
 
 async def dry_run(action: str, call: ActionCall) -> tuple[Result, Transfer]:
     """Return what `action` answers to `call`, which is in check mode, and what it lists. Raises ActionFailed."""
-    from pyplay.actions import synchronize  # noqa: PLC0415  # few playbooks use it
+    from pyplay.tasks.actions import synchronize  # noqa: PLC0415  # few playbooks use it
 
     args = {option: value for option, value in call.args.items() if option != "quiet"}
     answer = await action_of(action)(replace(call, args=args))

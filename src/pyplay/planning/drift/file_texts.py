@@ -10,20 +10,20 @@ import base64
 import hashlib
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.source import inputs
+from pyplay.base.source.shapes import is_map
 from pyplay.ledger.drift import contents_by_stack, text_blob
 from pyplay.ledger.model import SECRET_TEXT
-from pyplay.source import inputs
-from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
-    from pyplay.actions.base import Remote
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.ledger.claims import Report
     from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.tasks.actions.base import Remote
 
 MAX_BYTES = 16 << 20
 """The most text that one task saves for a host, and that a check for drift reads from one."""

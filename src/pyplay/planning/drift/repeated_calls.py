@@ -11,20 +11,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
 from pyplay.planning.calls.examine import Terms, examine
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
-    from pyplay.source.shapes import ModuleOptions
 
     Probe = Mapping[ResourceId, Resource] | str  # the resources of a repeated call, or why there are none
     _RecordedCalls = Sequence[tuple[Claim, ModuleOptions | None]]  # with the arguments, if they can be decrypted

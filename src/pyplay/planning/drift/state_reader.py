@@ -17,7 +17,10 @@ from collections import defaultdict
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import BecomeError
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import BecomeError
+from pyplay.base.source.prefixes import short_name
+from pyplay.language.playbook.action_table import DATA, traits_of
 from pyplay.ledger import intents
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
@@ -39,9 +42,6 @@ from pyplay.planning.drift.repeated_calls import (
     needs_repair,
     repair_in,
 )
-from pyplay.playbook.action_table import DATA, traits_of
-from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence

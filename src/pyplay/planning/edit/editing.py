@@ -12,6 +12,7 @@ from __future__ import annotations
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.errors import LedgerError
@@ -22,7 +23,6 @@ from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.planning.record.opening import locks_of, record_key
 from pyplay.planning.record.pending_handlers import move_pending
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -10,6 +10,7 @@ from __future__ import annotations
 from contextlib import closing
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger import machines
 from pyplay.ledger.documents import update
 from pyplay.ledger.locks import Locks, scope_lock
@@ -24,7 +25,6 @@ from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
 from pyplay.planning.record.sources import sources_digest
 from pyplay.planning.render.plan_text import pluralize
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

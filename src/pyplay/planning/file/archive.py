@@ -19,10 +19,10 @@ import zlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.paths import is_file
-from pyplay.source.shapes import is_map
-from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionError, Key
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.paths import is_file
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionError, Key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

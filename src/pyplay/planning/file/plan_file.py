@@ -13,16 +13,16 @@ import os
 import pwd
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.planning.file.archive import UPGRADE, plan_file_error, read_archive, write_archive
 from pyplay.planning.model.codec import decode, encode
 from pyplay.planning.snapshot.view import secret_variables
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.base.source.user_key import Key
     from pyplay.planning.model.records import Proposal
-    from pyplay.source.shapes import JsonObject
-    from pyplay.source.user_key import Key
 
 
 def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:

@@ -13,20 +13,20 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import TemplateSyntaxError, nodes
 
-from pyplay.contract import outcome
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.templating.compiler.codegen import parse_expression
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.planning.model.conditions import truth_of
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.compiler.codegen import parse_expression
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError
+from pyplay.tasks.contract import outcome
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.playbook.lifecycle.rules import Check
-    from pyplay.source.shapes import Result
-    from pyplay.templating.templar import Templar
+    from pyplay.base.source.shapes import Result
+    from pyplay.language.playbook.lifecycle.rules import Check
+    from pyplay.language.templating.templar import Templar
 
 _MAX_SHOWN_LENGTH = 200  # longer strings are shown only by their length
 

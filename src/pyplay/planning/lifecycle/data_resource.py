@@ -10,19 +10,19 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionRefused
+from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.calls.examine import Finding
 from pyplay.planning.model.values import to_stored
-from pyplay.playbook.action_table import DATA
+from pyplay.tasks.actions.base import ActionRefused
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import LedgerEntry
     from pyplay.planning.record.item_recorder import ItemRecorder
-    from pyplay.source.shapes import ModuleOptions
 
 
 def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool) -> Finding:

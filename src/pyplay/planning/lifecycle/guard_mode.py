@@ -11,9 +11,9 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, cast
 
+from pyplay.base.dataclass import replace
 from pyplay.planning.lifecycle.plain_mode import PlainMode
 from pyplay.planning.record.claiming import may_destroy, may_manage
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.interception import InterceptedRemote
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
@@ -21,10 +21,10 @@ from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.actions.base import Remote
+    from pyplay.base.source.shapes import Result
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.lifecycle.ledger_guard import LedgerGuard
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import Result
+    from pyplay.tasks.actions.base import Remote
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.parts import RemoteCall, SendCall
 

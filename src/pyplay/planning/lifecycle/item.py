@@ -20,10 +20,13 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.actions.base import NO_JOB_KEY, ActionRefused
-from pyplay.contract.values import author_failure
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.action_table import DATA, traits_of
+from pyplay.language.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules
+from pyplay.language.templating.compiler.codegen import SELF
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, WATCHES, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
@@ -35,23 +38,20 @@ from pyplay.planning.lifecycle.item_actions import ItemActions, StopError
 from pyplay.planning.model.replacements import CREATE_FIRST
 from pyplay.planning.record.item_recorder import KNOWN_FINDING, ItemRecorder
 from pyplay.planning.record.task_recorder import RecordedTask
-from pyplay.playbook.action_table import DATA, traits_of
-from pyplay.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import NO_JOB_KEY, ActionRefused
+from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.run_mode import PLAIN_MODE, RunnableTask
-from pyplay.templating.compiler.codegen import SELF
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.language.templating.templar import Templar
     from pyplay.ledger.model import Claim
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.source.shapes import ModuleOptions, Result, Variables
     from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
     from pyplay.tasks.task_run import TaskRun
-    from pyplay.templating.templar import Templar
 
 # This asks a third-party module that replaces its resource to create the new one first.
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}

@@ -10,20 +10,20 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.contract import outcome
-from pyplay.contract.messages import ItemResult, TaskResult
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.planning.lifecycle import triggers
 from pyplay.planning.record.attachments import steps_of
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.base.source.shapes import Result, Variables
+    from pyplay.language.playbook.lifecycle.rules import Trigger
+    from pyplay.language.templating.unknowns.value import Unknown
     from pyplay.planning.record.item_recorder import ItemRecorder
-    from pyplay.playbook.lifecycle.rules import Trigger
-    from pyplay.source.shapes import Result, Variables
-    from pyplay.templating.unknowns.value import Unknown
 
 
 class StopError(Exception):

@@ -14,25 +14,25 @@ from concurrent.futures import Future
 from contextlib import closing
 from typing import TYPE_CHECKING
 
-from pyplay.actions.base import ActionRefused
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.base.source.blocking import refuse_ahead
 from pyplay.ledger.location import Files, default_stack, ledger_key, ledger_location
 from pyplay.ledger.store.sql import connect
 from pyplay.planning.record.claiming import machine_behind
 from pyplay.planning.record.protected_calls import check_unprotected
 from pyplay.planning.record.protection import RULE, Protections
-from pyplay.source import inputs
-from pyplay.source.blocking import refuse_ahead
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import ActionRefused
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.keywords import flag
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.vault import VaultSecrets
     from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.parts import RemoteCall
 

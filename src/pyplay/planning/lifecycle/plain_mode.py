@@ -12,7 +12,7 @@ from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
     from pyplay.tasks.context import TaskContext
 
 

@@ -17,14 +17,14 @@ from contextlib import suppress
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.calls.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, STATE_READERS, take_marks
 from pyplay.planning.calls.routes import machine_identity_of
 from pyplay.planning.record.attachments import Attachments
 from pyplay.planning.record.claiming import Claimant, may_destroy, may_manage
-from pyplay.playbook.action_table import traits_of
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.lookahead.pipelines import CallPosition
 from pyplay.tasks.parts import PREFETCHED, ItemParts, RemoteCall, SendCall
 from pyplay.tasks.run_mode import RunMode, RunnableTask
@@ -33,16 +33,16 @@ from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Mapping, Sequence
 
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.playbook.model import Task
-    from pyplay.shipping.build import BuiltModule, ModuleBuilder
-    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.remote import TaskRemote
+    from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
 
 
 class RecordMode(RunMode):

@@ -10,7 +10,11 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from pyplay.diagnostics.errors import PlaybookError
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source.shapes import Result, is_list
+from pyplay.base.source.text import Trusted, origin_of
+from pyplay.language.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger, check_recordable
 from pyplay.planning.calls.routes import anchor_of, route_of
 from pyplay.planning.calls.secrecy import holds_secret
 from pyplay.planning.model.conditions import any_of
@@ -19,10 +23,6 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.claiming import may_destroy
 from pyplay.planning.record.protected_calls import check_unprotected
-from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger, check_recordable
-from pyplay.source.shapes import Result, is_list
-from pyplay.source.text import Trusted, origin_of
-from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.interception import intercepted
 from pyplay.tasks.keywords import delegate_of, environment_of, first_false, flag, timeout_of
@@ -30,17 +30,17 @@ from pyplay.tasks.keywords import delegate_of, environment_of, first_false, flag
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.actions.base import Remote
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.templating.unknowns.value import Unknown
     from pyplay.planning.record.item_recorder import ItemRecorder
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.playbook.model import Play, Task
-    from pyplay.source.shapes import Variables
+    from pyplay.tasks.actions.base import Remote
     from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
+    from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.parts import RemoteCall, SendCall
     from pyplay.tasks.run_mode import RunnableTask
-    from pyplay.templating.templar import Templar
-    from pyplay.templating.unknowns.value import Unknown
 
 TaskRunFactory: TypeAlias = "Callable[[TaskContext, Task, str], RunnableTask]"
 """Returns the run of a trigger's action on a host. Its changes must not be recorded in the ledger."""

@@ -9,22 +9,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.graph.references import triggering_tasks
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import DATA
+from pyplay.language.playbook.addresses import loop_key
+from pyplay.language.playbook.lifecycle.rules import TRIGGERED_BY, reference_of
+from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.record.claiming import may_manage
-from pyplay.playbook.action_table import DATA
-from pyplay.playbook.addresses import loop_key
-from pyplay.playbook.lifecycle.rules import TRIGGERED_BY, reference_of
-from pyplay.source.shapes import is_list
-from pyplay.templating.unknowns.value import unknown_in
+from pyplay.scheduler.graph.references import triggering_tasks
 
 if TYPE_CHECKING:
-    from pyplay.graph.lineage import Lineage
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.record.rule_records import RuleRecords
-    from pyplay.playbook.model import Task
-    from pyplay.templating.templar import Templar
+    from pyplay.scheduler.graph.lineage import Lineage
 
 
 class _Cause(NamedTuple):

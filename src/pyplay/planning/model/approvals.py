@@ -13,8 +13,8 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.planning.model.steps import WHOLE_TASK, HostPlan, HostStatus, Plan, Step
-from pyplay.playbook.addresses import stable_address
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

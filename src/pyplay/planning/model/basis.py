@@ -16,13 +16,13 @@ from collections import defaultdict
 from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.drift import cause_of, is_put_back
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Container, Iterator, Mapping

@@ -18,14 +18,14 @@ from enum import Enum
 from functools import cache
 from typing import Any
 
-from pyplay.contract.value_types import JSON_SCALARS, ValueType, makers_by_tag, tagged, text_parts
+from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
+from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
+from pyplay.language.templating.secrecy.short import SecretPair
+from pyplay.language.templating.secrets import DerivedWord, SecretWord
+from pyplay.language.templating.vault_values import DecryptedText
 from pyplay.planning.model.records import RECORDS, STORED_FIELD_NAMES, TAGS_OF_0_1, stored_name
 from pyplay.planning.model.values import Pending
-from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
-from pyplay.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
-from pyplay.templating.secrecy.short import SecretPair
-from pyplay.templating.secrets import DerivedWord, SecretWord
-from pyplay.templating.vault_values import DecryptedText
+from pyplay.tasks.contract.value_types import JSON_SCALARS, ValueType, makers_by_tag, tagged, text_parts
 
 _TAG = "$"  # `{"$": "step", "address": …}` is a record, and `{"$": "date", "v": […]}` a value with its parts
 _ROW = "@"  # `{"@": 3}` is the value of row 3, counted from 0

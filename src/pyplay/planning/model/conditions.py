@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.tasks.keywords import FalseCondition, first_false
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.templating.templar import Templar
+    from pyplay.language.templating.templar import Templar
 
 
 def evaluate_conditions(

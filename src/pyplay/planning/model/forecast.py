@@ -13,10 +13,10 @@ import posixpath
 from itertools import count, islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.startup.dataclass import dataclass
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Container, Iterable, Iterator, Mapping

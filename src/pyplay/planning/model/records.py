@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Origin
-from pyplay.inventory.fragment import Fragment, GroupPart
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Origin
+from pyplay.language.inventory.fragment import Fragment, GroupPart
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
@@ -19,12 +20,11 @@ from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
 from pyplay.planning.model.steps import Basis, Call, Expectation, HostPlan, HostStatus, Plan, Step, Verdict, Versions
 from pyplay.planning.model.transfers import Transfer
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.source.shapes import JsonObject
+    from pyplay.base.source.shapes import JsonObject
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -11,15 +11,15 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
 from pyplay.ledger.resources.undo import UndoRule
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes, ResourceId
-    from pyplay.source.shapes import JsonObject
 
 
 class Disposition(StrEnum):

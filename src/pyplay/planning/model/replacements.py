@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.dataclass import dataclass
 from pyplay.ledger.resources.model import Change, ResourceId
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from pyplay.planning.model.removals import Removal

@@ -11,15 +11,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import Report
 from pyplay.ledger.drift import is_pinned, watched_attributes
 from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key
 from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.ledger.resources.bounds import sources_of_implied
 from pyplay.ledger.resources.model import Change, Resource
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -11,8 +11,8 @@ import hashlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.source.inputs import PASSWORD
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source.inputs import PASSWORD
 
 if TYPE_CHECKING:
     import datetime as dt

@@ -16,19 +16,19 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
 from pyplay.ledger.model import CONTROLLER as CONTROLLER  # noqa: PLC0414  # re-exported for `Step.scope`
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.removals import Orphans
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.checkout import Checkout
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.model.transfers import Transfer
-    from pyplay.source.shapes import JsonObject, ModuleOptions, ResultView
 
 WHOLE_TASK = -1
 """The `item` of a step that represents a whole loop whose items are unknown."""

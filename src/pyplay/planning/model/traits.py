@@ -10,15 +10,15 @@ from __future__ import annotations
 import posixpath
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown
 from pyplay.planning.model.forecast import OPAQUE, Effect, Forecast, first_cause
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.model import TaskKind
-from pyplay.source.shapes import is_list
-from pyplay.templating.unknowns.value import AFTER_APPLY, Unknown
 
 if TYPE_CHECKING:
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
 
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""

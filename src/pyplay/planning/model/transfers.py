@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -10,10 +10,10 @@ from __future__ import annotations
 import datetime as dt
 from typing import Any, cast
 
-from pyplay.contract.value_types import JSON_SCALARS
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.unknowns.value import Unknown
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.templating.unknowns.value import Unknown
+from pyplay.tasks.contract.value_types import JSON_SCALARS
 
 
 @dataclass(frozen=True, slots=True)

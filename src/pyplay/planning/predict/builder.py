@@ -10,9 +10,9 @@ from __future__ import annotations
 from collections import Counter, defaultdict, deque
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.planning.model.steps import Expectation, HostPlan, HostStatus, Plan, Step, Verdict
-from pyplay.playbook.addresses import stable_address
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

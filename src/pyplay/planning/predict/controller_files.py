@@ -9,11 +9,11 @@ from __future__ import annotations
 import posixpath
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.source import inputs
+from pyplay.language.templating.unknowns.present import Doubt
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Forecast, first_cause
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.snapshot.assumed_sources import assume_unchanged
-from pyplay.source import inputs
-from pyplay.templating.unknowns.present import Doubt
 
 if TYPE_CHECKING:
     from collections.abc import Collection

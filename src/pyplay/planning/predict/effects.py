@@ -10,22 +10,22 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source import inputs
+from pyplay.base.source.booleans import read_boolean
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import OPAQUE, PROVISIONS, UNSEEN, Effect
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
 from pyplay.planning.predict.controller_files import LISTED_WRITES
 from pyplay.planning.predict.forecast_log import unlisted_files_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.source import inputs
-from pyplay.source.booleans import read_boolean
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.predict.forecast_log import ForecastLog
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,6 +19,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.unknowns.present import Assumptions, Doubt, Present
+from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.conditions import any_of
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN
@@ -28,19 +33,14 @@ from pyplay.planning.predict.present_values import present_result, with_loop_var
 from pyplay.planning.predict.read_only_tasks import is_declared, suggested_declaration
 from pyplay.planning.predict.reevaluation import Outcome, Reach, Reevaluation, facts_of
 from pyplay.planning.record.claiming import may_destroy
-from pyplay.playbook.action_table import traits_of
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
-from pyplay.templating.unknowns.present import Assumptions, Doubt, Present
-from pyplay.templating.unknowns.value import Unknown, unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.base.source.shapes import Result
     from pyplay.planning.predict.predicted_results import ResultShape
     from pyplay.planning.predict.preview import Preview
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.source.shapes import Result
 
 
 class ExpectedItem:

@@ -15,9 +15,9 @@ from collections import defaultdict
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source import inputs
 from pyplay.planning.model.forecast import Effect, Forecast
-from pyplay.source import inputs
-from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -10,11 +10,11 @@ from __future__ import annotations
 from enum import Enum
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource, text_digest
 from pyplay.planning.model.forecast import is_part
-from pyplay.source.shapes import is_list
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -10,7 +10,8 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import UNSEEN
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
@@ -20,15 +21,14 @@ from pyplay.planning.predict.predicted_results import ResultShape
 from pyplay.planning.predict.present_values import value_before
 from pyplay.planning.predict.read_only_tasks import is_declared, is_reading_command
 from pyplay.planning.record.item_recorder import contacts_host
-from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables
 from pyplay.tasks.keywords import lenient_flag
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.templating.unknowns.value import Unknown
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.source.shapes import ModuleOptions, Result
-    from pyplay.templating.unknowns.value import Unknown
 
 
 class ItemDraft:

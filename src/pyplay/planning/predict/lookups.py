@@ -16,26 +16,26 @@ from typing import TYPE_CHECKING, Any, NoReturn
 
 from jinja2 import UndefinedError
 
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_list
+from pyplay.language.templating.effects import UNDECLARED, Reads
+from pyplay.language.templating.marks import TASK_STATE
+from pyplay.language.templating.own_variables import IS_FOR_OPTION
+from pyplay.language.templating.read_hook import read_plainly
+from pyplay.language.templating.unknowns.present import Doubt, Present, assume, is_preview
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.planning.predict.controller_files import ControllerFiles, Writer
 from pyplay.planning.predict.opened_files import collecting_signs
 from pyplay.planning.snapshot.assumed_sources import assume_result, outdate_record
 from pyplay.planning.snapshot.replay_keys import CURRENT, NESTED, during, key_of
-from pyplay.source import inputs
-from pyplay.source.prefixes import short_name
-from pyplay.source.shapes import is_list
-from pyplay.templating.effects import UNDECLARED, Reads
-from pyplay.templating.marks import TASK_STATE
-from pyplay.templating.own_variables import IS_FOR_OPTION
-from pyplay.templating.read_hook import read_plainly
-from pyplay.templating.unknowns.present import Doubt, Present, assume, is_preview
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
+    from pyplay.language.templating.environment import TemplateEnvironment
+    from pyplay.language.templating.read_hook import Call
     from pyplay.planning.predict.forecast_log import ForecastLog
-    from pyplay.templating.environment import TemplateEnvironment
-    from pyplay.templating.read_hook import Call
 
 
 class _Provisional(Exception):  # noqa: N818  # no error

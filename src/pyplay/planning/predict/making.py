@@ -17,7 +17,7 @@ from contextlib import closing, nullcontext
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.exit_codes import INTERRUPTED
+from pyplay.base.dataclass import replace
 from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.planning.git import git_of
@@ -47,14 +47,14 @@ from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.shown import one_line
 from pyplay.run.runs import run_playbooks
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.engine.run import LoadedPlaybook
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.scheduler.run import LoadedPlaybook
 
 
 def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook]) -> Plan:

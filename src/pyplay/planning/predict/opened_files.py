@@ -13,12 +13,12 @@ from contextvars import ContextVar
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source import inputs
+from pyplay.base.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-    from pyplay.templating.read_hook import Call
+    from pyplay.language.templating.read_hook import Call
 
 _PROGRAM_EVENTS = frozenset({"os.fork", "os.posix_spawn", "os.system", "subprocess.Popen"})
 _LISTING_EVENTS = frozenset({"os.listdir", "os.scandir"})

@@ -12,7 +12,7 @@ from collections import defaultdict
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.reports import key_of

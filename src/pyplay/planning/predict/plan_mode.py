@@ -19,9 +19,14 @@ import asyncio
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.contract import outcome
-from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
+from pyplay.language.playbook.model import LoopControl
+from pyplay.language.templating.unknowns.present import Present
+from pyplay.language.templating.unknowns.value import Unknown, expected_value
 from pyplay.planning.model.conditions import any_of
 from pyplay.planning.model.forecast import REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
@@ -37,29 +42,24 @@ from pyplay.planning.predict.reevaluation import Reach
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.record.task_recorder import TaskRecorder
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.lifecycle.rules import asks_for_replacement
-from pyplay.playbook.model import LoopControl
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
-from pyplay.templating.unknowns.present import Present
-from pyplay.templating.unknowns.value import Unknown, expected_value
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
 
-    from pyplay.contract.messages import Round, TaskResult
+    from pyplay.base.source.shapes import ResultView
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.read_hook import Call
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ResultView
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.contract.messages import Round, TaskResult
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
-    from pyplay.templating.read_hook import Call
 
 _FAILURE_VARIABLES = ("ansible_failed_task", "ansible_failed_result")
 _SUMMARY_KEYS = ("changed", "skipped", "warnings", "deprecations")

@@ -9,21 +9,21 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract import outcome
-from pyplay.contract.uncertainty import Uncertainty
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import Result
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.planning.model.conditions import evaluate_conditions
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
-from pyplay.source.shapes import Result
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.uncertainty import Uncertainty
 from pyplay.tasks.parts import Conditions
-from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.source.shapes import Result, ResultView
+    from pyplay.base.source.shapes import Result, ResultView
+    from pyplay.language.templating.templar import Templar
     from pyplay.tasks.keywords import FalseCondition
-    from pyplay.templating.templar import Templar
 
 
 class PlannedConditions(Conditions):

@@ -18,12 +18,8 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionCall, ActionFailed
-from pyplay.actions.registry import action_of
-from pyplay.contract import outcome
-from pyplay.contract.uncertainty import Uncertainty
-from pyplay.contract.values import author_failure
-from pyplay.diagnostics.errors import (
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import (
     AuthorError,
     BecomeError,
     HostUnreachable,
@@ -31,6 +27,8 @@ from pyplay.diagnostics.errors import (
     TemplateError,
     UndefinedError,
 )
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
 from pyplay.planning.calls.examine import find_unchanged
 from pyplay.planning.model import traits
 from pyplay.planning.model.conditions import truth_of
@@ -50,22 +48,24 @@ from pyplay.planning.predict.undecided_probes import with_probes
 from pyplay.planning.predict.undecided_step import leave_undecided, undecided_step
 from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
 from pyplay.planning.snapshot.replay_keys import ReplayKey
-from pyplay.playbook.action_table import traits_of
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
+from pyplay.tasks.actions.registry import action_of
+from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.uncertainty import Uncertainty
+from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.includes import INCLUDES, note_included_file
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts, RunItem
 from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK
-from pyplay.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable
 
-    from pyplay.contract.messages import IncludeCall
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.planning.predict.reevaluation import Reach
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.contract.messages import IncludeCall
     from pyplay.tasks.item_outcome import ItemOutcome
 
 

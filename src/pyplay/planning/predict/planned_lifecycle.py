@@ -16,6 +16,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import DATA, traits_of
+from pyplay.language.playbook.lifecycle.rules import TRIGGERED_BY, asks_for_replacement
+from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.calls.secrecy import holds_secret
@@ -28,22 +33,17 @@ from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.record.claiming import ABSENT_STATES
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.remove.replacements.extent import effect_of_removing
-from pyplay.playbook.action_table import DATA, traits_of
-from pyplay.playbook.lifecycle.rules import TRIGGERED_BY, asks_for_replacement
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
-from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.base.source.shapes import Result
     from pyplay.planning.calls.examine import Finding
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.planned_conditions import PlannedConditions
     from pyplay.planning.predict.probed_item import ItemProbe
     from pyplay.planning.predict.probes import Judgement
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.source.shapes import Result
     from pyplay.tasks.parts import ItemParts, RunAttempts
 
 
@@ -75,7 +75,7 @@ class PlannedLifecycle:
         """Evaluate `replace_triggered_by` before the item is probed."""
         item, ledger_view = self._item, self._recorder.ledger_view
         if item.task.lifecycle and item.task.lifecycle.replace_triggered_by is not None and ledger_view is not None:
-            # Imported late, because it loads all of `pyplay.graph`.
+            # Imported late, because it loads all of `pyplay.scheduler.graph`.
             from pyplay.planning.lifecycle.watching import triggered_replacement, watches_of  # noqa: PLC0415
 
             evaluate, records, secrets = (

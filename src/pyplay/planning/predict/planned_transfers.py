@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
 from pyplay.planning.calls.transfers import dry_run
 from pyplay.planning.model.forecast import UNSEEN
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.predict.controller_files import ControllerFiles
-from pyplay.source import inputs
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from pyplay.actions.base import ActionCall
+    from pyplay.base.source.shapes import Result
     from pyplay.planning.model.transfers import Transfer
     from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.planning.record.item_recorder import ItemRecorder
-    from pyplay.source.shapes import Result
+    from pyplay.tasks.actions.base import ActionCall
 
 
 async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: ForecastLog) -> tuple[Result, Transfer]:

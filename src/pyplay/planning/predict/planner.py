@@ -16,28 +16,28 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, cast
 
-from pyplay.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.context import Observer
-from pyplay.engine.play_run import PlayRun
-from pyplay.engine.render import Renderer
-from pyplay.inventory.patterns import select_names
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.inventory.patterns import select_names
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Step, Verdict
 from pyplay.planning.predict.uncertainty import Uncertainties
 from pyplay.planning.record.attachments import steps_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.model import Play, Task, TaskKind
-from pyplay.startup.dataclass import replace
-from pyplay.templating.unknowns.value import find_causing_unknown, unknown_in
+from pyplay.scheduler.context import Observer
+from pyplay.scheduler.play_run import PlayRun
+from pyplay.scheduler.render import Renderer
+from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
-    from pyplay.contract.messages import Round, TaskResult
-    from pyplay.engine.batch import Batch
-    from pyplay.engine.iterator import PlayIterator
     from pyplay.planning.predict.builder import PlanBuilder
     from pyplay.planning.remove.trace import Trace
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 
 class Planner(Observer):

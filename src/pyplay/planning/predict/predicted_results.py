@@ -12,20 +12,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import ResultView, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.present import Doubt, Present
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.planning.calls.protocol import CERTAIN
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import OPAQUE, Forecast
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import ResultView, is_map
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.unknowns.present import Doubt, Present
-from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions, Variables
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.model.steps import Step
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions, Variables
 
 PREDICTED_RESULT_KEY = "_ansible_foreseen"
 """The result key that holds the `Unknown` which later tasks see instead of the result."""

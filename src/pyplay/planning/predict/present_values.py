@@ -16,23 +16,23 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract import outcome
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.blocking import BlockingLookup
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.unknowns.present import Assumptions, Doubt, Present, Unset
+from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.planning.model.conditions import truth_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import BlockingLookup
-from pyplay.source.shapes import is_list, is_map
 from pyplay.tasks.arguments import render_arguments
-from pyplay.templating.scope import MISSING
-from pyplay.templating.unknowns.present import Assumptions, Doubt, Present, Unset
-from pyplay.templating.unknowns.value import Unknown, unknown_in
+from pyplay.tasks.contract import outcome
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.predict.predicted_results import ResultShape
     from pyplay.planning.predict.preview import Preview
-    from pyplay.source.shapes import Variables
     from pyplay.tasks.item_run import ItemRun
-    from pyplay.templating.templar import Templar
 
 # What a command registers under `--check`, which does not run it.
 _COMMAND_UNDER_CHECK: dict[str, Any] = {

@@ -17,8 +17,14 @@ import asyncio
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.registry import action_of
-from pyplay.contract.outcome import add_standard_keys
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source import inputs
+from pyplay.base.source.booleans import may_be_true, read_boolean
+from pyplay.base.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.present import Assumptions, Doubt
+from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.calls.examine import Terms, examine
@@ -28,27 +34,21 @@ from pyplay.planning.predict.probed_item import run_with_known_content
 from pyplay.planning.predict.probes import without_known_content
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.undecided_probes import can_ask_host, extra_call, tolerating_errors
-from pyplay.playbook.action_table import traits_of
-from pyplay.source import inputs
-from pyplay.source.booleans import may_be_true, read_boolean
-from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.actions.registry import action_of
+from pyplay.tasks.contract.outcome import add_standard_keys
 from pyplay.tasks.interception import intercepted
 from pyplay.tasks.keywords import timeout_of
-from pyplay.templating.unknowns.present import Assumptions, Doubt
-from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.model.forecast import Forecast
     from pyplay.planning.model.steps import Step
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.parts import RemoteCall, SendCall
-    from pyplay.templating.templar import Templar
 
 # Without these options, a task still changes the same files in the same places.
 _OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serole", "setype", "seuser", "validate")

@@ -16,14 +16,14 @@ from __future__ import annotations
 from contextlib import AbstractContextManager, suppress
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions import fetch
-from pyplay.actions.base import ActionCall, ActionFailed
-from pyplay.actions.copy import put_content
-from pyplay.actions.files import Content
-from pyplay.actions.registry import action_of
-from pyplay.contract.comparison import UNWRITTEN_BACKUP
-from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import AuthorError, BecomeError, TemplateError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, TemplateError
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import Result
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.calls.transfers import is_transfer
 from pyplay.planning.model import traits
@@ -37,26 +37,26 @@ from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.temporary_paths import TemporaryPaths
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.model import TaskKind
-from pyplay.source import inputs
-from pyplay.source.prefixes import short_name
-from pyplay.source.shapes import Result
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions import fetch
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
+from pyplay.tasks.actions.copy import put_content
+from pyplay.tasks.actions.files import Content
+from pyplay.tasks.actions.registry import action_of
+from pyplay.tasks.contract.comparison import UNWRITTEN_BACKUP
+from pyplay.tasks.contract.values import variable
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.parts import ActionOptions, RemoteCall, SendCall
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable, Mapping
 
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.templating.templar import Templar
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.transfers import Transfer
     from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.plugins.network.device import Device
-    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.remote import TaskRemote
-    from pyplay.templating.templar import Templar
 
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 

@@ -15,6 +15,11 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import NEW_FACTS
 from pyplay.planning.model.steps import Step, Verdict
@@ -29,16 +34,11 @@ from pyplay.planning.predict.probes import (
     without_stale_values,
 )
 from pyplay.planning.record.item_recorder import uses_result
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import refuse_ahead
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.predictions import LACKS
-from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.predict.item_draft import ItemDraft
-    from pyplay.source.shapes import ModuleOptions, Result
 
 
 def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:

@@ -16,22 +16,22 @@ from __future__ import annotations
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source.shapes import ResultView, is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.planning.model.forecast import OPAQUE, Forecast, first_cause
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.traits import interfering_task, is_read, is_really_skipped, is_reloading_handler
 from pyplay.planning.model.values import to_stored
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.shapes import ResultView, is_list, is_map
-from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.predictions import LACKS, PossibleObjects
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
 
 
 @dataclass(frozen=True, slots=True)

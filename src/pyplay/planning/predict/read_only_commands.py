@@ -11,12 +11,12 @@ import re
 import shlex
 from typing import TYPE_CHECKING
 
-from pyplay.source.shapes import is_list
+from pyplay.base.source.shapes import is_list
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
 
 _READERS = frozenset({
     "[", "arch", "basename", "cat", "cmp", "cut", "dirname", "dpkg-query", "egrep", "fgrep", "getconf", "getenforce",

@@ -17,20 +17,20 @@ import re
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.planning.model import traits
 from pyplay.planning.predict.read_only_commands import only_reads
-from pyplay.playbook.action_table import traits_of
 from pyplay.tasks.keywords import flag
-from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-    from pyplay.config.settings import Settings
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions
-    from pyplay.templating.templar import Templar
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
 
 
 def is_declared(task: Task, settings: Settings) -> bool:

@@ -11,28 +11,28 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.blocking import BlockingLookup
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
 from pyplay.planning.predict.forecast_log import unlisted_files_of
 from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear, restarts
 from pyplay.planning.predict.probes import has_new_source
 from pyplay.planning.record.item_recorder import contacts_host
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import BlockingLookup
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.loops import evaluate_loop
-from pyplay.templating.unknowns.value import Unknown, unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.templating.unknowns.present import Assumptions
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.source.shapes import ModuleOptions, Result, Variables
-    from pyplay.templating.templar import Templar
-    from pyplay.templating.unknowns.present import Assumptions
 
 
 class Reach(NamedTuple):

@@ -9,16 +9,16 @@ from __future__ import annotations
 import posixpath
 from typing import TYPE_CHECKING, Any
 
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.forecast import Effect, Forecast
 from pyplay.planning.model.traits import TEMPORARY_PATH, is_temporary_path
-from pyplay.playbook.action_table import traits_of
-from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.predict.forecast_log import ForecastLog
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions
 
 
 class TemporaryPaths:

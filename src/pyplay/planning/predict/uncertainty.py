@@ -17,10 +17,10 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.contract.uncertainty import Uncertainty
-from pyplay.engine.state import Frame, HostState, Phase, Position
-from pyplay.playbook.model import Block, Task
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.model import Block, Task
+from pyplay.scheduler.state import Frame, HostState, Phase, Position
+from pyplay.tasks.contract.uncertainty import Uncertainty
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -12,33 +12,33 @@ from __future__ import annotations
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, cast
 
-from pyplay.actions.base import ActionCall, ActionFailed
-from pyplay.actions.copy import put_content
-from pyplay.actions.files import Content
-from pyplay.actions.registry import action_of
-from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.blocking import BlockingLookup
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.forecast import ABSENT, SILENT, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Call
 from pyplay.planning.model.traits import paths_in
 from pyplay.planning.model.values import to_stored
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import BlockingLookup
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
+from pyplay.tasks.actions.copy import put_content
+from pyplay.tasks.actions.files import Content
+from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.interception import intercepted
-from pyplay.templating.unknowns.value import unknown_in
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.model.steps import Step
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions, Result
     from pyplay.tasks.parts import RemoteCall, SendCall
     from pyplay.tasks.remote import TaskRemote
-    from pyplay.templating.templar import Templar
 
 _LEFT_OUT = ("owner", "group", "validate")  # an earlier task may create the account; a validator is a program
 

@@ -11,27 +11,27 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, altered_facts
 from pyplay.planning.predict.read_only_tasks import is_declared
 from pyplay.planning.record.item_recorder import contacts_host
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.blocking import refuse_ahead
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.keywords import notifications_of
-from pyplay.templating.syntax import is_template
-from pyplay.templating.unknowns.value import Unknown
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.contract.uncertainty import Uncertainty
+    from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.predict.item_draft import ItemDraft
     from pyplay.planning.predict.planned_lifecycle import PlannedLifecycle
-    from pyplay.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.contract.uncertainty import Uncertainty
 
 
 def leave_undecided(

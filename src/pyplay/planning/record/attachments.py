@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.read_log import Read
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Key
     from pyplay.planning.model.steps import Step
-    from pyplay.source.read_log import Read
+    from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.item_outcome import ItemOutcome
 
 

@@ -10,20 +10,20 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import loop_key
+from pyplay.language.templating.scope import unwrapped
+from pyplay.language.variables.scope import VariableScope
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.calls.routes import route_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import loop_key
-from pyplay.templating.scope import unwrapped
-from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.source.shapes import JsonObject, ModuleOptions
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.parts import RemoteCall
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 ABSENT_STATES = ("absent", "removed", "absent_from_fstab")
 

@@ -11,26 +11,26 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.base.source.blocking import BlockingLookup, without_blocking
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.planning.calls.secrecy import Secrecy, holds_secret, without_diff
 from pyplay.planning.drift.file_texts import SentText
 from pyplay.planning.model.traits import never_changed
 from pyplay.planning.model.values import to_stored
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.call_status import CallState
-from pyplay.source import inputs
-from pyplay.source.blocking import BlockingLookup, without_blocking
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.keywords import notifications_of
-from pyplay.templating.syntax import is_template
+from pyplay.transport.shipping.call_status import CallState
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.planning.calls.examine import Finding
     from pyplay.planning.model.steps import Call
-    from pyplay.source.shapes import JsonObject
     from pyplay.tasks.item_run import ItemRun
 
 

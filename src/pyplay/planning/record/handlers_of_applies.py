@@ -6,8 +6,8 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.projects import other_projects
 from pyplay.planning.record.opening import open_ledger, project_of, stack_of
 from pyplay.planning.record.pending_handlers import LedgerHandlers

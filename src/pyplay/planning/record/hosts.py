@@ -12,8 +12,8 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.inventory.patterns import select_names
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.machines import review
 from pyplay.ledger.model import CONTROLLER

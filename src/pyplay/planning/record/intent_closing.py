@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.intents import read, store
 from pyplay.ledger.model import Transaction
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

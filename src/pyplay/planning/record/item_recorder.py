@@ -17,9 +17,12 @@ import asyncio
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from pyplay.connection.kinds import DEVICE_ACTIONS, DEVICE_KINDS
-from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
+from pyplay.base.source.prefixes import short_name
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.keywords import RESULT_READERS
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.calls.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.planning.calls.protocol import CANDIDATES, IDS
@@ -30,26 +33,23 @@ from pyplay.planning.record.claiming import Claimant, may_destroy
 from pyplay.planning.record.for_ledger import step_fields, text_to_save, with_secrets_marked
 from pyplay.planning.record.protected_calls import check_unprotected
 from pyplay.planning.snapshot.replay_keys import ReplayKey
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.keywords import RESULT_READERS
-from pyplay.playbook.model import Task, TaskKind
-from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.context import RemoteRequest
+from pyplay.tasks.contract.values import variable
 from pyplay.tasks.parts import ActionOptions, ItemParts, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, TaskRun
+from pyplay.transport.connection.kinds import DEVICE_ACTIONS, DEVICE_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
 
-    from pyplay.connection.base import ConnectionOptions
+    from pyplay.base.source.shapes import Result
+    from pyplay.language.templating.templar import Templar
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.source.shapes import Result
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
-    from pyplay.templating.templar import Templar
+    from pyplay.transport.connection.base import ConnectionOptions
 
 Examiner: TypeAlias = "Callable[[RemoteCall], Awaitable[Finding]]"
 

@@ -26,12 +26,12 @@ from pyplay.ledger.receipts import call_digest
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.seen_machines import SeenMachines
-    from pyplay.source.shapes import ModuleOptions
 
 
 class KnownClaims:

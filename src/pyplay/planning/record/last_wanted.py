@@ -15,9 +15,9 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import WANTED
 from pyplay.planning.model.checkout import Checkout
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator

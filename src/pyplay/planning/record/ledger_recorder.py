@@ -18,25 +18,23 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.interrupts import UNINTERRUPTED
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.forwarding import ForwardingObserver
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.read_log import LOG, ReadLog
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
 from pyplay.planning.calls.routes import identity_key
 from pyplay.planning.record.attachments import notes_of, steps_of
-from pyplay.source.read_log import LOG, ReadLog
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
+from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
 
-    from pyplay.contract.executor import StoppedTask
-    from pyplay.contract.messages import Round, TaskResult
-    from pyplay.engine.context import Observer
-    from pyplay.engine.iterator import PlayIterator
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.language.playbook.model import Task
     from pyplay.ledger.claims import Report
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import Claim, Key
@@ -46,8 +44,10 @@ if TYPE_CHECKING:
     from pyplay.planning.record.intent_closing import IntentCloser
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.record.read_records import Renewals
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import JsonObject
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.executor import StoppedTask
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 _MAX_PENDING_REPORTS = 1000  # write once this many reports are pending
 _MAX_WRITE_DELAY = 0.5  # seconds

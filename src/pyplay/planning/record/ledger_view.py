@@ -12,15 +12,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.machines import bindings_of
 from pyplay.planning.record.attachments import LedgerNotes
 from pyplay.planning.record.known_claims import KnownClaims
 from pyplay.planning.record.seen_machines import SeenMachines
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Resource
@@ -32,7 +33,6 @@ if TYPE_CHECKING:
     from pyplay.planning.record.recorded_answers import RecordedAnswers
     from pyplay.planning.record.recorded_ids import RecordedIds
     from pyplay.planning.record.rule_records import RuleRecords
-    from pyplay.source.shapes import ModuleOptions
 
 
 class _RunningTask:

@@ -12,9 +12,12 @@ from contextlib import ExitStack
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError, PlaybookError
-from pyplay.diagnostics.model import Diagnostic
-from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.source.project_roots import project_name
+from pyplay.base.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
 from pyplay.ledger.documents import KEY, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
@@ -24,9 +27,6 @@ from pyplay.ledger.projects import check_project
 from pyplay.ledger.store.sql import Ledger, connect
 from pyplay.report.shown import printable
 from pyplay.run.console import write_err
-from pyplay.source.project_roots import project_name
-from pyplay.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.ledger.moves import Move

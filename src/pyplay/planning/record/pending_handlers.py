@@ -11,30 +11,30 @@ from collections import defaultdict
 from contextlib import nullcontext
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import steps_of
-from pyplay.playbook.addresses import stable_address
-from pyplay.playbook.walk import tasks_of
-from pyplay.resume.pending_handlers import PendingHandlers, handler_key, name_digest
-from pyplay.resume.pending_store import NOTIFY, StoredHandlers
+from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_digest
+from pyplay.run.resume.pending_store import NOTIFY, StoredHandlers
 from pyplay.run.stack_names import declared_moves, playbooks_of_command
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
     from contextlib import AbstractContextManager
 
-    from pyplay.contract.messages import TaskResult
-    from pyplay.engine.batch import Batch
-    from pyplay.engine.iterator import PlayIterator
+    from pyplay.language.playbook.model import Task
     from pyplay.ledger.model import Document
     from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.playbook.model import Task
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.messages import TaskResult
 
 PENDING = "owed"
 """The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.actions.base import ActionRefused
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.record.claiming import machine_behind
 from pyplay.planning.record.protection import destruction_of
-from pyplay.playbook.action_table import traits_of
+from pyplay.tasks.actions.base import ActionRefused
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

@@ -13,8 +13,8 @@ from collections import defaultdict
 from itertools import chain, islice
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource

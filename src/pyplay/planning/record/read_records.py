@@ -27,29 +27,29 @@ from collections import defaultdict
 from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs, read_log
+from pyplay.base.source.read_log import Read
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import READS, RENEWALS, SUPERSEDED, TASKS, update
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Transaction
 from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.record.attachments import notes_of, reads_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import stable_address
-from pyplay.playbook.walk import tasks_of
-from pyplay.source import inputs, read_log
-from pyplay.source.read_log import Read
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
-    from pyplay.contract.messages import TaskResult
+    from pyplay.language.playbook.model import Task
     from pyplay.ledger.model import Claim, Document, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.record.attachments import TaskReads
-    from pyplay.playbook.model import Task
     from pyplay.run.project import Project
+    from pyplay.tasks.contract.messages import TaskResult
 
 _ALL_HOSTS = ""  # in place of a host's name
 

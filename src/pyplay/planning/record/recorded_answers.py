@@ -19,9 +19,9 @@ from pyplay.planning.record.known_claims import entries_in, is_reliable
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import ModuleOptions
 
 
 class _RecordedCall(NamedTuple):

@@ -10,16 +10,16 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.source.blocking import refuse_ahead
 from pyplay.ledger.resources.cloud import ById, texts_at
 from pyplay.ledger.resources.declarations import has_any_value
 from pyplay.planning.calls.protocol import IDS
-from pyplay.source.blocking import refuse_ahead
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import ModuleOptions
     from pyplay.tasks.item_run import ItemRun
 
 _POSITION = re.compile(r"#\d+")  # in an address, it tells tasks of the same name apart

@@ -10,7 +10,8 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Severity
 from pyplay.ledger.documents import RUN, new_run, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import origin_of_run
@@ -37,18 +38,17 @@ from pyplay.planning.record.sources import record_sources, sources_digest, sourc
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
 from pyplay.run.runs import run_playbooks
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Sequence
 
-    from pyplay.engine.context import Observer
-    from pyplay.engine.run import LoadedPlaybook
     from pyplay.executor.zygote import Zygote
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.run import LoadedPlaybook
 
 
 class Recording:

@@ -14,7 +14,7 @@ from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock

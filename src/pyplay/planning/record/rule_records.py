@@ -13,23 +13,23 @@ from collections import defaultdict
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.fired_triggers import changed_elsewhere
 from pyplay.ledger.model import WATCHES
 from pyplay.planning.model.reports import key_of, reports_of
 from pyplay.planning.record.protection import RULE, Protections
 from pyplay.planning.record.trigger_history import TriggerHistory
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.graph.lineage import Lineage
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.replacements import Watch
     from pyplay.planning.model.steps import Step
-    from pyplay.playbook.model import Play, Task
+    from pyplay.scheduler.graph.lineage import Lineage
 
 
 class RuleRecords:
@@ -114,7 +114,7 @@ class RuleRecords:
 
     def lineage(self, play: Play) -> Lineage:
         """Return the tasks of `play` that are known so far."""
-        from pyplay.graph import lineage  # noqa: PLC0415  # only for replace_triggered_by
+        from pyplay.scheduler.graph import lineage  # noqa: PLC0415  # only for replace_triggered_by
 
         if play.id not in self._lineages:
             self._lineages[play.id] = lineage.Lineage(play)

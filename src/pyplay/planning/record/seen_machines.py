@@ -21,11 +21,11 @@ from pyplay.planning.calls.routes import connection_variables_of, identity_key
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.connection.base import ConnectionOptions
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.ledger.claims import Report
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import JsonObject
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.transport.connection.base import ConnectionOptions
 
 
 _CONNECTION_VARIABLES = "words"

@@ -12,11 +12,11 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import SOURCES, update
 from pyplay.ledger.location import root_of
 from pyplay.ledger.model import Transaction
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

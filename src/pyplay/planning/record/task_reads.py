@@ -16,27 +16,27 @@ import zlib
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source import read_log
+from pyplay.base.source.read_log import LOG, Part, Read, ReadLog
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import key_field, loop_key
+from pyplay.language.templating.atoms import Placeholder
 from pyplay.planning.record.attachments import NO_READS, Attachments, TaskReads
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import key_field, loop_key
-from pyplay.source import read_log
-from pyplay.source.read_log import LOG, Part, Read, ReadLog
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.includes import INCLUDES
 from pyplay.tasks.run_mode import RunMode
 from pyplay.tasks.task_run import NO_GATE
-from pyplay.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from pyplay.contract.messages import Round, TaskResult
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.read_hook import Call
     from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.contract.messages import Round, TaskResult
     from pyplay.tasks.run_mode import RunnableTask
     from pyplay.tasks.task_run import TaskGate
-    from pyplay.templating.read_hook import Call
 
 T = TypeVar("T")
 

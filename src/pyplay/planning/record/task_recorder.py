@@ -11,18 +11,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.planning.calls.secrecy import protect_prompt_answers
 from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.item_recorder import ItemRecorder, replay_key_of
-from pyplay.startup.dataclass import replace
 from pyplay.tasks.task_run import TaskHooks, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
-    from pyplay.contract.messages import TaskResult
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.planning.snapshot.replay_keys import ReplayKey
+    from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.parts import ItemParts

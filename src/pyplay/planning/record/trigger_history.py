@@ -11,9 +11,9 @@ from collections import defaultdict
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
-from pyplay.playbook.addresses import stable_address
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

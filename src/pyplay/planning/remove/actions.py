@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_map
 from pyplay.ledger.model import ON_DESTROY, Claim
 from pyplay.planning.model.removals import OWNER, Disposition, Removal
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

@@ -12,12 +12,12 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.remove.dispositions import keep_needed, other_claims
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

@@ -14,6 +14,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.resources.kinds import kind_of
@@ -23,14 +25,12 @@ from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.model.steps import Call
 from pyplay.planning.remove.rules import module_of
-from pyplay.source.shapes import is_list
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
 
-    from pyplay.actions.base import Remote
-    from pyplay.source.shapes import JsonObject, ModuleOptions, ResultView
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
+    from pyplay.tasks.actions.base import Remote
 
 MAX_REASON_LENGTH = 500
 _CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it", obstacle=Obstacle.CHANGED)

@@ -12,17 +12,18 @@ import re
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source import read_log
+from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.syntax import is_template
 from pyplay.planning.remove.doubts import CONSTANTS
 from pyplay.planning.remove.evidence import HOST_HAS_LEFT, TASK_IS_GONE
-from pyplay.playbook.addresses import SEPARATOR
-from pyplay.playbook.model import TaskKind
-from pyplay.source import read_log
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from pyplay.base.source.read_log import Read
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import ResourceId
     from pyplay.planning.model.removals import Removal
@@ -31,7 +32,6 @@ if TYPE_CHECKING:
     from pyplay.planning.remove.orphans import ScopeView
     from pyplay.planning.remove.trace import Evaluation
     from pyplay.run.project import Project
-    from pyplay.source.read_log import Read
 
 _ROLE_STEP = re.compile(rf"{SEPARATOR}role:([^\s@#]+)\S*(?={SEPARATOR})")
 _NOT_NEEDED = "nothing needs it any more"

@@ -16,6 +16,9 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.model import Key, Ownership
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.reports import key_of
@@ -25,18 +28,15 @@ from pyplay.planning.record.read_records import ReadRecord, ReadRecords, task_di
 from pyplay.planning.remove.evidence import Evidence
 from pyplay.planning.remove.trace import entered_by
 from pyplay.planning.remove.vanished import InputComparison, MissingInputs
-from pyplay.playbook.addresses import SEPARATOR, stable_address
-from pyplay.playbook.lifecycle.rules import asks_for_replacement
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
+    from pyplay.base.source.read_log import Read
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.planning.git import Git
     from pyplay.planning.remove.loaded_tasks import LoadedTasks
     from pyplay.planning.remove.open_tasks import OpenTasks
     from pyplay.planning.remove.remover import Remover
     from pyplay.planning.remove.trace import Evaluation, Trace
-    from pyplay.source.read_log import Read
 
 
 class PlanCoverage:

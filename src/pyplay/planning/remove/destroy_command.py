@@ -15,7 +15,8 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError, StaleError
 from pyplay.ledger.store.trimming import trim
@@ -45,12 +46,11 @@ from pyplay.planning.remove.staying import PlannedResources, decide
 from pyplay.planning.remove.task_order import edges_of, in_reverse
 from pyplay.planning.remove.unfinished import settle_applies
 from pyplay.report.shown import join_names, printable
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterator, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console

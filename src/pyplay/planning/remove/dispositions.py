@@ -18,12 +18,12 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, TypeAlias
 
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.order import needs_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import ResourceId

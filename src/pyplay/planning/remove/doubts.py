@@ -12,20 +12,20 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.graph.profiles import names_set_by
+from pyplay.base.dataclass import replace
+from pyplay.base.source import read_log
+from pyplay.language.variables.magic import FALLBACKS
 from pyplay.run.dependencies import analyses_of
-from pyplay.source import read_log
-from pyplay.startup.dataclass import replace
-from pyplay.variables.magic import FALLBACKS
+from pyplay.scheduler.graph.profiles import names_set_by
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
+    from pyplay.base.source.read_log import Read
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.planning.remove.trace import Trace
     from pyplay.planning.remove.vanished import MissingInputs
-    from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
-    from pyplay.source.read_log import Read
 
 _FACT_PREFIXES = ("ansible_", "getent_", "facter_", "ohai_")
 _PLATFORM_FACTS = frozenset({

@@ -6,12 +6,12 @@ from collections import defaultdict
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.history.attempts import REVERTED
 from pyplay.ledger.model import IDENTITY
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.remove.dispositions import describe
+from pyplay.run.history.attempts import REVERTED
 from pyplay.run.stack_names import playbooks_of_command
 
 if TYPE_CHECKING:

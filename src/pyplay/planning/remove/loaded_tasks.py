@@ -11,13 +11,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.compile import compile_handlers, role_handlers
+from pyplay.language.playbook.model import Task, TaskKind
+from pyplay.language.playbook.walk import tasks_of
+from pyplay.language.templating.syntax import is_template
 from pyplay.planning.record.read_records import project_reads
-from pyplay.playbook.addresses import SEPARATOR, stable_address
-from pyplay.playbook.compile import compile_handlers, role_handlers
-from pyplay.playbook.model import Task, TaskKind
-from pyplay.playbook.walk import tasks_of
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project

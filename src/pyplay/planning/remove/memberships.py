@@ -14,12 +14,12 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Ownership
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.reports import reports_of
 from pyplay.planning.remove.evidence import NOT_ASKED_FOR
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

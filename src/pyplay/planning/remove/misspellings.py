@@ -18,18 +18,18 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.suggest import nearest
-from pyplay.graph.profiles import names_set_by
-from pyplay.source import read_log
-from pyplay.source.shapes import is_list, is_map
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.suggest import nearest
+from pyplay.base.source import read_log
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.scheduler.graph.profiles import names_set_by
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from pyplay.base.source.read_log import Read
     from pyplay.planning.record.read_records import ReadRecord
     from pyplay.run.project import Project
-    from pyplay.source.read_log import Read
 
 
 _OF_THE_PLAYBOOK = (read_log.PRESENT, read_log.TASK)  # the sources that stand for `vars` and for `set_fact`

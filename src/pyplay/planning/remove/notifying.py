@@ -13,8 +13,10 @@ from copy import copy
 from functools import cache, partial
 from typing import TYPE_CHECKING, cast
 
-from pyplay.engine.context import Observer
-from pyplay.inventory.patterns import HostNames
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_map
+from pyplay.language.inventory.patterns import HostNames
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal
@@ -28,31 +30,29 @@ from pyplay.planning.record.pending_handlers import (
 )
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
 from pyplay.planning.remove.order import needs_of, users_of
-from pyplay.playbook.addresses import SEPARATOR, stable_address
 from pyplay.report.names import ReporterChoice
-from pyplay.resume.pending_handlers import with_removed
 from pyplay.run.console import Console
+from pyplay.run.resume.pending_handlers import with_removed
 from pyplay.run.runs import run_playbooks
 from pyplay.run.stack_names import playbook_name
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import replace
+from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
     from contextlib import AbstractContextManager
 
-    from pyplay.contract.messages import TaskResult
-    from pyplay.diagnostics.model import Diagnostic
-    from pyplay.engine.batch import Batch
-    from pyplay.engine.context import RunContext
-    from pyplay.engine.handlers import Handlers
-    from pyplay.engine.iterator import PlayIterator
-    from pyplay.engine.run import LoadedPlaybook
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.model import Claim
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.planning.remove.remover import Remover
-    from pyplay.playbook.model import Play, Task
     from pyplay.run.project import Project
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.handlers import Handlers
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 def _is_emptied(removal: Removal, claim: Claim) -> bool:

@@ -20,16 +20,16 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.graph.profiles import names_set_by, sets_any_name
+from pyplay.base.dataclass import replace
+from pyplay.base.source.read_log import STATE, Read
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
 from pyplay.planning.remove.doubts import Doubts
 from pyplay.planning.remove.evidence import UNDECIDED
 from pyplay.planning.remove.loaded_tasks import INCLUDES, IncludeReader, LoadedTasks
 from pyplay.planning.remove.trace import entered_by
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.model import Play, Task, TaskKind
-from pyplay.source.read_log import STATE, Read
-from pyplay.startup.dataclass import replace
+from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator

@@ -11,16 +11,16 @@ from bisect import bisect
 from collections import Counter
 from typing import TYPE_CHECKING
 
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId
-from pyplay.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.model import Key
     from pyplay.planning.model.removals import Removal
-    from pyplay.source.shapes import JsonObject
 
 
 def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:

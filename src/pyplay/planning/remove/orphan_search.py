@@ -11,6 +11,8 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Ownership
 from pyplay.planning.git import git_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
@@ -23,8 +25,6 @@ from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.selection import count_left, left_note, removal_command, reopened, with_commands
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.remove.staying import decide
-from pyplay.playbook.action_table import traits_of
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence

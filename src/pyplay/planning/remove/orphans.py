@@ -15,16 +15,16 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.booleans import read_boolean
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.remove.evidence import Evidence, Judgement, judge
 from pyplay.planning.remove.possible_owners import PossibleOwners
 from pyplay.planning.remove.staying import PlannedResources
 from pyplay.planning.remove.uses import Uses
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import stable_address
-from pyplay.source.booleans import read_boolean
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership, Transaction
@@ -20,13 +21,12 @@ from pyplay.ledger.resources.model import DIGESTS, Change, Resource
 from pyplay.ledger.writer import store_undo_data
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.dispositions import FORCE, WITH_DATA, can_be_forced, hand_over, left_in_place, other_claims
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import JsonObject
 
 
 def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:

@@ -20,11 +20,11 @@ import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.planning.remove.evidence import UNDECIDED
 from pyplay.planning.remove.staying import FUTURE_RUN
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import SEPARATOR, stable_address
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Collection

@@ -8,12 +8,12 @@ from __future__ import annotations
 from itertools import chain
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.order import may_need_server
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

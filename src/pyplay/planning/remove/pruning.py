@@ -14,7 +14,9 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
@@ -29,13 +31,10 @@ from pyplay.planning.remove.orphan_search import search_ledger
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover, by_scope
 from pyplay.planning.remove.selection import undo_command
-from pyplay.playbook.lifecycle.rules import asks_for_replacement
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from pyplay.engine.run import LoadedPlaybook
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
@@ -43,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.planning.remove.trace import Trace
     from pyplay.run.console import Console
     from pyplay.run.project import Project
+    from pyplay.scheduler.run import LoadedPlaybook
 
 
 def restricting_option(project: Project) -> str:

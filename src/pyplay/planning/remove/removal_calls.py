@@ -18,7 +18,9 @@ from functools import partial
 from itertools import chain, groupby, takewhile
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.shapes import is_list
 from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
@@ -44,17 +46,15 @@ from pyplay.planning.remove.undo_module import (
     uses_undo_module,
 )
 from pyplay.planning.render.removals_document import shown_reason
-from pyplay.source.shapes import is_list
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.actions.base import Remote
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
-    from pyplay.source.shapes import JsonObject
+    from pyplay.tasks.actions.base import Remote
 
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
 _MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C

@@ -17,8 +17,10 @@ from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Any
 
-from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.inventory.patterns import select_names
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.documents import RUN, new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
@@ -35,8 +37,6 @@ from pyplay.planning.remove.outcomes import batch_of, without_claims
 from pyplay.planning.remove.rules import rule_of
 from pyplay.planning.render.removals_document import shown_reason
 from pyplay.report.shown import one_line
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping, Sequence

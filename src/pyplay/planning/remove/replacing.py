@@ -14,7 +14,9 @@ import re
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.graph.lineage import Lineage
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal
@@ -31,19 +33,17 @@ from pyplay.planning.remove.replacements.forced import downgrade_to_reapply
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.replacements.spreading import spread
 from pyplay.planning.render.removals_document import shown_reason
-from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.run.dependencies import analyses_of
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
+from pyplay.scheduler.graph.lineage import Lineage
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.playbook.model import Task
     from pyplay.ledger.model import Key
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.model.steps import Basis, Plan, Step
-    from pyplay.playbook.model import Task
     from pyplay.run.project import Project
 
 _ORDINAL = re.compile(r"#\d+( > |$)")  # as in `site.yml > Web > Copy#2`, the second task of that name

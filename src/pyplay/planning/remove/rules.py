@@ -12,22 +12,22 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.tables import read_table
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import POSIX_PREFIX, short_name
+from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.resources.declarations import has_any_value
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.values import to_stored
-from pyplay.playbook.action_table import DATA
-from pyplay.shipping.search import builtin_directory
-from pyplay.source.prefixes import POSIX_PREFIX, short_name
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.tables import read_table
+from pyplay.transport.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.declarations import Declaration, Declarations
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import ModuleOptions
 
 
 def bare_name(module: str) -> str:

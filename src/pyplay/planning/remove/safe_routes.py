@@ -22,10 +22,10 @@ from pyplay.planning.remove.undo_module import uses_undo_module
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.model import Claim
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import JsonObject
 
 
 def safe_route(ledger: Ledger, removal: Removal) -> Mapping[str, Any] | None:

@@ -12,10 +12,10 @@ from __future__ import annotations
 import shlex
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key, Ownership
 from pyplay.planning.edit.editing import matching_entries
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Sequence

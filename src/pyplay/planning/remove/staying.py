@@ -16,6 +16,7 @@ from collections import defaultdict
 from dataclasses import field
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import text_digest
@@ -31,7 +32,6 @@ from pyplay.planning.remove.dispositions import (
     own_disposition,
 )
 from pyplay.planning.remove.order import in_order, needs_of, users_of
-from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.graph.expanded_play import ExpandedPlay
-from pyplay.graph.algorithms import sort
-from pyplay.graph.model import Reason
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.planning.remove.order import needs_of
-from pyplay.playbook.addresses import stable_address
 from pyplay.run.dependencies import analyses_of
+from pyplay.scheduler.graph.algorithms import sort
+from pyplay.scheduler.graph.model import Reason
+from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

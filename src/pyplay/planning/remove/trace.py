@@ -9,18 +9,18 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.attachments import NO_READS, TaskReads, reads_of, steps_of
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import SEPARATOR
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.contract.messages import TaskResult
-    from pyplay.playbook.model import Task
+    from pyplay.base.source.read_log import Read
+    from pyplay.language.playbook.model import Task
     from pyplay.run.project import Project
-    from pyplay.source.read_log import Read
+    from pyplay.tasks.contract.messages import TaskResult
 
 _UNFINISHED = (Verdict.FAILURE, Verdict.UNDECIDED, Verdict.CONTINGENT)
 

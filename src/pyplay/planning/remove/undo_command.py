@@ -12,7 +12,8 @@ import os
 from contextlib import closing
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.ledger.documents import MOVES, RUN
 from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import Move, apply_moves, move_change
@@ -37,12 +38,11 @@ from pyplay.planning.remove.undone_sources import record_undone
 from pyplay.planning.remove.unfinished import settle_applies
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.request import Caller

@@ -16,10 +16,10 @@ from pyplay.ledger.resources.kept import merge_undo_data, with_texts
 from pyplay.planning.remove.rules import bare_name
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.removals import Removal
-    from pyplay.source.shapes import JsonObject
 
 _CAUTIOUS_UNDO_DATA = {
     "written": False,  # pyplay has not written the file's content, so the file is not deleted

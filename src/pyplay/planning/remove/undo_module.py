@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pyplay
+from pyplay.base.source.shapes import JsonObject, is_list, is_map
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.planning.calls.protocol import readers_of
@@ -21,13 +22,12 @@ from pyplay.planning.model.removals import Disposition, Neighbours, Obstacle, Re
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, with_loss
 from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.remove.undo_data import applied_and_former
-from pyplay.source.shapes import JsonObject, is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.resources.model import Resource
-    from pyplay.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 

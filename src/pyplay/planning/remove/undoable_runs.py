@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.location import is_other_project
 from pyplay.ledger.projects import other_projects

@@ -14,6 +14,7 @@ from collections import defaultdict
 from itertools import groupby
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change
@@ -23,7 +24,6 @@ from pyplay.planning.remove.by_module import lost_as_a_whole
 from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, keep_needed, own_disposition
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.undo_data import undo_data_of
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence

@@ -11,11 +11,11 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import RENEWALS, RUN, SUPERSEDED, update
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.read_records import restricted_to
 from pyplay.planning.remove.undoable_runs import REVERTING_OPERATIONS
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.inventory.patterns import select_names
+from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import scope_lock

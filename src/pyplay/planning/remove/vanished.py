@@ -23,14 +23,14 @@ from fnmatch import filter as matching
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.inventory.parsers import is_program
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import read_log
+from pyplay.base.source.read_log import Read
+from pyplay.language.inventory.parsers import is_program
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.record.read_records import portable, project_reads
 from pyplay.planning.record.sources import missing_sources
 from pyplay.planning.remove.misspellings import Misspellings
-from pyplay.source import read_log
-from pyplay.source.read_log import Read
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

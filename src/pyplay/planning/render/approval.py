@@ -9,9 +9,9 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING
 
-from pyplay.content.collection_finder import split_name
-from pyplay.diagnostics.errors import AuthorError, OptionsError
-from pyplay.source.paths import exists
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.source.paths import exists
+from pyplay.language.collections.finder import split_name
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

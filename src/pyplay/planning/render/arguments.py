@@ -9,17 +9,17 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.spec import options_in
-from pyplay.actions.tables import builtin_table
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.model import DIGESTS
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import Pending, is_known
 from pyplay.planning.render.credentials import without_credentials, without_logins
-from pyplay.playbook.action_table import traits_of
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.secret_names import may_be_secret
-from pyplay.source.booleans import read_boolean
-from pyplay.source.shapes import is_list, is_map
+from pyplay.tasks.actions.spec import options_in
+from pyplay.tasks.actions.tables import builtin_table
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

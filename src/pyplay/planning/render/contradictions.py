@@ -9,19 +9,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.ledger.resources.model import DIGESTS, Attributes
-from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import SecretFiles
-from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
+    from pyplay.base.source.shapes import Result
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call, Step
-    from pyplay.source.shapes import Result
-    from pyplay.templating.secrets import SecretTexts
 
 _MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines compared, lines shown, characters per line
 

@@ -7,10 +7,10 @@ import re
 from contextlib import suppress
 from typing import Any
 
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.secret_names import may_be_secret
 from pyplay.report.places import without_password_in
-from pyplay.source.shapes import is_list, is_map
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]{1,2000}(?=@)")
 _NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # of a query or a form

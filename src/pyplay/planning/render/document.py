@@ -13,6 +13,10 @@ from collections.abc import Callable, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
@@ -21,16 +25,12 @@ from pyplay.planning.render.arguments import ShownArguments
 from pyplay.planning.render.removals_document import orphans_document, removal_document
 from pyplay.planning.render.secret_diffs import file_names
 from pyplay.planning.render.unknown_text import without_unknown_deletions
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import SEPARATOR
 from pyplay.report.old_text import Writer
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.planning.model.replacements import Replacement
     from pyplay.report.secret_files import SecretFiles
-    from pyplay.source.shapes import ModuleOptions
 
 FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")

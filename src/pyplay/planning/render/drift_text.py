@@ -20,9 +20,9 @@ from pyplay.report.shown import one_line
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.planning.render.host_names import HostNames
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
 
 _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the resource's name
     "changed": ("~", "changed", ""),

@@ -15,7 +15,7 @@ from collections import defaultdict
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.source.shapes import JsonObject
+from pyplay.base.source.shapes import JsonObject
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
-    from pyplay.inventory.model import Inventory
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.language.inventory.model import Inventory
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
 
 _MAX_LISTED = 3  # so many hosts are simply listed
 _MAX_RANGES = 8

@@ -10,16 +10,16 @@ import html
 import re
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.planning.render import drift_text, plan_text
 from pyplay.planning.render.lines import INDENT
 from pyplay.planning.render.sections import ARROW
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
 
 MAX_BYTES = 60_000
 """The size of the output. GitHub accepts 65,536 characters in a comment, and a CI job may add a few lines."""

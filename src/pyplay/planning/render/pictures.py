@@ -12,34 +12,34 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.engine.graph.expanded_play import ExpandedPlay
-from pyplay.engine.render import flattened
-from pyplay.graph.audit import audit
-from pyplay.graph.build import Draft, Item, Orphan, build
-from pyplay.graph.document import Picture
-from pyplay.graph.model import Dependency, Reason
-from pyplay.graph.units import Unit, is_include, rewrite_tasks
+from pyplay.base.dataclass import replace
+from pyplay.base.source.text import origin_of
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.arguments import RAW
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.language.playbook.walk import tasks_of
+from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.model.removals import Disposition
 from pyplay.planning.model.steps import HostPlan, Plan
-from pyplay.playbook.addresses import SEPARATOR, stable_address
-from pyplay.playbook.arguments import RAW
-from pyplay.playbook.model import Play, Task, TaskKind
-from pyplay.playbook.walk import tasks_of
-from pyplay.source.text import origin_of
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import is_template
+from pyplay.scheduler.graph.audit import audit
+from pyplay.scheduler.graph.build import Draft, Item, Orphan, build
+from pyplay.scheduler.graph.document import Picture
+from pyplay.scheduler.graph.model import Dependency, Reason
+from pyplay.scheduler.graph.units import Unit, is_include, rewrite_tasks
+from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
+from pyplay.scheduler.render import flattened
 
 if TYPE_CHECKING:
     from collections.abc import Hashable, Iterable, Iterator, Sequence
 
-    from pyplay.engine.graph.analyses import PlayAnalyses
-    from pyplay.engine.handlers import Handlers
-    from pyplay.graph.analysis import Analysis, HostGroup
-    from pyplay.graph.links import Links
+    from pyplay.language.playbook.loader import PlaybookLoader
     from pyplay.planning.model.steps import Step
-    from pyplay.playbook.loader import PlaybookLoader
+    from pyplay.scheduler.graph.analysis import Analysis, HostGroup
+    from pyplay.scheduler.graph.links import Links
+    from pyplay.scheduler.graph_run.analyses import PlayAnalyses
+    from pyplay.scheduler.handlers import Handlers
 
 _CHANGES_BY_SEVERITY = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 

@@ -16,6 +16,8 @@ from collections import Counter, defaultdict
 from itertools import groupby
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.prefixes import short_name
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.model.traits import TEMPORARY_PATH
 from pyplay.planning.render.folding import folded
@@ -30,16 +32,14 @@ from pyplay.planning.render.quiet_steps import (
 )
 from pyplay.planning.render.removals_text import cause_lines, removal_lines, totals_text, write_removals
 from pyplay.planning.render.sections import Sections
-from pyplay.playbook.action_table import traits_of
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line
-from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
 
 
 _SIGNS = {  # by kind of step: the sign, its colour, and its description in the legend

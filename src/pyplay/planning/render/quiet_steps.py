@@ -21,7 +21,7 @@ from pyplay.planning.render.document import total_of
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.source.shapes import JsonObject
+    from pyplay.base.source.shapes import JsonObject
 
 
 def counted_at_causes(

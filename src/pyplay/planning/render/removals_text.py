@@ -22,8 +22,8 @@ from pyplay.report.shown import join_names, one_line
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
 
 
 class _Style(NamedTuple):

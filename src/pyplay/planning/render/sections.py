@@ -25,8 +25,8 @@ from pyplay.report.shown import join_names, one_line
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
 
 ARROW = "  ← "
 _MAX_NEW_LINES, _FIRST_NEW_LINES = 20, 5

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.language.templating.unknowns.value import AFTER_APPLY
 from pyplay.report.unified import line_changes
-from pyplay.templating.unknowns.value import AFTER_APPLY
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -13,8 +13,8 @@ import hashlib
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyplay.base.source import inputs
 from pyplay.planning.snapshot.replay_keys import CURRENT, Rehearsal
-from pyplay.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -20,7 +20,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs, paths
+from pyplay.base.source.inputs import PASSWORD
+from pyplay.language.templating.unknowns.present import has_assumed
 from pyplay.planning.model.codec import encode
 from pyplay.planning.model.snapshot import (
     CONTENT,
@@ -35,10 +39,6 @@ from pyplay.planning.model.snapshot import (
 )
 from pyplay.planning.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.planning.snapshot.view import SnapshotView
-from pyplay.source import inputs, paths
-from pyplay.source.inputs import PASSWORD
-from pyplay.startup.dataclass import replace
-from pyplay.templating.unknowns.present import has_assumed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping

@@ -26,14 +26,14 @@ from typing import TYPE_CHECKING, Any, cast
 
 from jinja2 import Undefined
 
-from pyplay.source.blocking import undo_if_aborted
-from pyplay.templating.atoms import Placeholder
+from pyplay.base.source.blocking import undo_if_aborted
+from pyplay.language.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
-    from pyplay.source.inputs import Question
-    from pyplay.templating.rendering import RenderState
+    from pyplay.base.source.inputs import Question
+    from pyplay.language.templating.rendering import RenderState
 
 
 def _described(value: object) -> object:

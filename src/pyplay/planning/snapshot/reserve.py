@@ -15,19 +15,19 @@ import shlex
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from pyplay.base.source import inputs
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.lookups.search import candidates
 from pyplay.planning.model.snapshot import CONTENT, records_of
 from pyplay.planning.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
-from pyplay.playbook.action_table import traits_of
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
-from pyplay.source import inputs
-from pyplay.source.shapes import is_map
-from pyplay.templating.lookups.search import candidates
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from pyplay.playbook.model import Task
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
 
 _MAX_BYTES, _MAX_PATHS = 64 << 20, 20_000
 _FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils",

@@ -14,24 +14,24 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.base.source.diagnostic_text import source_line
+from pyplay.base.source.project_roots import project_name
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import recording_in
 from pyplay.planning.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.planning.snapshot.replay import Replay
 from pyplay.planning.snapshot.reserve import Reserve
-from pyplay.playbook.action_table import traits_of
-from pyplay.source import inputs
-from pyplay.source.diagnostic_text import source_line
-from pyplay.source.project_roots import project_name
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.model.snapshot import Snapshot
     from pyplay.planning.snapshot.recorder import Recorder
-    from pyplay.playbook.model import Task
     from pyplay.run.project import Project
 
 _NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)

@@ -26,7 +26,9 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from jinja2 import UndefinedError
 
 import pyplay
-from pyplay.config.settings import SETTINGS
+from pyplay.base.config.settings import SETTINGS
+from pyplay.base.source import inputs
+from pyplay.language.templating.read_hook import PLUGIN_CALL
 from pyplay.planning.model.codec import decode
 from pyplay.planning.model.snapshot import CONTENT, LISTING, OF_PATHS, VARIABLE, Failure, Snapshot
 from pyplay.planning.snapshot.replay_keys import (
@@ -39,14 +41,12 @@ from pyplay.planning.snapshot.replay_keys import (
     during,
     key_of,
 )
-from pyplay.shipping.search import builtin_directory
-from pyplay.source import inputs
-from pyplay.templating.read_hook import PLUGIN_CALL
+from pyplay.transport.shipping.search import builtin_directory
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.base.source.vault import VaultSecrets
 
 _OUTPUT_SETTINGS = (
     "stdout_callback", "callback", "display_", "show_", "color_", "force_color", "nocolor", "verbos", "progress",

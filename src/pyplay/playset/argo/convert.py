@@ -6,15 +6,15 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from pyplay.diagnostics.model import Origin
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.yaml import check_characters
+from pyplay.base.source.yaml_errors import explain
 from pyplay.playset.argo.generators import generator, selector
 from pyplay.playset.argo.node import Node, compact
 from pyplay.playset.definition.schema import FILE
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import validate_sets
 from pyplay.playset.limits import Limits
-from pyplay.source.yaml import check_characters
-from pyplay.source.yaml_errors import explain
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -6,10 +6,10 @@ import re
 from functools import reduce
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.combining import merge
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.playset.argo.node import Node, compact
 from pyplay.playset.argo.templates import parameter_name
-from pyplay.source.combining import merge
-from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.playset.argo.templates import translate
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -7,14 +7,14 @@ from datetime import UTC, datetime, time, timedelta, tzinfo
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.fork_safety import cached_property
 from pyplay.playset.definition.selector import Selector
-from pyplay.startup.dataclass import dataclass
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.diagnostics.model import Origin
+    from pyplay.base.diagnostics.model import Origin
 
 NAME_PATTERN = r"[A-Za-z0-9][A-Za-z0-9._-]{0,199}"
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")

@@ -7,16 +7,16 @@ from datetime import time
 from typing import TYPE_CHECKING, Any
 from zoneinfo import ZoneInfo
 
-from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.base.diagnostics.model import Diagnostic, Origin
+from pyplay.base.source.combining import merge
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.text import origin_of
 from pyplay.playset.definition.model import DAY, Amount, Playset, Policy, Retry, RolloutStep, Window
 from pyplay.playset.definition.schema import FILE
 from pyplay.playset.definition.selector import parse_selector
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
 from pyplay.playset.values import contains_decrypted, encode
-from pyplay.source.combining import merge
-from pyplay.source.shapes import is_map
-from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

@@ -7,11 +7,11 @@ from dataclasses import replace
 from typing import Any
 from zoneinfo import available_timezones
 
+from pyplay.base.source.vault import VaultText
+from pyplay.language.templating.syntax import has_template
 from pyplay.playset.definition.model import DAYS, NAME_PATTERN, EventKind, Policy
 from pyplay.playset.definition.selector import OPERATORS
 from pyplay.playset.definition.shapes import Either, ListOf, Record, Reference, Scalar, Shape, choice, matching
-from pyplay.source.vault import VaultText
-from pyplay.templating.syntax import has_template
 
 
 def _is_text(value: Any) -> bool:

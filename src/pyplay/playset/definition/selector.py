@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import origin_of
 from pyplay.playset.errors import PlaysetError
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import origin_of
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -9,11 +9,11 @@ import re
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import origin_of
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Diagnostic, Origin
+from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import origin_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

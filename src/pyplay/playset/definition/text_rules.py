@@ -7,13 +7,13 @@ import re
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.yaml import load_text, read_text
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.yaml import load_text, read_text
 
 if TYPE_CHECKING:
-    from pyplay.source.as_typed import Keys
-    from pyplay.source.vault import VaultSecrets
-    from pyplay.source.yaml import OnWarning
+    from pyplay.base.source.as_typed import Keys
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.base.source.yaml import OnWarning
 
 _MAX_LENGTH = 200  # no version is longer, and Python refuses to print a huge number
 _TASKS = frozenset({"tasks", "on_delete"})

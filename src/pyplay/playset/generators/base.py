@@ -6,14 +6,14 @@ import re
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.playset.errors import PlaysetError
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.inventory.model import Inventory
+    from pyplay.language.inventory.model import Inventory
     from pyplay.playset.endpoints import Endpoint
     from pyplay.playset.git import Repositories
     from pyplay.playset.limits import Limits

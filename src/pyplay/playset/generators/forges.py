@@ -7,12 +7,12 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, TypeVar
 from urllib.parse import quote
 
-from pyplay.content.errors import NotFoundError
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list
+from pyplay.galaxy.errors import NotFoundError
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
-from pyplay.source.shapes import is_list
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -7,7 +7,10 @@ from dataclasses import replace
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.combining import merge
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.text import origin_of
 from pyplay.playset.definition.selector import parse_selector, value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context, Parameters, validate_sets
@@ -18,9 +21,6 @@ from pyplay.playset.generators.scm import from_pull_requests, from_scm
 from pyplay.playset.limits import Limits
 from pyplay.playset.templates import contains_template
 from pyplay.playset.values import encode, for_display
-from pyplay.source.combining import merge
-from pyplay.source.shapes import is_map
-from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence

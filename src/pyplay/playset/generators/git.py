@@ -5,16 +5,16 @@ from __future__ import annotations
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.decoding import decode
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.yaml import load_text
 from pyplay.playset.definition.selector import as_list
 from pyplay.playset.definition.text_rules import in_parameters
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context, Parameters, normalize, validate_sets
 from pyplay.playset.git import DIRECTORY, FILES, TreeEntry
 from pyplay.playset.limits import Limits
-from pyplay.source.decoding import decode
-from pyplay.source.shapes import is_map
-from pyplay.source.yaml import load_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

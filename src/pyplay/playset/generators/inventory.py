@@ -5,17 +5,17 @@ from __future__ import annotations
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
-from pyplay.inventory.export import InventoryView
-from pyplay.inventory.patterns import select
+from pyplay.base.source.shapes import is_map
+from pyplay.language.inventory.export import InventoryView
+from pyplay.language.inventory.patterns import select
 from pyplay.playset.definition.selector import as_list, parse_selector
 from pyplay.playset.generators.base import Context, Parameters, normalize
 from pyplay.playset.values import contains_decrypted
-from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.source.shapes import Variables
+    from pyplay.base.source.shapes import Variables
 
 
 def from_inventory(options: Mapping[str, Any], context: Context) -> list[Parameters]:

@@ -16,8 +16,8 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass
 from pyplay.playset.rollout.state import Job, Member, Override, Phase, Rollout
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

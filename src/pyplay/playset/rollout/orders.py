@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.state import Member, Override, Phase, Rollout
 from pyplay.playset.rollout.transitions import restart
-from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

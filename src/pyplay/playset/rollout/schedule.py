@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.playset.rollout.gates import RolloutStatus, compute_status
 from pyplay.playset.rollout.state import QUEUED, Health, Job, Member, Override, Phase, Rollout
-from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator

@@ -15,8 +15,8 @@ from pyplay.remote.module_utils.no_log import MASK
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import JsonObject
 
 SHARED = "playset-shared-resource"
 

@@ -8,6 +8,8 @@ import re
 import tempfile
 from typing import IO, TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
+from pyplay.base.fork_safety import cached_property
 from pyplay.planning.render.plan_text import PlanText
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.errors import PlaysetError
@@ -19,14 +21,12 @@ from pyplay.playset.sync.outcomes import plan_outcome, run_outcome
 from pyplay.playset.sync.variables import extra_variables
 from pyplay.playset.values import digest, to_yaml
 from pyplay.report.output import Output
-from pyplay.startup.dataclass import dataclass
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
     from pathlib import Path
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.sync.children import Children

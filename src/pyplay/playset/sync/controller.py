@@ -15,13 +15,13 @@ from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
+from pyplay.base.dataclass import dataclass
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.schedule import busy_hosts, schedule
 from pyplay.playset.rollout.state import Job
 from pyplay.playset.rollout.transitions import finish
 from pyplay.playset.rollout.verdict import OverallStatus, Verdict, verdict
 from pyplay.playset.sync.events import Event, events_between, playset_event
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence

@@ -9,10 +9,10 @@ from dataclasses import asdict
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
 from pyplay.playset.definition.model import EventKind, Playset
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN, LEAVING, NEW_APPLICATION, NEW_REVISION, QUEUED, Member, Rollout
 from pyplay.playset.rollout.verdict import OverallStatus, Verdict
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -20,19 +20,19 @@ from functools import partial
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
 from pyplay.ledger.locks import Locks, scope_lock
 from pyplay.ledger.model import Transaction
 from pyplay.playset.sync.store import is_released, stored_member
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.playset.rollout.state import Rollout
-    from pyplay.source.shapes import JsonObject
 
 _LOCK_SECONDS = 30
 

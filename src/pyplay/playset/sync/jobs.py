@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.ledger.projects import has_resources
 from pyplay.planning.render.removals_text import totals_text, write_removals
 from pyplay.playset.errors import summary

@@ -13,7 +13,7 @@ from pyplay.playset.rollout.state import Health, JobEnd
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-    from pyplay.source.shapes import JsonObject
+    from pyplay.base.source.shapes import JsonObject
 
 _MAX_REASON = 240
 _RECAP = re.compile(r"^(\S+) +: ok=\d+ +changed=(\d{1,9}) +unreachable=(\d{1,9}) +failed=(\d{1,9})", re.MULTILINE)

@@ -9,7 +9,7 @@ import time
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order

@@ -28,8 +28,8 @@ from pyplay.playset.rollout.transitions import with_sync
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.source.shapes import JsonObject
 
 PLAYSET, APPLICATION = "playset", "application"
 _FORMAT = 2

@@ -14,8 +14,8 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.contract.exit_codes import INTERRUPTED
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.diagnostic_text import render_text
 from pyplay.ledger.errors import LockedError
 from pyplay.ledger.locks import Locks
 from pyplay.playset.cleanup import clean_up
@@ -34,7 +34,7 @@ from pyplay.playset.sync.notifier import Notifier
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.text import Line, orphans_text, reconcile_lines
 from pyplay.report.live.rows import Row, format_duration
-from pyplay.source.diagnostic_text import render_text
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterator, Sequence

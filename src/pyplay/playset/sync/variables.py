@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.templating.syntax import has_template
 from pyplay.playset.application import passed_parameters
 from pyplay.playset.values import encode, is_tagged
-from pyplay.source.shapes import is_list, is_map
-from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
     from pyplay.playset.application import Application

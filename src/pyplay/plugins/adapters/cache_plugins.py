@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source.json_cache import SCHEMA_PREFIX, short_key, unwrap_payload, wrap_payload
 from pyplay.plugins.isolation.containment import as_warning, contain_errors
 from pyplay.plugins.isolation.process import PluginProcess
-from pyplay.source.json_cache import SCHEMA_PREFIX, short_key, unwrap_payload, wrap_payload
-from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
 
 

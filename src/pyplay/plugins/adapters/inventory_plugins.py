@@ -5,32 +5,32 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.ini import read_ini
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, split_name
-from pyplay.content.collection_homes import full_name
-from pyplay.diagnostics.errors import AuthorError, InventoryError
-from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.inventory.fragment import Fragment
-from pyplay.inventory.parsers import document
+from pyplay.base.config.ini import read_ini
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import AuthorError, InventoryError
+from pyplay.base.diagnostics.model import Diagnostic, Origin
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import short_name
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
+from pyplay.language.collections.homes import full_name
+from pyplay.language.inventory.fragment import Fragment
+from pyplay.language.inventory.parsers import document
 from pyplay.plugins.api.ansible.inventory.data import InventoryData
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.ansible.plugins.inventory import Cacheable
 from pyplay.plugins.api.ansible.utils.display import display_class
 from pyplay.plugins.api.plugin_options import PluginOptions
 from pyplay.plugins.loading.documentation import CACHE_OPTIONS
-from pyplay.source import inputs
-from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.config.settings import Settings
-    from pyplay.content.collection_finder import Collections
-    from pyplay.inventory.context import ParseContext
+    from pyplay.base.config.settings import Settings
+    from pyplay.language.collections.finder import Collections
+    from pyplay.language.inventory.context import ParseContext
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plugins.api.inventory_cache import FindCache
     from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.templating.secrets import SecretTexts
 
 
 class PluginLoader(DataLoader):

@@ -18,30 +18,30 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, Collections
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.playbook.action_table import traits_of
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.fork_safety import ForkSafeLock, cached_property
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import BUILTIN_PREFIX, short_name
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.lookups.registry import LOOKUPS
+from pyplay.language.templating.marks import is_lazy
+from pyplay.language.templating.tests.registry import TESTS
 from pyplay.plugins.loading.collection_plugins import CollectionPlugins
-from pyplay.source import inputs
-from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
-from pyplay.startup.fork_safety import ForkSafeLock, cached_property
-from pyplay.templating.lookups.registry import LOOKUPS
-from pyplay.templating.marks import is_lazy
-from pyplay.templating.tests.registry import TESTS
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.config.options import RunOptions
+    from pyplay.base.config.options import RunOptions
+    from pyplay.language.templating.late import LateFunctions
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plugins.adapters.cache_plugins import PluginCache
     from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins, PluginParser
     from pyplay.plugins.loading.class_plugins import ClassPlugins
     from pyplay.plugins.loading.environment import PluginEnvironment
     from pyplay.plugins.loading.instances import Instances
-    from pyplay.shipping.search import ModuleSearch
-    from pyplay.templating.late import LateFunctions
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.transport.shipping.search import ModuleSearch
 
     OnWarning = Callable[[Diagnostic], None]
 
@@ -407,7 +407,7 @@ class UserPlugins:
         return (BUILTIN_PREFIX + short, f"{kind}/{short}.py") if is_built_in else None
 
     def _locate_module(self, name: str, collections: Sequence[str]) -> tuple[str, str] | None:
-        from pyplay.shipping.search import ModuleSearch  # noqa: PLC0415  # rarely needed
+        from pyplay.transport.shipping.search import ModuleSearch  # noqa: PLC0415  # rarely needed
 
         search = self._search() if self._search else ModuleSearch(None, collections=self._collections)
         roles = list(self._base_directories)
@@ -425,6 +425,6 @@ class UserPlugins:
 
 def _builtin_functions(kind: str) -> LateFunctions:
     # only needed if a plugin loads other plugins
-    from pyplay.templating.filters.registry import FILTERS  # noqa: PLC0415
+    from pyplay.language.templating.filters.registry import FILTERS  # noqa: PLC0415
 
     return {"filter": FILTERS, "test": TESTS, "lookup": LOOKUPS}[kind]

@@ -10,31 +10,31 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_homes import home_hint
-from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.fork_safety import ForkSafeLock, cached_property
+from pyplay.base.source import inputs
+from pyplay.base.source.combining import add_vars
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import SourceMap
+from pyplay.base.source.vault import Secret
+from pyplay.language.collections.homes import home_hint
 from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.members import Group, Host
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
-from pyplay.source import inputs
-from pyplay.source.combining import add_vars
-from pyplay.source.prefixes import short_name
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceMap
-from pyplay.source.vault import Secret
-from pyplay.startup.fork_safety import ForkSafeLock, cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.config.settings import Settings
-    from pyplay.inventory.layers import VarsSource
-    from pyplay.inventory.model import Inventory
-    from pyplay.inventory.varfiles import VarsFiles
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.inventory.layers import VarsSource
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.inventory.varfiles import VarsFiles
     from pyplay.plugins.adapters.user_plugins import UserPlugins
     from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
-    from pyplay.source.vault import VaultSecrets
 
 _DECRYPTING = frozenset({"community.sops.sops"})
 """Plugins whose strings are secrets, like those of a vaulted file."""

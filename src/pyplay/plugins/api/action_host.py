@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.source.shapes import Variables
+    from pyplay.base.source.shapes import Variables
 
 
 class ActionHost(Protocol):

@@ -8,8 +8,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
 
 _SAME_NAME = (
     "verbosity", "private_key_file", "timeout", "ssh_common_args", "ssh_extra_args", "force_handlers", "become",

@@ -5,17 +5,17 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.ini import read_ini
+from pyplay.base.config.ini import read_ini
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleUndefinedConfigEntry
 from pyplay.plugins.api.plugin_options import PluginOptions
-from pyplay.source import inputs
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from configparser import ConfigParser
 
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.language.templating.secrets import SecretTexts
 
 
 class PluginConfig:
@@ -93,7 +93,7 @@ class PluginConfig:
         return PluginOptions(definitions, lambda: self._ini, direct=direct, variables=variables, secrets=self._secrets)
 
     def _setting(self, name: str) -> tuple[Any, str]:
-        from pyplay.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # large, and rarely needed
+        from pyplay.base.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # large, and rarely needed
 
         if self._settings is None:
             raise AnsibleError("settings are not available here")

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, MutableMapping
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.base.source.name_facts import CHECKED
+from pyplay.base.source.shapes import is_map
 from pyplay.plugins.api.ansible.errors import AnsibleError
-from pyplay.source.name_facts import CHECKED
-from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable

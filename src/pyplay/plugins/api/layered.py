@@ -6,13 +6,13 @@ from collections import ChainMap
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.source.prefixes import BUILTIN_PREFIX
-from pyplay.templating.lookups.registry import LOOKUPS
+from pyplay.base.source.prefixes import BUILTIN_PREFIX
+from pyplay.language.templating.lookups.registry import LOOKUPS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, MutableMapping
 
-    from pyplay.templating.late import LateFunctions
+    from pyplay.language.templating.late import LateFunctions
 
     Functions = Mapping[str, Callable[..., Any]]
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.inventory.patterns import select_names
+from pyplay.language.inventory.patterns import select_names
 from pyplay.plugins.api.members import Group, Host
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.inventory.model import Inventory
+    from pyplay.base.config.options import RunOptions
+    from pyplay.language.inventory.model import Inventory
     from pyplay.plugins.api.members import OnChange
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import uuid
 from typing import TYPE_CHECKING, Any, Self
 
-from pyplay.inventory import members
-from pyplay.inventory.model import Inventory
-from pyplay.startup.fork_safety import cached_property
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.inventory import members
+from pyplay.language.inventory.model import Inventory
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

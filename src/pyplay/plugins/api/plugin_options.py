@@ -6,17 +6,17 @@ import configparser
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import UndefinedError
+from pyplay.base.diagnostics.errors import UndefinedError
+from pyplay.language.templating.context import option_variable
+from pyplay.language.templating.filters.plain import is_listlike, short_repr
+from pyplay.language.templating.undefined import Undefined, UndefinedUse
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleRequiredOptionError
 from pyplay.plugins.api.text import boolean
-from pyplay.templating.context import option_variable
-from pyplay.templating.filters.plain import is_listlike, short_repr
-from pyplay.templating.undefined import Undefined, UndefinedUse
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping
 
-    from pyplay.templating.secrets import SecretTexts
+    from pyplay.language.templating.secrets import SecretTexts
 
 
 def _list(value: Any) -> list[Any]:

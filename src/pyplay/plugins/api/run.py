@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.content.collection_finder import Collections
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.language.collections.finder import Collections
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plugins.api.config import PluginConfig
-    from pyplay.templating.secrets import SecretTexts
 
 
 class PluginFinder(Protocol):

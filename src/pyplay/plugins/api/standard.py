@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.language.templating.environment import TemplateEnvironment
+from pyplay.language.templating.filters.registry import FILTERS
+from pyplay.language.templating.tests.registry import TESTS
 from pyplay.plugins.api.layered import all_lookups, layer_functions
-from pyplay.templating.environment import TemplateEnvironment
-from pyplay.templating.filters.registry import FILTERS
-from pyplay.templating.tests.registry import TESTS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import deque
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.text import Computed, SourceList, SourceMap, Trusted
-from pyplay.templating.atoms import ATOMS, AtomList
+from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted
+from pyplay.language.templating.atoms import ATOMS, AtomList
 
 if TYPE_CHECKING:
     from collections.abc import Collection

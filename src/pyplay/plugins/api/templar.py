@@ -12,9 +12,15 @@ from typing import TYPE_CHECKING, Any
 
 import jinja2
 
-from pyplay.config.settings import Settings
-from pyplay.contract.values import explain
-from pyplay.diagnostics.errors import AuthorError, UndefinedError
+from pyplay.base.config.settings import Settings
+from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.text import Trusted, may_be_evaluated
+from pyplay.language.templating.atoms import Placeholder
+from pyplay.language.templating.filters.plain import is_listlike
+from pyplay.language.templating.scope import MapScope
+from pyplay.language.templating.templar import Templar
+from pyplay.language.templating.text_files import HEADER, OPTIONS
 from pyplay.plugins.api.ansible.errors import (
     AnsibleTemplateError,
     AnsibleUndefinedVariable,
@@ -22,19 +28,13 @@ from pyplay.plugins.api.ansible.errors import (
 )
 from pyplay.plugins.api.standard import standard_environment
 from pyplay.plugins.api.variables import with_plugin_variables
-from pyplay.source.shapes import is_map
-from pyplay.source.text import Trusted, may_be_evaluated
-from pyplay.templating.atoms import Placeholder
-from pyplay.templating.filters.plain import is_listlike
-from pyplay.templating.scope import MapScope
-from pyplay.templating.templar import Templar
-from pyplay.templating.text_files import HEADER, OPTIONS
+from pyplay.tasks.contract.values import explain
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
-    from pyplay.source.shapes import Variables
-    from pyplay.templating.environment import TemplateEnvironment
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.templating.environment import TemplateEnvironment
 
 
 @cache

@@ -10,23 +10,23 @@ from __future__ import annotations
 import copy
 from typing import TYPE_CHECKING, Any, Self, cast
 
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import SourceList
+from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
+from pyplay.language.templating.context import NameView, ScopeContext, VarsView
+from pyplay.language.templating.guarded import GuardedDict, GuardedList
+from pyplay.language.templating.lazy import RAW_MAP, LazyCopy, LazyMap
+from pyplay.language.templating.scope import MISSING, ScopeWrapper
+from pyplay.language.templating.values import defined_members
+from pyplay.language.variables.magic import FALLBACKS
 from pyplay.plugins.api.tables import MAPS, MIN_ENTRIES, SCALARS, is_large_table
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceList
-from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
-from pyplay.templating.context import NameView, ScopeContext, VarsView
-from pyplay.templating.guarded import GuardedDict, GuardedList
-from pyplay.templating.lazy import RAW_MAP, LazyCopy, LazyMap
-from pyplay.templating.scope import MISSING, ScopeWrapper
-from pyplay.templating.values import defined_members
-from pyplay.variables.magic import FALLBACKS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.templating.scope import Scope
     from pyplay.plugins.api.managers import InventoryManager
-    from pyplay.source.shapes import Variables
-    from pyplay.templating.scope import Scope
 
 
 class _Unread(str):

@@ -9,7 +9,10 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.events import CENSORED_ITEM
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.text import Trusted
+from pyplay.language.templating.syntax import has_template
 from pyplay.plugins.api.ansible.plugins import callback
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
 from pyplay.report.assembly import display_options_of
@@ -17,18 +20,15 @@ from pyplay.report.dump import dump
 from pyplay.report.lines import host_and_delegate
 from pyplay.report.shown import clean, is_debug, is_verbose
 from pyplay.report.yaml_dump import dump_yaml
-from pyplay.source.text import Trusted
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
-from pyplay.templating.syntax import has_template
+from pyplay.tasks.contract.events import CENSORED_ITEM
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.base.source.shapes import Result, ResultView
     from pyplay.plugins.api.config import PluginConfig
     from pyplay.plugins.api.plugin_options import PluginOptions
     from pyplay.plugins.callbacks.console import Console
-    from pyplay.source.shapes import Result, ResultView
 
 
 def ignore(*_: Any, **__: Any) -> None:

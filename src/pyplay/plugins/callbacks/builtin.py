@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from pyplay.contract.events import HostStats
+from pyplay.base.fork_safety import cached_property
 from pyplay.plugins.callbacks.base import CallbackBase
 from pyplay.plugins.callbacks.views import TaskInclude
 from pyplay.report.failures import FailureFormatter
@@ -18,7 +18,7 @@ from pyplay.report.recap import custom_lines, recap_line
 from pyplay.report.reporters.minimal import MinimalReporter, host_state, is_command
 from pyplay.report.reporters.oneline import OneLineReporter
 from pyplay.report.shown import is_debug
-from pyplay.startup.fork_safety import cached_property
+from pyplay.tasks.contract.events import HostStats
 
 # ruff: noqa: SLF001  # Ansible's attribute names
 

@@ -6,13 +6,13 @@ import re
 import sys
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import dataclass
 from pyplay.report.colour import colour_code, paint
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.config.settings import Settings
+    from pyplay.base.config.settings import Settings
     from pyplay.report.output import Output
 
 _COLOUR = re.compile(r"(\x1b\[[0-9;]*m)")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.plugins.callbacks import base, runner_pace
 from pyplay.plugins.callbacks.results import CallbackTaskResult
 from pyplay.plugins.isolation.containment import PluginLostError, as_warning, contain_errors
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
     from contextlib import AbstractContextManager
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.plugins.callbacks.run_access import RunAccess
     from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
 

@@ -6,15 +6,15 @@ import multiprocessing
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.fragments import builtin_fragment, callback_options
-from pyplay.diagnostics.errors import PlaybookError
+from pyplay.base.config.fragments import builtin_fragment, callback_options
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source.prefixes import short_name
 from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
 from pyplay.plugins.callbacks import builtin, views
 from pyplay.plugins.callbacks.base import CallbackBase, default_methods
 from pyplay.plugins.callbacks.results import AggregateStats, CallbackTaskResult
 from pyplay.report.colour import COLOUR_CODES, colour_code
-from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

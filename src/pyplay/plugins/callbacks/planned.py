@@ -12,7 +12,7 @@ import sys
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.plugins.callbacks.dispatch import START_EVENTS, Callback
 from pyplay.plugins.isolation.confinement import Stopped, confine_new_threads, confined
 

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.messages import ItemResult, TaskResult
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 from pyplay.report.shown import censor, is_gathered_facts
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.fork_safety import cached_property
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.contract.events import HostStats
+    from pyplay.base.source.shapes import Result, ResultView
     from pyplay.plugins.api.members import Host
     from pyplay.plugins.callbacks.views import Task
-    from pyplay.source.shapes import Result, ResultView
+    from pyplay.tasks.contract.events import HostStats
 
 _VERBOSITY_KEYS = frozenset({"_ansible_verbose_always", "_ansible_verbose_override"})
 

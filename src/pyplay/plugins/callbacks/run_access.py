@@ -7,32 +7,32 @@ from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.render import Renderer
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.paths import is_file
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import origin_of
+from pyplay.base.source.yaml import load_file
+from pyplay.language.variables.changes import change_inventory
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.managers import VariableManager
 from pyplay.plugins.api.members import Host
 from pyplay.plugins.api.variables import for_plugin
 from pyplay.plugins.isolation.confinement import confined
-from pyplay.source.paths import is_file
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import origin_of
-from pyplay.source.yaml import load_file
-from pyplay.startup.dataclass import dataclass
-from pyplay.startup.fork_safety import cached_property
-from pyplay.variables.changes import change_inventory
+from pyplay.scheduler.render import Renderer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.diagnostics.model import Origin
-    from pyplay.engine.context import TemplarSource
-    from pyplay.engine.run import LoadedPlaybook
-    from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Task
-    from pyplay.templating.templar import Templar
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Origin
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.scheduler.context import TemplarSource
+    from pyplay.scheduler.run import LoadedPlaybook
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -13,9 +13,8 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.engine.render import flattened
-from pyplay.playbook import model
-from pyplay.playbook.compile import compile_play
+from pyplay.language.playbook import model
+from pyplay.language.playbook.compile import compile_play
 from pyplay.plugins.api.ansible.playbook import play as play_api
 from pyplay.plugins.api.ansible.playbook import role as role_api
 from pyplay.plugins.api.ansible.playbook import task as task_api
@@ -23,12 +22,13 @@ from pyplay.plugins.api.ansible.playbook.base import ModelView
 from pyplay.plugins.api.ansible.playbook.block import Block
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 from pyplay.report.masking import mask_value
+from pyplay.scheduler.render import flattened
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.contract.events import PlayStart
     from pyplay.plugins.callbacks.run_access import RunAccess
+    from pyplay.tasks.contract.events import PlayStart
 
 _LOOP_CONTROL = ("break_when", "extended", "extended_allitems", "index_var", "label", "loop_var", "pause")
 

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import PLUGIN_MESSAGE, Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Severity
 from pyplay.report.reporters.quiet import QuietReporter
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from pyplay.contract.events import Warned
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.shapes import ResultView
     from pyplay.report.output import Output
-    from pyplay.source.shapes import ResultView
+    from pyplay.tasks.contract.events import Warned
 
 
 class DisplayWarnings(QuietReporter):

@@ -11,17 +11,17 @@ import signal
 from contextlib import contextmanager, nullcontext, suppress
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Severity
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Severity
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.isolation.forking import exit_status
 from pyplay.plugins.loading.class_plugins import describe_exception
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-    from pyplay.diagnostics.model import Diagnostic, Origin
+    from pyplay.base.diagnostics.model import Diagnostic, Origin
     from pyplay.plugins.loading.class_plugins import PluginFile
 
 

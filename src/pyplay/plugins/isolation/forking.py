@@ -24,10 +24,10 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base import fork_safety
+from pyplay.base.portable import possible_descriptors
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.isolation.channel import Channel
-from pyplay.startup import fork_safety
-from pyplay.startup.portable import possible_descriptors
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

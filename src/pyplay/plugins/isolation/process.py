@@ -18,19 +18,19 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
-from pyplay.diagnostics.model import Origin
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source import inputs
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.containment import PluginError, PluginLostError, timeout_error
 from pyplay.plugins.isolation.forking import ChildEndedError, Parent, attempt, fork, unwrap_outcome
 from pyplay.plugins.loading.class_plugins import describe_exception
-from pyplay.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.templating.secrets import SecretTexts
 
 EXIT_SECONDS = 2
 """The default time that a plugin's threads and exit handlers get to finish."""

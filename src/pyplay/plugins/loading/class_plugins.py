@@ -11,20 +11,20 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, split_name
-from pyplay.content.collection_homes import full_name
-from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.model import Origin
-from pyplay.source import inputs
-from pyplay.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
-from pyplay.startup.dataclass import dataclass
-from pyplay.startup.fork_safety import ForkSafeLock
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
+from pyplay.language.collections.homes import full_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 
-    from pyplay.content.collection_finder import Collections
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.collections.finder import Collections
     from pyplay.plugins.loading.environment import PluginEnvironment
 
 CLASS_NAMES = MappingProxyType({

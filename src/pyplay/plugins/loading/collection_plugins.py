@@ -10,18 +10,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, split_name
-from pyplay.content.collection_homes import full_name
-from pyplay.diagnostics.errors import AuthorError, TemplateError
-from pyplay.source import inputs
-from pyplay.source.prefixes import CORE_PREFIXES, short_name
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, TemplateError
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import CORE_PREFIXES, short_name
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
+from pyplay.language.collections.homes import full_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.content.collection_finder import Collections
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.collections.finder import Collections
 
     Function = Callable[..., Any]
     LoadFile = Callable[[str, str], Mapping[str, Function]]

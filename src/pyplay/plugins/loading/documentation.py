@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE, split_name
-from pyplay.source import inputs
-from pyplay.source.decoding import to_utf8
-from pyplay.source.prefixes import BUILTIN_PREFIX
-from pyplay.source.shapes import is_list, is_map
+from pyplay.base.source import inputs
+from pyplay.base.source.decoding import to_utf8
+from pyplay.base.source.prefixes import BUILTIN_PREFIX
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.content.collection_finder import Collections
+    from pyplay.language.collections.finder import Collections
     from pyplay.plugins.loading.importer import Importer
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -77,7 +77,7 @@ class PluginDocumentation:
         parts = split_name(name)
         collection = self._collections.find(parts[0]) if parts and self._collections is not None else None
         if parts is None or collection is None:
-            from pyplay.config.fragments import builtin_fragment  # noqa: PLC0415  # large, and rarely needed
+            from pyplay.base.config.fragments import builtin_fragment  # noqa: PLC0415  # large, and rarely needed
 
             return builtin_fragment(name) or {}
         stem, variable = name_parts[2], ".".join(name_parts[3:])

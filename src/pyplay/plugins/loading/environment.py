@@ -6,26 +6,26 @@ from typing import TYPE_CHECKING, Any, cast
 
 from yaml.representer import Representer, SafeRepresenter
 
-from pyplay.config.settings import Settings
+from pyplay.base.config.settings import Settings
+from pyplay.base.source.text import MarkedText, SourceList, SourceMap
+from pyplay.language.templating.atoms import AtomList
+from pyplay.language.templating.context import NameView
+from pyplay.language.templating.filters.yaml_dump import Dumper
+from pyplay.language.templating.lazy import LazyList, LazyMap
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.plugins.api.ansible.utils.display import display_class
 from pyplay.plugins.api.config import PluginConfig
 from pyplay.plugins.api.run import PluginRun
 from pyplay.plugins.loading.documentation import PluginDocumentation
 from pyplay.plugins.loading.importer import Importer
-from pyplay.source.text import MarkedText, SourceList, SourceMap
-from pyplay.templating.atoms import AtomList
-from pyplay.templating.context import NameView
-from pyplay.templating.filters.yaml_dump import Dumper
-from pyplay.templating.lazy import LazyList, LazyMap
-from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from types import ModuleType
 
-    from pyplay.config.options import RunOptions
-    from pyplay.content.collection_finder import Collections
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.collections.finder import Collections
     from pyplay.plugins.api.run import PluginFinder
 
 

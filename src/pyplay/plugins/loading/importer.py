@@ -21,15 +21,15 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source import inputs
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
 from pyplay.plugins import api
-from pyplay.source import inputs
-from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
-    from pyplay.content.collection_finder import Collections
+    from pyplay.language.collections.finder import Collections
     from pyplay.plugins.api.run import PluginRun
 
 ROOTS = ("ansible", COLLECTIONS_PACKAGE)

@@ -16,8 +16,8 @@ from pathlib import PurePath
 from types import BuiltinFunctionType, CellType, FunctionType, GetSetDescriptorType, MethodType, ModuleType, NoneType
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.language.templating.marks import TASK_STATE, is_builtin_function
 from pyplay.plugins.api.variables import for_plugin
-from pyplay.templating.marks import TASK_STATE, is_builtin_function
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping

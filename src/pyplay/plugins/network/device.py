@@ -10,9 +10,10 @@ from html import escape
 from typing import TYPE_CHECKING, Any, TypeVar
 from urllib.parse import quote_plus
 
-from pyplay.actions.base import NO_JOB_KEY, ActionRefused
-from pyplay.contract.comparison import commands_in
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.base.source.shapes import is_map
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.isolation.threads import ThreadError
 from pyplay.plugins.network.gate import DryRun, Review
@@ -21,25 +22,24 @@ from pyplay.plugins.network.modules import run_module
 from pyplay.plugins.network.probing import OUTSIDE_SESSION, READERS, Probe
 from pyplay.plugins.network.session import Session, TaskOptions
 from pyplay.remote.module_utils.secret_names import names_secret
-from pyplay.shipping.call_status import CallState, CallStatus
-from pyplay.shipping.sanitizer import add_deprecators
-from pyplay.source.blocking import refuse_ahead
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import NO_JOB_KEY, ActionRefused
+from pyplay.tasks.contract.comparison import commands_in
 from pyplay.tasks.finished_items import RepeatedWork
 from pyplay.tasks.keywords import flag
+from pyplay.transport.shipping.call_status import CallState, CallStatus
+from pyplay.transport.shipping.sanitizer import add_deprecators
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
     from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.plugins.network.devices import Devices
-    from pyplay.shipping.result import CallResult
-    from pyplay.shipping.search import ModuleFile
-    from pyplay.source.shapes import JsonObject, ModuleOptions, Result
     from pyplay.tasks.remote import TaskRemote
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.transport.shipping.result import CallResult
+    from pyplay.transport.shipping.search import ModuleFile
 
 T = TypeVar("T")
 

@@ -11,9 +11,9 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_map
 from pyplay.plugins.network.commands import assumed_output, command_request
 from pyplay.plugins.network.gate import Effect, Request
-from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

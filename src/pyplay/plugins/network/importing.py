@@ -16,7 +16,7 @@ from functools import cache, lru_cache
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
 from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.loading.importer import Importer, compile_file
 from pyplay.plugins.network.in_process import ModuleCall, in_process_class

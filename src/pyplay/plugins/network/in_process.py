@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.source.shapes import Result
+    from pyplay.base.source.shapes import Result
 
 
 class ModuleCall:

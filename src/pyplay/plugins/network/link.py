@@ -8,14 +8,14 @@ from itertools import count
 from queue import Empty, SimpleQueue
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
-from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import HostUnreachable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine, Sequence
 
-    from pyplay.connection.base import Connection, ConnectionOptions, Process
     from pyplay.tasks.hosts.connections import Connections
+    from pyplay.transport.connection.base import Connection, ConnectionOptions, Process
 
 T = TypeVar("T")
 

@@ -6,11 +6,11 @@ from functools import partial
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import split_name
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source.blocking import require_thread
+from pyplay.language.collections.finder import split_name
 from pyplay.plugins.loading.class_plugins import CLASS_NAMES, LoadedPlugin, report_load_errors
 from pyplay.plugins.network.importing import CodeCache, PrivateImporter
-from pyplay.source.blocking import require_thread
-from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
     from types import ModuleType

@@ -9,20 +9,20 @@ import traceback
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source import inputs
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
 from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.network.importing import BASIC
-from pyplay.shipping.result import CallResult
-from pyplay.source import inputs
+from pyplay.transport.shipping.result import CallResult
 
 if TYPE_CHECKING:
     import io
     from collections.abc import Callable
 
-    from pyplay.content.collection_finder import Collections
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.collections.finder import Collections
     from pyplay.plugins.network.importing import PrivateImporter
-    from pyplay.shipping.search import ModuleFile
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.transport.shipping.search import ModuleFile
 
 _USES_CONNECTION = re.compile(rb"module_utils\.(connection|network)\b")
 

@@ -12,9 +12,9 @@ from ncclient.capabilities import Capabilities
 from ncclient.transport.session import HelloHandler, Session
 from ncclient.xml_ import BASE_NS_1_0, parse_root, to_ele
 
-from pyplay.connection.base import SUBSYSTEM
 from pyplay.plugins.network.gate import Effect, Gate, Request
 from pyplay.plugins.network.rpcs import rpc_request, track
+from pyplay.transport.connection.base import SUBSYSTEM
 
 if TYPE_CHECKING:
     from pyplay.plugins.network.link import Link

@@ -12,7 +12,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.comparison import (
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.plugins.network.gate import DryRun, Effect
+from pyplay.tasks.contract.comparison import (
     COMMANDS,
     DEVICE_STATE,
     DOUBT,
@@ -22,13 +24,11 @@ from pyplay.contract.comparison import (
     UNWRITTEN_BACKUP,
     commands_in,
 )
-from pyplay.plugins.network.gate import DryRun, Effect
-from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from pyplay.source.shapes import JsonObject, ModuleOptions, Result
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
 
 OUTSIDE_SESSION = "the module also acts outside its session"
 _NEEDS_ANSWER = "what follows depends on the device's answer"

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, NamedTuple
 from urllib.error import HTTPError
 
+from pyplay.base.source.shapes import is_map
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
 from pyplay.plugins.api.resolved_options import ResolvedOptions
 from pyplay.plugins.isolation.confinement import Stopped, confined
@@ -18,16 +19,15 @@ from pyplay.plugins.network.cli import CliConnection, Shell
 from pyplay.plugins.network.gate import DryRun, Gate, Review
 from pyplay.plugins.network.httpapi import HttpConnection, open_within
 from pyplay.plugins.network.link import SessionLost
-from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Hashable, Mapping
 
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.plugins.network.link import Link
     from pyplay.plugins.network.loading import DevicePlugins
-    from pyplay.source.shapes import JsonObject
 
 _NO_SUCH_METHOD, _INTERNAL_ERROR = -32601, -32603  # JSON-RPC 2.0, whose codes modules test
 _CLOSE_SECONDS = 5

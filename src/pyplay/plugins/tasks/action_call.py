@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import TemplateError
 
-from pyplay.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
-from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
-from pyplay.playbook.action_table import traits_of
+from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.values import UnstorableError
 from pyplay.plugins.adapters import ara
 from pyplay.plugins.api.ansible.errors import (
     AnsibleActionFail,
@@ -24,18 +25,17 @@ from pyplay.plugins.loading.class_plugins import LoadedPlugin, describe_exceptio
 from pyplay.plugins.tasks.action_loader import ActionLoader
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
-from pyplay.shipping.sanitizer import sanitize
-from pyplay.source.shapes import is_map
-from pyplay.templating.values import UnstorableError
+from pyplay.tasks.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
+from pyplay.transport.shipping.sanitizer import sanitize
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.language.templating.templar import Templar
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.plugins.tasks.action_host import TaskHost
     from pyplay.plugins.tasks.action_inputs import ActionInputs
     from pyplay.plugins.tasks.warm.replica import Replica
-    from pyplay.templating.templar import Templar
 
 _ALLOWED_INTERNAL_KEYS = (
     NO_LOG_KEY,

@@ -11,14 +11,14 @@ from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.actions.base import REQUEST_KEY, ActionCall, ActionFailed
-from pyplay.actions.copy import put_content
-from pyplay.actions.files import Content, read_content
-from pyplay.actions.registry import action_of
-from pyplay.actions.spec import names_in, options_in
-from pyplay.contract import outcome
-from pyplay.diagnostics.errors import HostUnreachable, PyplayError
-from pyplay.playbook.action_table import traits_of
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError
+from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.marks import TASK_STATE
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from pyplay.plugins.api.variables import touched_variables, with_plugin_variables
 from pyplay.plugins.isolation.threads import Interrupted
@@ -26,22 +26,22 @@ from pyplay.plugins.tasks.action_inputs import CHANGED_VARIABLES
 from pyplay.plugins.tasks.action_values import as_data, texts_in, unknown_of
 from pyplay.plugins.tasks.host_files import private_file
 from pyplay.plugins.tasks.module_program import module_program
-from pyplay.source import inputs
-from pyplay.source.prefixes import short_name
-from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import replace
+from pyplay.tasks.actions.base import REQUEST_KEY, ActionCall, ActionFailed
+from pyplay.tasks.actions.copy import put_content
+from pyplay.tasks.actions.files import Content, read_content
+from pyplay.tasks.actions.registry import action_of
+from pyplay.tasks.actions.spec import names_in, options_in
 from pyplay.tasks.background import Background
-from pyplay.templating.marks import TASK_STATE
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError
+from pyplay.tasks.contract import outcome
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.shapes import Variables
     from pyplay.plugins.loading.environment import PluginEnvironment
     from pyplay.plugins.network.device import Device
     from pyplay.plugins.tasks.host_files import HostFiles
-    from pyplay.source.shapes import Variables
     from pyplay.tasks.remote import TaskRemote
 
 T = TypeVar("T")

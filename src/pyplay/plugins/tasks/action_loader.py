@@ -5,21 +5,21 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.files import VAULT_HEADER
+from pyplay.base.source import inputs
+from pyplay.base.source.text import may_be_evaluated
+from pyplay.base.source.yaml import load_text
+from pyplay.language.templating.lookup_call import lookup_call
 from pyplay.plugins.api.ansible.errors import AnsibleFileNotFound
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.ansible.parsing.vault import VaultLib
 from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
 from pyplay.plugins.api.variables import decrypted_copy
-from pyplay.source import inputs
-from pyplay.source.text import may_be_evaluated
-from pyplay.source.yaml import load_text
-from pyplay.templating.lookup_call import lookup_call
+from pyplay.tasks.actions.files import VAULT_HEADER
 
 if TYPE_CHECKING:
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.templating.templar import Templar
     from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.source.vault import VaultSecrets
-    from pyplay.templating.templar import Templar
 
 
 class ActionLoader(DataLoader):

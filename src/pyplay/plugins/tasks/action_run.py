@@ -6,26 +6,26 @@ import io
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import NO_JOB_KEY, NO_LOG_KEY, ActionCall, ActionRefused
-from pyplay.connection.base import BecomeOptions, ConnectionOptions
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_map
 from pyplay.plugins.isolation.forking import MAX_PRINTED_BYTES, ChildEndedError
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
 from pyplay.plugins.tasks.action_call import PluginCall
 from pyplay.plugins.tasks.action_host import TaskHost
 from pyplay.plugins.tasks.action_inputs import action_inputs
 from pyplay.plugins.tasks.host_files import HostFiles
-from pyplay.shipping.fact_rules import named_facts
-from pyplay.source.shapes import is_map
+from pyplay.tasks.actions.base import NO_JOB_KEY, NO_LOG_KEY, ActionCall, ActionRefused
+from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+from pyplay.transport.shipping.fact_rules import named_facts
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.base.source.shapes import Result
     from pyplay.plugins.network.device import Device
     from pyplay.plugins.tasks.plugin_code import PluginCode
     from pyplay.plugins.tasks.warm.pool import Pool
     from pyplay.plugins.tasks.warm.replica import Replica
-    from pyplay.source.shapes import Result
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.remote import TaskRemote
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import Computed, Trusted
-from pyplay.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
-from pyplay.templating.values import finish
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import Computed, Trusted
+from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
+from pyplay.language.templating.values import finish
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.contract.values import variable
-from pyplay.playbook.keywords import TASK_FIELDS, Takes
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.keywords import TASK_FIELDS, Takes
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.api.ansible.playbook.play import Play
 from pyplay.plugins.api.ansible.playbook.role import Role
@@ -15,18 +16,17 @@ from pyplay.plugins.api.ansible.plugins.become import BecomeBase
 from pyplay.plugins.api.ansible.plugins.connection import ConnectionBase
 from pyplay.plugins.api.text import to_bytes
 from pyplay.plugins.tasks.action_values import as_data
-from pyplay.source.shapes import is_list
-from pyplay.startup.fork_safety import cached_property
+from pyplay.tasks.contract.values import variable
 from pyplay.tasks.keywords import environment_of
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.language.templating.templar import Templar
     from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
     from pyplay.plugins.api.managers import VariableManager
     from pyplay.plugins.tasks.action_host import TaskHost
     from pyplay.plugins.tasks.action_inputs import ActionInputs
-    from pyplay.templating.templar import Templar
 
 _CONDITIONS = [row.name for row in TASK_FIELDS if row.takes is Takes.CONDITIONS]
 _UNRENDERED = frozenset({*_CONDITIONS, "vars", "loop", "module_defaults"})

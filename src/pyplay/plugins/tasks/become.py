@@ -12,16 +12,16 @@ from contextlib import contextmanager
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.base import DEFAULT_SHELL, BecomeOptions, missing_password, wrong_password
-from pyplay.connection.become.sudo import for_login_shell
-from pyplay.diagnostics.errors import AuthorError, BecomeError, OptionsError
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, OptionsError
 from pyplay.plugins.api.ansible.plugins.shell import ShellBase
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.isolation.process import PluginProcess
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
 from pyplay.plugins.tasks.options import read_options
-from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.hosts.option_sources import OptionSources, first, text
+from pyplay.transport.connection.base import DEFAULT_SHELL, BecomeOptions, missing_password, wrong_password
+from pyplay.transport.connection.become.sudo import for_login_shell
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Mapping, Sequence

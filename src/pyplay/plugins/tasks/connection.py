@@ -19,18 +19,18 @@ from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.connection.base import DEFAULT_SHELL, BecomeOptions, Completed, ConnectionOptions
-from pyplay.connection.become.start import BecomeMethod, method_for
-from pyplay.connection.local import LocalProcess
-from pyplay.diagnostics.errors import BecomeError, HostUnreachable, PyplayError, RunnerError
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, PyplayError, RunnerError
 from pyplay.plugins.isolation.containment import PluginLostError
 from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
 from pyplay.plugins.tasks.connection_guest import MAX_GROWTH, Guest, Prompts, marker, summary
 from pyplay.plugins.tasks.host_files import private_file
 from pyplay.plugins.tasks.options import check_user_and_port, read_options
-from pyplay.startup.dataclass import dataclass, replace
 from pyplay.tasks.hosts.option_sources import OptionSources, first
+from pyplay.transport.connection.base import DEFAULT_SHELL, BecomeOptions, Completed, ConnectionOptions
+from pyplay.transport.connection.become.start import BecomeMethod, method_for
+from pyplay.transport.connection.local import LocalProcess
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

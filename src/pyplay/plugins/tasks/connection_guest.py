@@ -12,8 +12,7 @@ import threading
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.connection.base import DEFAULT_SHELL, Completed, ConnectionOptions
-from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
+from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure
 from pyplay.plugins.api.ansible.plugins.become import BecomeBase
 from pyplay.plugins.api.text import to_bytes
@@ -21,7 +20,8 @@ from pyplay.plugins.isolation.process import WithDescriptors
 from pyplay.plugins.loading.class_plugins import describe_exception
 from pyplay.plugins.tasks.action_inputs import play_context
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.shipping.session import MAX_OUTPUT
+from pyplay.transport.connection.base import DEFAULT_SHELL, Completed, ConnectionOptions
+from pyplay.transport.shipping.session import MAX_OUTPUT
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Mapping

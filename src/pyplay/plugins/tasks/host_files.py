@@ -12,15 +12,15 @@ import shlex
 import tempfile
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionFailed, Remote
-from pyplay.connection.shells import for_each_place
-from pyplay.source.prefixes import BUILTIN_PREFIX
-from pyplay.startup.dataclass import replace
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import BUILTIN_PREFIX
+from pyplay.tasks.actions.base import ActionFailed, Remote
+from pyplay.transport.connection.shells import for_each_place
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.actions.files import Content
+    from pyplay.tasks.actions.files import Content
     from pyplay.tasks.context import RemoteRequest, TaskContext
 
 _MAKE_DIRECTORY = '; do test -d "$t" && cd "$t" && mkdir -m 700 "$0" && pwd && exit; done; exit 1'

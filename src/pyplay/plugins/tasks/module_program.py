@@ -6,13 +6,13 @@ import base64
 import json
 from typing import TYPE_CHECKING, Any
 
-from pyplay.shipping.archive import make_zip
-from pyplay.shipping.parts import empty_package
+from pyplay.transport.shipping.archive import make_zip
+from pyplay.transport.shipping.parts import empty_package
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.shipping.build import BuiltModule
+    from pyplay.transport.shipping.build import BuiltModule
 
 _STYLES = {"binary": "binary", "key_value": "old", "want_json": "non_native_want_json", "json_args": "new"}
 _ARGUMENTS_PLACEHOLDER = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"

@@ -10,15 +10,15 @@ import re
 import shlex
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.source.reads import SetBy, data_as_option_error, is_data, who_may_set_plugin_option
+from pyplay.base.source.shapes import is_map
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.own_variables import for_option
+from pyplay.language.templating.scope import MISSING, OverlayScope, unwrapped
+from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.tasks.action_values import as_data
-from pyplay.source.reads import SetBy, data_as_option_error, is_data, who_may_set_plugin_option
-from pyplay.source.shapes import is_map
-from pyplay.templating.omit import OMIT
-from pyplay.templating.own_variables import for_option
-from pyplay.templating.scope import MISSING, OverlayScope, unwrapped
-from pyplay.variables.trust import resolve_tracking_data
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -15,7 +15,9 @@ from importlib.util import find_spec
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import COLLECTIONS_PACKAGE
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.loading.class_plugins import (
     CLASS_NAMES,
@@ -24,8 +26,6 @@ from pyplay.plugins.loading.class_plugins import (
     PluginFile,
     report_load_errors,
 )
-from pyplay.source import inputs
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -13,11 +13,14 @@ from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.connection.kinds import DEVICE_KINDS
-from pyplay.content.collection_finder import split_name
-from pyplay.content.collection_homes import install_hint
-from pyplay.content.plugin_refusals import diagnose_unsupported, is_portable_device_action
-from pyplay.diagnostics.errors import OptionsError, PlaybookError, not_on_cluster
+from pyplay.base.diagnostics.errors import OptionsError, PlaybookError, not_on_cluster
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
+from pyplay.base.source.blocking import refuse_ahead, require_thread
+from pyplay.language.collections.finder import split_name
+from pyplay.language.collections.homes import install_hint
+from pyplay.language.collections.refusals import diagnose_unsupported, is_portable_device_action
+from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.process import PluginProcess
 from pyplay.plugins.isolation.threads import PluginThreads
@@ -29,25 +32,22 @@ from pyplay.plugins.tasks.connection import connection_keywords, with_connection
 from pyplay.plugins.tasks.options import read_options
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.plugins.tasks.warm.pool import Pool
-from pyplay.source import inputs
-from pyplay.source.blocking import refuse_ahead, require_thread
-from pyplay.startup.fork_safety import cached_property
-from pyplay.variables.trust import resolve_tracking_data
+from pyplay.transport.connection.kinds import DEVICE_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
-    from pyplay.actions.base import ActionCall
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.content.collection_finder import ResolvedPlugin
+    from pyplay.language.collections.finder import ResolvedPlugin
     from pyplay.plugins.network.device import Device
     from pyplay.plugins.network.devices import Devices
     from pyplay.plugins.tasks.warm.replica import Replica
+    from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import OptionReader
     from pyplay.tasks.hosts.option_sources import OptionSources
     from pyplay.tasks.remote import TaskRemote
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 _SPARE_PROCESSES = 4  # of a plugin, while another one is in use
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,15 +8,16 @@ from collections import Counter
 from dataclasses import field
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import Reporter
+from pyplay.base.dataclass import dataclass
 from pyplay.report.live.rows import Row, format_duration, format_transfer
 from pyplay.report.shown import join_names
-from pyplay.startup.dataclass import dataclass
+from pyplay.tasks.contract.events import Reporter
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.contract.events import (
+    from pyplay.report.live.screen import Screen
+    from pyplay.tasks.contract.events import (
         HostActivity,
         HostEnd,
         HostStart,
@@ -28,8 +29,7 @@ if TYPE_CHECKING:
         RunStart,
         TaskStart,
     )
-    from pyplay.contract.messages import Activity
-    from pyplay.report.live.screen import Screen
+    from pyplay.tasks.contract.messages import Activity
 
 REDRAW_SECONDS = 0.2
 """Seconds between redraws while no event arrives."""

@@ -20,8 +20,8 @@ from contextlib import suppress
 from functools import cache
 from typing import TYPE_CHECKING, TextIO
 
-from pyplay.contract.terminal import ControllerTerminal
-from pyplay.startup.fork_safety import cached_property
+from pyplay.base.fork_safety import cached_property
+from pyplay.tasks.contract.terminal import ControllerTerminal
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

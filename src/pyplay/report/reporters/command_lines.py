@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import Reporter
 from pyplay.report.shown import printable
+from pyplay.tasks.contract.events import Reporter
 
 if TYPE_CHECKING:
-    from pyplay.contract.events import CommandOutput, TaskStart
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import CommandOutput, TaskStart
 
 
 class CommandLinesReporter(Reporter):

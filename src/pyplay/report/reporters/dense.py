@@ -8,8 +8,8 @@ from pyplay.report.failures import FailureFormatter
 from pyplay.report.reporters.quiet import QuietReporter
 
 if TYPE_CHECKING:
-    from pyplay.contract.events import HostEnd, Include, PlayStart, RunEnd, TaskStart
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import HostEnd, Include, PlayStart, RunEnd, TaskStart
 
 
 class DenseReporter(QuietReporter):

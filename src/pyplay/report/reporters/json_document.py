@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
     LoopLabels,
@@ -16,14 +17,13 @@ from pyplay.report.records import (
     utc_text,
 )
 from pyplay.report.reporters.quiet import QuietReporter
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from pyplay.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
+    from pyplay.tasks.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
 
 
 @dataclass(slots=True)

@@ -19,9 +19,9 @@ from pyplay.report.reporters.quiet import QuietReporter
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
+    from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
-    from pyplay.source.shapes import JsonObject
+    from pyplay.tasks.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
 
 
 class JsonLinesReporter(QuietReporter):

@@ -7,23 +7,23 @@ import time
 from typing import TYPE_CHECKING
 from xml.sax.saxutils import escape, quoteattr
 
-from pyplay.contract.events import HostEnd, Include, Reporter, RunEnd, RunStart, TaskStart
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.playbook.action_table import traits_of
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.atomic_files import write_atomically
 from pyplay.report.dump import dump
 from pyplay.report.failures import failure_reason
 from pyplay.report.lines import arguments_text
 from pyplay.report.places import line_of
 from pyplay.report.shown import CENSORED, censor, clean, printable
-from pyplay.startup.dataclass import dataclass, replace
+from pyplay.tasks.contract.events import HostEnd, Include, Reporter, RunEnd, RunStart, TaskStart
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.contract.events import PlayStart
-    from pyplay.contract.messages import TaskResult
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import PlayStart
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.playbook.action_table import traits_of
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.failures import FailureFormatter
 from pyplay.report.reporters.quiet import QuietReporter
@@ -12,10 +12,10 @@ from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor
 
 if TYPE_CHECKING:
-    from pyplay.contract.events import HostEnd, TaskStart
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.shapes import ResultView
     from pyplay.report.output import Output
-    from pyplay.source.shapes import ResultView
+    from pyplay.tasks.contract.events import HostEnd, TaskStart
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class MinimalReporter(QuietReporter):

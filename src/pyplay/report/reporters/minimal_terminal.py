@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING
 from pyplay.report.reporters.minimal import MinimalReporter, host_state
 
 if TYPE_CHECKING:
-    from pyplay.contract.events import RunEnd, TaskStart
-    from pyplay.contract.messages import TaskResult
     from pyplay.report.display_options import OutputOptions
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import RunEnd, TaskStart
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class MinimalTerminalReporter(MinimalReporter):

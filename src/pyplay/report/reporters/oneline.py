@@ -9,7 +9,7 @@ from pyplay.report.reporters.minimal import MinimalReporter, is_command
 from pyplay.report.shown import censor, clean
 
 if TYPE_CHECKING:
-    from pyplay.contract.messages import TaskResult
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class OneLineReporter(MinimalReporter):

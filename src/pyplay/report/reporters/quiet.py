@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import HostEnd, Reporter, Warned
 from pyplay.report.warner import Warner
+from pyplay.tasks.contract.events import HostEnd, Reporter, Warned
 
 if TYPE_CHECKING:
-    from pyplay.contract.events import TaskStart
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import TaskStart
 
 
 class QuietReporter(Reporter):

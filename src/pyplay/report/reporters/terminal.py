@@ -11,8 +11,7 @@ from collections import Counter
 from dataclasses import field
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import HostStats
-from pyplay.contract.messages import ItemResult
+from pyplay.base.dataclass import dataclass
 from pyplay.report.lines import host_and_delegate, item_label
 from pyplay.report.live.rows import format_duration
 from pyplay.report.output import format_banner
@@ -20,16 +19,17 @@ from pyplay.report.places import line_of
 from pyplay.report.recap import fitted_recap_lines
 from pyplay.report.reporters.text import TextReporter
 from pyplay.report.shown import join_names, one_line
-from pyplay.startup.dataclass import dataclass
+from pyplay.tasks.contract.events import HostStats
+from pyplay.tasks.contract.messages import ItemResult
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping
 
-    from pyplay.contract.events import Event, PlayStart, RunEnd, RunStart, TaskStart
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.shapes import ResultView
     from pyplay.report.display_options import OutputOptions
     from pyplay.report.output import Output
-    from pyplay.source.shapes import ResultView
+    from pyplay.tasks.contract.events import Event, PlayStart, RunEnd, RunStart, TaskStart
+    from pyplay.tasks.contract.messages import TaskResult
 
 MAX_NAMED_HOSTS = 6
 MAX_SUMMARY_ENTRIES = 20

@@ -4,22 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import (
-    Event,
-    HostEnd,
-    HostStart,
-    Include,
-    ItemEnd,
-    JobPoll,
-    MetaAction,
-    Reporter,
-    RunEnd,
-    RunStart,
-    TaskStart,
-    Warned,
-)
-from pyplay.contract.messages import ItemResult, JobState
-from pyplay.diagnostics.model import PLUGIN_MESSAGE
+from pyplay.base.diagnostics.model import PLUGIN_MESSAGE
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.failures import FailureFormatter
 from pyplay.report.lines import (
@@ -36,14 +21,29 @@ from pyplay.report.recap import custom_lines, interrupted_line, recap_line
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor, is_debug, is_gathered_facts, is_verbose
 from pyplay.report.warner import Warner
+from pyplay.tasks.contract.events import (
+    Event,
+    HostEnd,
+    HostStart,
+    Include,
+    ItemEnd,
+    JobPoll,
+    MetaAction,
+    Reporter,
+    RunEnd,
+    RunStart,
+    TaskStart,
+    Warned,
+)
+from pyplay.tasks.contract.messages import ItemResult, JobState
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from pyplay.contract.events import CommandOutput, HostStats, PlayStart
-    from pyplay.contract.messages import TaskResult
+    from pyplay.base.source.shapes import ResultView
     from pyplay.report.output import Output
-    from pyplay.source.shapes import ResultView
+    from pyplay.tasks.contract.events import CommandOutput, HostStats, PlayStart
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class TextReporter(Reporter):

@@ -8,15 +8,15 @@ from __future__ import annotations
 import time
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import Reporter, RunEnd, RunStart
+from pyplay.base.dataclass import dataclass
 from pyplay.report.places import line_of
-from pyplay.startup.dataclass import dataclass
+from pyplay.tasks.contract.events import Reporter, RunEnd, RunStart
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.contract.events import TaskStart
     from pyplay.report.output import Output
+    from pyplay.tasks.contract.events import TaskStart
 
 _TIME_FORMAT = "%A %d %B %Y  %H:%M:%S %z"
 

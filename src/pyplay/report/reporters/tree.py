@@ -5,11 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.contract.events import HostEnd, Reporter, RunEnd
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.report.atomic_files import write_atomically
 from pyplay.report.dump import dump
 from pyplay.report.shown import censor, clean
+from pyplay.tasks.contract.events import HostEnd, Reporter, RunEnd
 
 if TYPE_CHECKING:
     from collections.abc import Callable

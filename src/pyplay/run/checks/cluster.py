@@ -8,13 +8,10 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.containers.registry import ENGINES
-from pyplay.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, LOCAL_KINDS, SSH_KINDS
-from pyplay.connection.login.config import SshConfigError, SshConfigs
-from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.login.target import plan_login
-from pyplay.diagnostics.errors import AuthorError, not_on_cluster
-from pyplay.diagnostics.model import Diagnostic
+from pyplay.base.diagnostics.errors import AuthorError, not_on_cluster
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.prefixes import short_name
 from pyplay.executor.cluster.zones import (
     DEFAULT_ZONE,
     check_worker_can_log_in,
@@ -23,23 +20,26 @@ from pyplay.executor.cluster.zones import (
     only_from_controller,
     zone_of,
 )
-from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.playbook.action_table import traits_of
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import has_template
 from pyplay.run.checks.connections import first_defined, route_key
 from pyplay.run.variables import LazyVariables
-from pyplay.source.booleans import read_boolean
-from pyplay.source.prefixes import short_name
 from pyplay.tasks.hosts.connection_options import OptionReader
 from pyplay.tasks.hosts.option_sources import defined_names
-from pyplay.templating.syntax import has_template
+from pyplay.transport.connection.containers.registry import ENGINES
+from pyplay.transport.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, LOCAL_KINDS, SSH_KINDS
+from pyplay.transport.connection.login.config import SshConfigError, SshConfigs
+from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.login.target import plan_login
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
     from pyplay.executor.cluster.nodes import Node
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.run.project import Project
-    from pyplay.templating.templar import Templar
 
 _INLINE_KEYS = frozenset({"ansible_private_key", "ansible_ssh_private_key"})
 

@@ -8,22 +8,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.containers.registry import unsupported_kind_hint
-from pyplay.content.plugin_refusals import diagnose_unsupported, unsupported_reason
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic
-from pyplay.playbook.action_table import traits_of
-from pyplay.source.booleans import read_boolean
-from pyplay.source.text import origin_of
-from pyplay.templating.scope import MISSING
-from pyplay.templating.syntax import has_template
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.text import origin_of
+from pyplay.language.collections.refusals import diagnose_unsupported, unsupported_reason
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.syntax import has_template
+from pyplay.transport.connection.containers.registry import unsupported_kind_hint
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.engine.context import TemplarSource
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.run.project import Project
+    from pyplay.scheduler.context import TemplarSource
 
 _VARIABLES = ("ansible_connection", "ansible_become", "ansible_become_method")
 

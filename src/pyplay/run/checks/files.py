@@ -5,20 +5,20 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.arguments import RAW, VARIABLE
-from pyplay.playbook.workspace import similar_file
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.booleans import may_be_true, read_boolean
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.text import origin_of
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.arguments import RAW, VARIABLE
+from pyplay.language.playbook.workspace import similar_file
+from pyplay.language.templating.lookups.search import candidates, find_file
 from pyplay.run.checks.options import is_unknown
-from pyplay.source.booleans import may_be_true, read_boolean
-from pyplay.source.prefixes import short_name
-from pyplay.source.text import origin_of
-from pyplay.templating.lookups.search import candidates, find_file
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
 
 _MODE_OPTIONS = ("mode", "directory_mode")
 _OCTAL = r"[0-7]{3,4}"
@@ -32,7 +32,7 @@ def decimal_mode_warnings(task: Task) -> Iterator[Diagnostic]:
         if type(value) is not int or not re.fullmatch(_OCTAL, str(value)):
             continue
         origin = task.arg_origins.get(name)
-        from pyplay.source.diagnostic_text import source_line  # noqa: PLC0415
+        from pyplay.base.source.diagnostic_text import source_line  # noqa: PLC0415
 
         line = source_line(origin) if origin else None
         if origin is None or line is None:
@@ -76,7 +76,7 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
     is_literal = isinstance(raw_value, str) and str(raw_value) == name and origin_of(raw_value) is not None
     length = len(name) if is_literal else 0
     if is_literal and key != RAW and origin == task.arg_origins.get(key):
-        from pyplay.source.text_place import place_in_text  # noqa: PLC0415
+        from pyplay.base.source.text_place import place_in_text  # noqa: PLC0415
 
         origin, length = place_in_text(origin, key, name)
     return Diagnostic(

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.engine.handlers import qualified_names
-from pyplay.engine.render import flattened
-from pyplay.playbook.model import Block, TaskKind
-from pyplay.playbook.walk import tasks_of
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.source.text import origin_of
+from pyplay.language.playbook.model import Block, TaskKind
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.run.checks.options import is_unknown
-from pyplay.source.text import origin_of
+from pyplay.scheduler.handlers import qualified_names
+from pyplay.scheduler.render import flattened
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.playbook.model import Task
+    from pyplay.language.playbook.model import Task
 
 _DYNAMIC_INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 

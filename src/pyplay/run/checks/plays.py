@@ -15,30 +15,30 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from pyplay.connection.kinds import LOGIN_KINDS
-from pyplay.diagnostics.model import Severity
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.compile import compile_handlers, compile_play
-from pyplay.playbook.model import TaskKind
-from pyplay.playbook.places import search_path
-from pyplay.playbook.tags import matches, split_tags
-from pyplay.playbook.walk import Position, Visitor
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Severity
+from pyplay.base.source.booleans import may_be_true
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.compile import compile_handlers, compile_play
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.places import search_path
+from pyplay.language.playbook.tags import matches, split_tags
+from pyplay.language.playbook.walk import Position, Visitor
+from pyplay.language.templating.syntax import has_template
 from pyplay.run.checks.files import decimal_mode_warnings, missing_source, reads_file
 from pyplay.run.checks.notify import NotifyCheck
 from pyplay.run.checks.options import is_unknown, option_diagnostics
-from pyplay.source.booleans import may_be_true
-from pyplay.source.shapes import is_list, is_map
-from pyplay.startup.dataclass import replace
-from pyplay.templating.syntax import has_template
+from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
-    from pyplay.actions.tables import OptionTables
-    from pyplay.config.options import RunOptions
-    from pyplay.diagnostics.model import Diagnostic
-    from pyplay.playbook.model import Play, Role, Task
-    from pyplay.templating.inspection import Inspector
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.playbook.model import Play, Role, Task
+    from pyplay.language.templating.inspection import Inspector
+    from pyplay.tasks.actions.tables import OptionTables
 
 _ENDING_ACTIONS = ("end_play", "end_host", "end_batch", "end_role")
 _UNCERTAIN = Position(certain=False)

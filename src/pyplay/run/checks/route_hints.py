@@ -15,20 +15,20 @@ from contextlib import suppress
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.kinds import REFUSED_KINDS, REFUSED_METHODS
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.render import comma_joined
-from pyplay.inventory.members import Host
-from pyplay.inventory.patterns import select_names
-from pyplay.source.paths import is_file
-from pyplay.templating.syntax import has_template
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.paths import is_file
+from pyplay.language.inventory.members import Host
+from pyplay.language.inventory.patterns import select_names
+from pyplay.language.templating.syntax import has_template
+from pyplay.scheduler.render import comma_joined
+from pyplay.transport.connection.kinds import REFUSED_KINDS, REFUSED_METHODS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
-    from pyplay.playbook.model import Play
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.playbook.model import Play
     from pyplay.run.project import Project
-    from pyplay.source.shapes import Variables
 
 _CONNECTION, _METHOD = "ansible_connection", "ansible_become_method"
 _REFUSED = REFUSED_KINDS + REFUSED_METHODS

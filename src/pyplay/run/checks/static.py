@@ -5,24 +5,24 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.tables import OptionTables
-from pyplay.connection.kinds import LOGIN_KINDS
-from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import AuthorError, PlaybookError
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.render import Renderer
-from pyplay.playbook.unused_plugins import unused_plugins
+from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.unused_plugins import unused_plugins
+from pyplay.language.templating.scope import MISSING
 from pyplay.run.checks.plays import EarlyCheck
 from pyplay.run.checks.route_hints import suspected_hosts
 from pyplay.run.variables import LazyVariables
-from pyplay.templating.scope import MISSING
+from pyplay.scheduler.render import Renderer
+from pyplay.tasks.actions.tables import OptionTables
+from pyplay.tasks.contract.values import variable
+from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.engine.context import TemplarSource
-    from pyplay.playbook.model import Play, Task
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.run.project import Project
+    from pyplay.scheduler.context import TemplarSource
 
 _MAX_CHECKED_HOSTS = 200  # the maximum number of hosts whose variables are checked
 _LOCAL_ADDRESS_PREFIXES = ("localhost", "127.", "::1")
@@ -54,7 +54,7 @@ def check_plays(project: Project, plays: Sequence[Play], variables: TemplarSourc
 
 def check_syntax(project: Project, plays: Sequence[Play], variables: TemplarSource) -> None:
     """Check `plays` as `--syntax-check` does. Raises AuthorError."""
-    from pyplay.engine import listing  # noqa: PLC0415  # a run does not need it
+    from pyplay.scheduler import listing  # noqa: PLC0415  # a run does not need it
 
     listing.check_plays(plays, variables)
     check_plays(project, plays, variables, run=False)
@@ -105,7 +105,7 @@ def _find_problems(
     """
     inspector = None
     if not run:
-        from pyplay.templating.inspection import Inspector  # noqa: PLC0415  # only needed for --syntax-check
+        from pyplay.language.templating.inspection import Inspector  # noqa: PLC0415  # only needed for --syntax-check
 
         inspector = Inspector(project.environment)
     play_info = _PlayInfo(project, variables, run=run)
@@ -138,7 +138,7 @@ def _plugin_refusal(project: Project, task: Task) -> Diagnostic | None:
     plugin = project.search.action_plugin(task)
     if plugin is None:
         return None
-    from pyplay.content.plugin_refusals import diagnose_unsupported  # noqa: PLC0415  # few tasks have a plugin
+    from pyplay.language.collections.refusals import diagnose_unsupported  # noqa: PLC0415  # few tasks have a plugin
 
     return diagnose_unsupported("action", plugin.name, task.origin)
 

@@ -8,26 +8,26 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from pyplay.connection.kinds import LOGIN_KINDS
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
 from pyplay.tasks.hosts.open_calls import OpenCalls
 from pyplay.tasks.hosts.silence import SilenceWatch
+from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Collection
 
-    from pyplay.actions.base import Prompter
-    from pyplay.config.settings import Settings
-    from pyplay.connection.base import CommandConnection, Connection
-    from pyplay.diagnostics.model import Diagnostic
-    from pyplay.shipping.build import ModuleBuilder
-    from pyplay.shipping.client import RunnerClient
-    from pyplay.shipping.fact_rules import FactRule
-    from pyplay.shipping.search import ModuleSearch
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.tasks.actions.base import Prompter
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.hosts.connections import Connections, Transport
     from pyplay.tasks.hosts.fresh_logins import FreshLogins
+    from pyplay.transport.connection.base import CommandConnection, Connection
+    from pyplay.transport.shipping.build import ModuleBuilder
+    from pyplay.transport.shipping.client import RunnerClient
+    from pyplay.transport.shipping.fact_rules import FactRule
+    from pyplay.transport.shipping.search import ModuleSearch
 
 
 class Sessions(Protocol):
@@ -71,7 +71,7 @@ class HostAccess:
     @cached_property
     def builder(self) -> ModuleBuilder:
         """The module builder."""
-        from pyplay.shipping.build import ModuleBuilder  # noqa: PLC0415  # imported on first use
+        from pyplay.transport.shipping.build import ModuleBuilder  # noqa: PLC0415  # imported on first use
 
         return ModuleBuilder(self._search)
 
@@ -90,14 +90,14 @@ class HostAccess:
         return FreshLogins(self.connections)
 
     def _create_connections(self) -> Connections:
-        from pyplay.connection.open import Connector  # noqa: PLC0415  # imported on first use
         from pyplay.tasks.hosts.connections import Connections  # noqa: PLC0415
         from pyplay.tasks.hosts.host_keys import host_key_asker  # noqa: PLC0415
         from pyplay.tasks.hosts.passphrases import passphrase_asker  # noqa: PLC0415
+        from pyplay.transport.connection.open import Connector  # noqa: PLC0415  # imported on first use
 
         trace = None
         if self._verbosity >= 3:
-            from pyplay.connection.login_trace import LoginTrace  # noqa: PLC0415
+            from pyplay.transport.connection.login_trace import LoginTrace  # noqa: PLC0415
 
             trace = LoginTrace(self._warn, protocol=self._verbosity >= 4)
         connector = (self._transport or Connector)(
@@ -109,7 +109,7 @@ class HostAccess:
         return Connections(connector, self._start_runner, self._watch)
 
     async def _start_runner(self, connection: Connection, destination: Destination) -> RunnerClient:
-        from pyplay.shipping.client import START_TIMEOUT  # noqa: PLC0415  # imported on first use
+        from pyplay.transport.shipping.client import START_TIMEOUT  # noqa: PLC0415  # imported on first use
 
         limit = (destination.become and destination.become.timeout) or START_TIMEOUT
         with self._watch.waiting(destination.connection.host, limit=limit):
@@ -156,12 +156,12 @@ async def start_runner(connection: Connection, destination: Destination, *, shar
     If `share` is set, small built-in modules share one process on the host (see `RunnerClient.start`).
     Raises BecomeError, RunnerError, HostUnreachable.
     """
-    from pyplay.shipping.client import RunnerClient  # noqa: PLC0415  # imported on first use
-    from pyplay.shipping.session import LIMITS  # noqa: PLC0415
+    from pyplay.transport.shipping.client import RunnerClient  # noqa: PLC0415  # imported on first use
+    from pyplay.transport.shipping.session import LIMITS  # noqa: PLC0415
 
     options, client = destination.connection, RunnerClient
     if options.plugin is not None and not cast("CommandConnection", connection).keeps_processes(destination.become):
-        from pyplay.shipping.single_calls import SingleCallClient  # noqa: PLC0415  # only for plugins
+        from pyplay.transport.shipping.single_calls import SingleCallClient  # noqa: PLC0415  # only for plugins
 
         client = SingleCallClient
     return await client.start(

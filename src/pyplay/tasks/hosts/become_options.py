@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.base import BecomeOptions
-from pyplay.connection.kinds import BECOME_METHODS
-from pyplay.connection.login.names import check_no_option
-from pyplay.contract.values import number, truth
-from pyplay.source.prefixes import short_name
+from pyplay.base.source.prefixes import short_name
+from pyplay.tasks.contract.values import number, truth
 from pyplay.tasks.hosts.option_sources import first, secret, text, texts
+from pyplay.transport.connection.base import BecomeOptions
+from pyplay.transport.connection.kinds import BECOME_METHODS
+from pyplay.transport.connection.login.names import check_no_option
 
 if TYPE_CHECKING:
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.playbook.model import Task
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.language.playbook.model import Task
     from pyplay.tasks.hosts.option_sources import OptionSources
 
 

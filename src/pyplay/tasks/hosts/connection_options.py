@@ -21,18 +21,12 @@ import shlex
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.base import DEFAULT_SHELL, ConnectionOptions
-from pyplay.connection.become.start import method_of
-from pyplay.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, PARAMIKO_NAMES
-from pyplay.connection.login.names import check_login
-from pyplay.connection.shells import shell_family
-from pyplay.contract.values import number, truth
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.shipping.interpreter import CANDIDATES, is_candidate
-from pyplay.source import inputs
-from pyplay.source.reads import is_data
-from pyplay.source.text import origin_of
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.source import inputs
+from pyplay.base.source.reads import is_data
+from pyplay.base.source.text import origin_of
+from pyplay.tasks.contract.values import number, truth
 from pyplay.tasks.hosts.become_options import method_name, read_become
 from pyplay.tasks.hosts.container_settings import EngineSettings
 from pyplay.tasks.hosts.option_sources import (
@@ -46,15 +40,21 @@ from pyplay.tasks.hosts.option_sources import (
     texts,
 )
 from pyplay.tasks.hosts.start_options import StartOptions, read_start_options
+from pyplay.transport.connection.base import DEFAULT_SHELL, ConnectionOptions
+from pyplay.transport.connection.become.start import method_of
+from pyplay.transport.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, PARAMIKO_NAMES
+from pyplay.transport.connection.login.names import check_login
+from pyplay.transport.connection.shells import shell_family
+from pyplay.transport.shipping.interpreter import CANDIDATES, is_candidate
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.connection.base import BecomeOptions
-    from pyplay.playbook.model import Task
-    from pyplay.templating.templar import Templar
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.transport.connection.base import BecomeOptions
 
 _PARAMIKO_OVERRIDES = {
     "ansible_host": ("ansible_paramiko_host",),
@@ -320,7 +320,7 @@ def login_user(connection: ConnectionOptions) -> str | None:
         return inputs.on_controller(_own_user)
     if connection.kind in ("ssh", "openssh") or connection.user is not None or connection.plugin is not None:
         return connection.user
-    from pyplay.connection.containers.registry import ENGINES  # noqa: PLC0415  # most runs use only ssh and local
+    from pyplay.transport.connection.containers.registry import ENGINES  # noqa: PLC0415  # most runs use only ssh and local
 
     return ENGINES[connection.kind].default_user
 

@@ -17,18 +17,18 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Protocol, TypeVar, cast
 
-from pyplay.connection.become.start import NotStarted
-from pyplay.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin
-from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
+from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.tasks.hosts.login_limiter import LoginLimiter
 from pyplay.tasks.hosts.silence import SilenceWatch
+from pyplay.transport.connection.become.start import NotStarted
+from pyplay.transport.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.connection.base import CommandConnection, Connection, ConnectionOptions
-    from pyplay.shipping.client import RunnerClient
     from pyplay.tasks.hosts.connection_options import Destination
+    from pyplay.transport.connection.base import CommandConnection, Connection, ConnectionOptions
+    from pyplay.transport.shipping.client import RunnerClient
 
 T = TypeVar("T")
 

@@ -9,23 +9,23 @@ import json
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.setting import SettingKind
-from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.containers.registry import ALL_ENGINES, ENGINES, unsupported_kind_hint
-from pyplay.connection.kinds import DEVICE_KINDS
-from pyplay.connection.login.names import check_no_option
-from pyplay.content.collection_homes import home_hint
-from pyplay.content.plugin_refusals import unsupported_reason
-from pyplay.contract.values import number, truth
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source.reads import SetBy, who_may_set
-from pyplay.source.text import origin_of
+from pyplay.base.config.setting import SettingKind
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.source.reads import SetBy, who_may_set
+from pyplay.base.source.text import origin_of
+from pyplay.language.collections.homes import home_hint
+from pyplay.language.collections.refusals import unsupported_reason
+from pyplay.tasks.contract.values import number, truth
 from pyplay.tasks.hosts.option_sources import text
+from pyplay.transport.connection.base import ConnectionOptions
+from pyplay.transport.connection.containers.registry import ALL_ENGINES, ENGINES, unsupported_kind_hint
+from pyplay.transport.connection.kinds import DEVICE_KINDS
+from pyplay.transport.connection.login.names import check_no_option
 
 if TYPE_CHECKING:
-    from pyplay.config.setting import Setting
-    from pyplay.diagnostics.model import Origin
+    from pyplay.base.config.setting import Setting
+    from pyplay.base.diagnostics.model import Origin
     from pyplay.tasks.hosts.container_settings import EngineSettings
     from pyplay.tasks.hosts.option_sources import OptionSources
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.settings_load import read_settings
-from pyplay.source import inputs
+from pyplay.base.config.settings_load import read_settings
+from pyplay.base.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.config.setting import Setting
-    from pyplay.connection.containers.base import Engine
+    from pyplay.base.config.setting import Setting
+    from pyplay.transport.connection.containers.base import Engine
 
 
 class EngineSettings:

@@ -9,12 +9,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.playbook.action_table import traits_of
+from pyplay.language.playbook.action_table import traits_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
 
 
 _USER_COMMANDS = re.compile(r"\b(userdel|deluser|usermod|killall|pkill|loginctl|pw)\b")

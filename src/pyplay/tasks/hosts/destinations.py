@@ -10,10 +10,10 @@ from __future__ import annotations
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playbook.keywords import DESTINATION
-from pyplay.source.text import Computed, Trusted
-from pyplay.templating.atoms import ATOMS
-from pyplay.templating.syntax import is_template
+from pyplay.base.source.text import Computed, Trusted
+from pyplay.language.playbook.keywords import DESTINATION
+from pyplay.language.templating.atoms import ATOMS
+from pyplay.language.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Hashable

@@ -12,17 +12,17 @@ from collections import Counter, defaultdict
 from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.connection.base import DEFAULT_SHELL
-from pyplay.connection.become.start import NotStarted, start_program
-from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.source.blocking import refuse_ahead
+from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.source.blocking import refuse_ahead
+from pyplay.transport.connection.base import DEFAULT_SHELL
+from pyplay.transport.connection.become.start import NotStarted, start_program
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator
 
-    from pyplay.connection.base import Connection, ConnectionOptions
-    from pyplay.source.shapes import Result
+    from pyplay.base.source.shapes import Result
     from pyplay.tasks.hosts.connections import Connections
+    from pyplay.transport.connection.base import Connection, ConnectionOptions
 
 _MARKER = "PYPLAY-LOGIN"
 _READ_AT_LOGIN = (

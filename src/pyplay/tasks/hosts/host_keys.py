@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from pyplay.actions.base import Prompter
-    from pyplay.connection.login.host_key_texts import HostKeyQuestion
+    from pyplay.tasks.actions.base import Prompter
+    from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
 
 
 def host_key_asker(prompter: Prompter) -> Callable[[HostKeyQuestion], Awaitable[bool]] | None:

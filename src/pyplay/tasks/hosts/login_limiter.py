@@ -16,7 +16,7 @@ from collections import deque
 from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator

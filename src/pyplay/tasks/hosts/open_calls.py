@@ -10,15 +10,15 @@ import asyncio
 from contextlib import contextmanager, nullcontext, suppress
 from typing import TYPE_CHECKING, TypeVar
 
-from pyplay.contract.executor import StoppedTask
-from pyplay.diagnostics.errors import HostUnreachable, PyplayError
-from pyplay.shipping.call_status import CallState, CallStatus, with_running_command
-from pyplay.shipping.result import parse_result
+from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError
+from pyplay.tasks.contract.executor import StoppedTask
+from pyplay.transport.shipping.call_status import CallState, CallStatus, with_running_command
+from pyplay.transport.shipping.result import parse_result
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Collection, Generator, Sequence
 
-    from pyplay.contract.executor import StopState
+    from pyplay.tasks.contract.executor import StopState
     from pyplay.tasks.hosts.silence import SilenceWatch
 
 T = TypeVar("T")

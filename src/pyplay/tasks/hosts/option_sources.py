@@ -8,27 +8,27 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from pyplay.connection.kinds import BECOME_METHODS
-from pyplay.contract.values import variable
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.source.reads import is_data
-from pyplay.startup.dataclass import dataclass
-from pyplay.templating.own_variables import for_option
-from pyplay.templating.scope import MISSING, unwrapped
-from pyplay.templating.syntax import is_template
-from pyplay.variables.scope import VariableScope
-from pyplay.variables.trust import resolve_tracking_data
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.source.reads import is_data
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.templating.own_variables import for_option
+from pyplay.language.templating.scope import MISSING, unwrapped
+from pyplay.language.templating.syntax import is_template
+from pyplay.language.variables.scope import VariableScope
+from pyplay.language.variables.trust import resolve_tracking_data
+from pyplay.tasks.contract.values import variable
+from pyplay.transport.connection.kinds import BECOME_METHODS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.playbook.model import Task
-    from pyplay.templating.scope import Scope
-    from pyplay.templating.templar import Templar
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.language.playbook.model import Task
+    from pyplay.language.templating.scope import Scope
+    from pyplay.language.templating.templar import Templar
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 _BECOME_OPTIONS = ("exe", "flags", "pass", "password", "user")
 
@@ -118,7 +118,7 @@ def check_program(name: str, templar: Templar, value: Any, kind: str, host: str)
     raw = templar.scope.get(name)
     if not is_data(raw) and not (kind == "local" and is_template(raw) and resolve_tracking_data(raw, templar)[1]):
         return
-    from pyplay.shipping.interpreter import is_candidate  # noqa: PLC0415  # rarely needed
+    from pyplay.transport.shipping.interpreter import is_candidate  # noqa: PLC0415  # rarely needed
 
     if kind == "local" and host not in LOCALHOST_NAMES and is_data(raw):
         raise OptionsError.of(

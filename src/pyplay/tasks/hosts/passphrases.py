@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from pyplay.actions.base import Prompter
+    from pyplay.tasks.actions.base import Prompter
 
 
 def passphrase_asker(prompter: Prompter) -> Callable[[str, int], Awaitable[str | None]] | None:

@@ -5,14 +5,14 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from pyplay.connection.kinds import LOGIN_KINDS
-from pyplay.contract.values import truth
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.tasks.contract.values import truth
 from pyplay.tasks.hosts.option_sources import first, text, texts
+from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:
-    from pyplay.connection.base import ConnectionOptions
     from pyplay.tasks.hosts.option_sources import OptionSources
+    from pyplay.transport.connection.base import ConnectionOptions
 
 _CORE_SSH_ARGS = "-o ControlMaster=auto -o ControlPersist=60s"
 
@@ -58,8 +58,8 @@ def read_start_options(sources: OptionSources, connection: ConnectionOptions) ->
 @lru_cache(256)
 def _shares_connections(ssh_args: str) -> bool:
     """Whether these arguments make ssh keep its connection for the next command."""
-    from pyplay.connection.login.arguments import parse_arguments  # noqa: PLC0415  # only for SSH
-    from pyplay.connection.login.config import SshConfigError  # noqa: PLC0415
+    from pyplay.transport.connection.login.arguments import parse_arguments  # noqa: PLC0415  # only for SSH
+    from pyplay.transport.connection.login.config import SshConfigError  # noqa: PLC0415
 
     try:
         settings = parse_arguments(ssh_args, "ssh_args").settings

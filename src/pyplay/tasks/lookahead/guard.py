@@ -11,14 +11,14 @@ import os
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.source.blocking import AHEAD, NotAhead, refuse_ahead
-from pyplay.variables.read_watch import ALL_NAMES, watched
+from pyplay.base.source.blocking import AHEAD, NotAhead, refuse_ahead
+from pyplay.language.variables.read_watch import ALL_NAMES, watched
 
 if TYPE_CHECKING:
     from collections.abc import Container, Coroutine, Generator
 
-    from pyplay.templating.scope import Scope
-    from pyplay.templating.templar import Templar
+    from pyplay.language.templating.scope import Scope
+    from pyplay.language.templating.templar import Templar
 
 T = TypeVar("T")
 TIMESTAMP_LAG_NS = 50_000_000

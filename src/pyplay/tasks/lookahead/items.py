@@ -23,10 +23,10 @@ from itertools import count
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.keywords import TASK_FIELDS
-from pyplay.source.blocking import NotAhead
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.blocking import NotAhead
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.keywords import TASK_FIELDS
 from pyplay.tasks.lookahead.guard import is_ahead, with_guarded_names
 from pyplay.tasks.lookahead.pipelines import CallPosition, Pipeline
 from pyplay.tasks.loop_state import LoopState
@@ -37,8 +37,8 @@ from pyplay.tasks.task_run import Outcomes, TaskGate, TaskRun
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.config.settings import Settings
-    from pyplay.playbook.model import Task
+    from pyplay.base.config.settings import Settings
+    from pyplay.language.playbook.model import Task
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.loops import Loop
 

@@ -14,25 +14,25 @@ import asyncio
 import time
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.kinds import LOCAL_KINDS
-from pyplay.diagnostics.errors import PyplayError
-from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.module_call import CallHeld, PipelinePlace, RunnerStale
-from pyplay.source.blocking import NotAhead
+from pyplay.base.diagnostics.errors import PyplayError
+from pyplay.base.source.blocking import NotAhead
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.lookahead.guard import file_stamp, is_ahead, set_ahead
+from pyplay.transport.connection.kinds import LOCAL_KINDS
+from pyplay.transport.shipping.module_call import CallHeld, PipelinePlace, RunnerStale
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from pyplay.playbook.model import Task
-    from pyplay.shipping.build import BuiltModule
-    from pyplay.shipping.client import RunnerClient
-    from pyplay.shipping.module_call import ModuleCall
-    from pyplay.shipping.result import CallResult
-    from pyplay.shipping.session import RunnerSession
-    from pyplay.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.language.playbook.model import Task
     from pyplay.tasks.hosts.connection_options import Destination
+    from pyplay.transport.shipping.build import BuiltModule
+    from pyplay.transport.shipping.client import RunnerClient
+    from pyplay.transport.shipping.module_call import ModuleCall
+    from pyplay.transport.shipping.result import CallResult
+    from pyplay.transport.shipping.session import RunnerSession
 
 
 class Pipeline:

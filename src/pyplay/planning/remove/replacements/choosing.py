@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.remove.replacements.forced import ForcedReplacements
 from pyplay.planning.remove.replacements.successors import Successors
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

@@ -11,6 +11,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
@@ -20,9 +23,6 @@ from pyplay.planning.model.reports import claimant_of, key_of
 from pyplay.planning.remove.dispositions import describe, other_claims, own_disposition
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.replacements.extent import extent_of
-from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import replace
-from pyplay.startup.fork_safety import cached_property
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence

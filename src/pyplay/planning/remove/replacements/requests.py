@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.planning.edit.editing import matches
 from pyplay.planning.model.reports import key_of
-from pyplay.playbook.addresses import SEPARATOR, stable_address
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

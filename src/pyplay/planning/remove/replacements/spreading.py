@@ -12,11 +12,11 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.planning.remove.order import needs_of
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence

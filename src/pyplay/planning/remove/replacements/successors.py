@@ -12,6 +12,7 @@ from collections import Counter
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.removals import Disposition, Removal
@@ -19,7 +20,6 @@ from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replac
 from pyplay.planning.model.reports import claimant_of
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.replacements.extent import extent_of, outermost
-from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence

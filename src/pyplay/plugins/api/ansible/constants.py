@@ -9,7 +9,7 @@ import tempfile
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pyplay.playbook.action_table import SHORT_NAMES
+from pyplay.language.playbook.action_table import SHORT_NAMES
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.ansible.module_utils.parsing.convert_bool import BOOLEANS_TRUE
 from pyplay.plugins.api.ansible.utils.fqcn import add_internal_fqcns

@@ -13,10 +13,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.templating.filters.errors import FilterError
+from pyplay.language.templating.filters.errors import FilterError
 
 if TYPE_CHECKING:
-    from pyplay.source.shapes import Result
+    from pyplay.base.source.shapes import Result
 
 
 class AnsibleError(FilterError):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.config.settings import Settings
+from pyplay.base.config.settings import Settings
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from pyplay.base.source.text import Trusted, may_be_evaluated
+from pyplay.language.templating.marks import lazy
+from pyplay.language.templating.undefined import Undefined
 from pyplay.plugins.api.ansible._internal._templating._template_vars import members_for as members_for
 from pyplay.plugins.api.templar import PluginTemplar
-from pyplay.source.text import Trusted, may_be_evaluated
-from pyplay.templating.marks import lazy
-from pyplay.templating.undefined import Undefined
 
 
 def trust_as_template(value: Any) -> Any:

@@ -11,22 +11,22 @@ from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.fork_safety import ForkSafeLock
+from pyplay.base.source import inputs
+from pyplay.base.source.name_facts import CHECKED
 from pyplay.plugins.isolation.channel import Channel, PluginPickler
 from pyplay.plugins.isolation.forking import Child, unwrap_outcome
 from pyplay.plugins.tasks.warm.replica import Update
-from pyplay.source import inputs
-from pyplay.source.name_facts import CHECKED
-from pyplay.startup.fork_safety import ForkSafeLock
 
 if TYPE_CHECKING:
     import io
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.language.templating.templar import Templar
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.plugins.tasks.action_host import TaskHost
     from pyplay.plugins.tasks.action_inputs import ActionInputs
     from pyplay.plugins.tasks.warm.replica import Replica
-    from pyplay.templating.templar import Templar
 
 
 LayerKey = tuple[int, int]

@@ -8,18 +8,18 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import TemplateError
 
-from pyplay.diagnostics.errors import PyplayError
+from pyplay.base.diagnostics.errors import PyplayError
+from pyplay.base.source import inputs
 from pyplay.plugins.api.variables import touched_variables
 from pyplay.plugins.tasks.action_values import as_data, unknown_of
-from pyplay.source import inputs
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.shapes import Variables
     from pyplay.plugins.isolation.forking import Parent
     from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.source.shapes import Variables
 
 
 def _forwarded(method: str) -> Callable[..., Any]:

@@ -30,7 +30,7 @@ from functools import partial
 from types import FunctionType, ModuleType, SimpleNamespace
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.startup.portable import possible_descriptors
+from pyplay.base.portable import possible_descriptors
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Container, Iterable, Iterator, Mapping

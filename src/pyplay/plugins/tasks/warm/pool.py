@@ -15,8 +15,8 @@ from contextlib import asynccontextmanager
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyplay.base.portable import BusyClock
 from pyplay.plugins.tasks.warm.client import ForkServer, ProcessHandle
-from pyplay.startup.portable import BusyClock
 from pyplay.tasks.deadline import uncounted
 
 if TYPE_CHECKING:

@@ -14,8 +14,11 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.contract.messages import Round
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.portable import BusyClock
+from pyplay.base.source import inputs
+from pyplay.language.templating.marks import TASK_STATE
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.channel import Channel, PluginPickler
 from pyplay.plugins.isolation.forking import Parent, attempt
@@ -23,10 +26,7 @@ from pyplay.plugins.tasks.action_call import PluginCall
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.plugins.tasks.warm.host_proxy import HostProxy
 from pyplay.plugins.tasks.warm.leftovers import Leftovers
-from pyplay.source import inputs
-from pyplay.startup.fork_safety import cached_property
-from pyplay.startup.portable import BusyClock
-from pyplay.templating.marks import TASK_STATE
+from pyplay.tasks.contract.messages import Round
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -12,14 +12,14 @@ if TYPE_CHECKING:
     import socket
     from collections.abc import Callable, Sequence
 
-    from pyplay.config.options import RunOptions
-    from pyplay.config.settings import Settings
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.base.config.options import RunOptions
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.variables.codec import ValueCodec
+    from pyplay.language.variables.manager import VariableManager
     from pyplay.plugins.adapters.user_plugins import UserPlugins
-    from pyplay.source.vault import VaultSecrets
     from pyplay.tasks.run_mode import RunMode
-    from pyplay.variables.codec import ValueCodec
-    from pyplay.variables.manager import VariableManager
 
 
 class Replica(Protocol):

@@ -23,7 +23,7 @@ from contextlib import suppress
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.plugins.isolation.channel import Channel
 from pyplay.plugins.isolation.forking import kill_and_wait
 from pyplay.plugins.tasks.plugin_code import PluginCode

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from pyplay.inventory.members import short_hostname
+from pyplay.base.source.text import SourceMap
+from pyplay.language.inventory.members import short_hostname
 from pyplay.plugins.api.ansible.errors import AnsibleError
-from pyplay.source.text import SourceMap
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.inventory.context import ParseContext
-    from pyplay.inventory.fragment import Fragment
+    from pyplay.language.inventory.context import ParseContext
+    from pyplay.language.inventory.fragment import Fragment
 
 
 class PluginHost:

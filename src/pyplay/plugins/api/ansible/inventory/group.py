@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyplay.inventory.construct import safe_group_name
+from pyplay.language.inventory.construct import safe_group_name
 from pyplay.plugins.api.members import Group as Group
 
 

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping
 from datetime import date, time
 from typing import Any, cast
 
-from pyplay.source.shapes import is_list, is_map
-from pyplay.source.vault import VaultText
-from pyplay.templating.vault_values import DecryptedText
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.vault import VaultText
+from pyplay.language.templating.vault_values import DecryptedText
 
 
 class AnsibleJSONEncoder(json.JSONEncoder):

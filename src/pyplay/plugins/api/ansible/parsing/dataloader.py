@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from pyplay.diagnostics.errors import PyplayError
+from pyplay.base.diagnostics.errors import PyplayError
+from pyplay.base.source import inputs
+from pyplay.base.source.text import Trusted, may_be_evaluated
+from pyplay.base.source.vault import HEAD_SIZE, is_vault_text
+from pyplay.base.source.yaml import load_text
+from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.search import find_file
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleFileNotFound, AnsibleParserError
-from pyplay.source import inputs
-from pyplay.source.text import Trusted, may_be_evaluated
-from pyplay.source.vault import HEAD_SIZE, is_vault_text
-from pyplay.source.yaml import load_text
-from pyplay.templating.lookups.base import LookupFailed
-from pyplay.templating.lookups.search import find_file
 
 if TYPE_CHECKING:
-    from pyplay.templating.lookups.base import LookupCall
+    from pyplay.language.templating.lookups.base import LookupCall
 
 
 class DataLoader:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyplay.source.splitter import unquote
+from pyplay.base.source.splitter import unquote
 
 
 def is_quoted(data: str) -> bool:

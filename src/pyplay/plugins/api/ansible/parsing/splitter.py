@@ -1,5 +1,5 @@
 """Splitting `key=value` text."""
 
-from pyplay.source.splitter import parse_kv as parse_kv
-from pyplay.source.splitter import split_args as split_args
-from pyplay.source.splitter import unquote as unquote
+from pyplay.base.source.splitter import parse_kv as parse_kv
+from pyplay.base.source.splitter import split_args as split_args
+from pyplay.base.source.splitter import unquote as unquote

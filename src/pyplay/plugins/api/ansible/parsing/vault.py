@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import vault
+from pyplay.base.source.vault import VaultText, is_vault_text
+from pyplay.language.templating.vault_values import DecryptedText
 from pyplay.plugins.api.ansible.errors import AnsibleVaultError
 from pyplay.plugins.api.text import to_bytes, to_text
-from pyplay.source import vault
-from pyplay.source.vault import VaultText, is_vault_text
-from pyplay.templating.vault_values import DecryptedText
 
 if TYPE_CHECKING:
     from collections.abc import Callable

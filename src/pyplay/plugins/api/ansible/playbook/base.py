@@ -5,7 +5,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 from typing import Any, ClassVar
 
-from pyplay.playbook.keywords import INHERITED
+from pyplay.language.playbook.keywords import INHERITED
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 
 DEFAULTS = {

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pyplay.playbook.keywords import INHERITED
+from pyplay.language.playbook.keywords import INHERITED
 from pyplay.plugins.api.ansible.playbook.base import DEFAULTS, ModelView
 
 

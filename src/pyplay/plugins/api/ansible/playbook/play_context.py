@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 from typing import Any
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.base.dataclass import dataclass
 
 
 @dataclass(kw_only=True, repr=False)

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from pyplay.playbook.keywords import INHERITED
-from pyplay.playbook.model import LoopControl
-from pyplay.playbook.places import search_path
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.keywords import INHERITED
+from pyplay.language.playbook.model import LoopControl
+from pyplay.language.playbook.places import search_path
 from pyplay.plugins.api.ansible.playbook.base import ModelView
 from pyplay.plugins.api.ansible.playbook.block import Block
 from pyplay.plugins.api.ansible.playbook.role import Role
-from pyplay.startup.fork_safety import cached_property
 
 _OMITTED_FROM_DS = ("action", "args", "become_method", "connection", "delay", "poll")
 """The fields that `Task.get_ds` does not list as keywords. In Ansible, "ds" is the task's raw data structure."""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.prefixes import short_name
 from pyplay.plugins.api.plugin_options import PluginOptions
-from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

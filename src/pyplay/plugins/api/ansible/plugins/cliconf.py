@@ -5,10 +5,10 @@ from __future__ import annotations
 import functools
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from pyplay.base.source.shapes import is_list
 from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure, AnsibleError
 from pyplay.plugins.api.resolved_options import ResolvedOptions
 from pyplay.plugins.api.text import to_bytes
-from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:
     from collections.abc import Callable

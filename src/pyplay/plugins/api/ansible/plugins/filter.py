@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.language.templating.filters.registry import FILTERS
 from pyplay.plugins.api.text import boolean
-from pyplay.templating.filters.registry import FILTERS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

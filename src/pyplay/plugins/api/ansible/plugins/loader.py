@@ -5,14 +5,14 @@ from __future__ import annotations
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.collection_finder import split_name
-from pyplay.content.plugin_refusals import unsupported_reason
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.playbook.action_table import traits_of
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.prefixes import short_name
+from pyplay.language.collections.finder import split_name
+from pyplay.language.collections.refusals import unsupported_reason
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsiblePluginRemovedError
 from pyplay.plugins.api.ansible.plugins.action import MODULE_ACTIONS, builtin_action
 from pyplay.plugins.api.ansible.plugins.lookup import LookupObject
-from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

@@ -5,9 +5,16 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.config.ini import read_ini
-from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.base.config.ini import read_ini
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.templating.context import VarsView
+from pyplay.language.templating.filters.plain import is_listlike, type_name
+from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.options import as_terms
+from pyplay.language.templating.lookups.registry import LOOKUPS
+from pyplay.language.templating.lookups.search import find_file
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleTemplateError
 from pyplay.plugins.api.ansible.errors import AnsibleFileNotFound as AnsibleFileNotFound
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
@@ -16,20 +23,13 @@ from pyplay.plugins.api.ansible.utils.display import display_class
 from pyplay.plugins.api.plugin_options import PluginOptions
 from pyplay.plugins.api.templar import PluginTemplar
 from pyplay.plugins.api.variables import TaskVars, with_plugin_variables
-from pyplay.startup.dataclass import replace
-from pyplay.templating.context import VarsView
-from pyplay.templating.filters.plain import is_listlike, type_name
-from pyplay.templating.lookups.base import LookupFailed
-from pyplay.templating.lookups.options import as_terms
-from pyplay.templating.lookups.registry import LOOKUPS
-from pyplay.templating.lookups.search import find_file
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.templating.lookups.base import LookupCall
     from pyplay.plugins.api.run import PluginRun
-    from pyplay.source.shapes import Variables
-    from pyplay.templating.lookups.base import LookupCall
 
 
 class LookupBase(AnsiblePlugin):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.templating.tests.registry import TESTS
+from pyplay.language.templating.tests.registry import TESTS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -11,7 +11,7 @@ import threading
 import unicodedata
 from typing import TYPE_CHECKING, Any, ClassVar, Self
 
-from pyplay.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
+from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from pyplay.templating.filters import passwords
-from pyplay.templating.lookups.password import PasswordSpec, make_password
+from pyplay.language.templating.filters import passwords
+from pyplay.language.templating.lookups.password import PasswordSpec, make_password
 
 
 def random_salt(length: int = 8) -> str:

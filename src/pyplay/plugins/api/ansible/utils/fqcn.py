@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.source.prefixes import CORE_PREFIXES
+from pyplay.base.source.prefixes import CORE_PREFIXES
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

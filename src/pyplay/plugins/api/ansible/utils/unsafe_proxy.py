@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import MutableMapping
 from typing import Any
 
+from pyplay.base.source.vault import Secret, VaultText
 from pyplay.plugins.api.text import to_bytes, to_text
-from pyplay.source.vault import Secret, VaultText
 
 
 def wrap_var(value: Any) -> Any:

@@ -7,11 +7,11 @@ import uuid
 from collections.abc import Mapping
 from typing import Any
 
+from pyplay.base.source.vault import VaultText
+from pyplay.language.templating.filters.merging import merge
+from pyplay.language.templating.values import plain
+from pyplay.language.templating.vault_values import DecryptedText
 from pyplay.plugins.api.ansible.errors import AnsibleError
-from pyplay.source.vault import VaultText
-from pyplay.templating.filters.merging import merge
-from pyplay.templating.values import plain
-from pyplay.templating.vault_values import DecryptedText
 
 
 def merge_hash(x: Any, y: Any, recursive: bool = True, list_merge: str = "replace") -> dict[str, Any]:

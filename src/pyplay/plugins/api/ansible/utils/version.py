@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import total_ordering
 
-from pyplay.templating.tests.versions import parse_semver
+from pyplay.language.templating.tests.versions import parse_semver
 
 
 @total_ordering

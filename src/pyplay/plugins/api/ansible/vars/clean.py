@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pyplay.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import is_list, is_map
 
 
 def copy_as_plain(value: Any) -> Any:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.templating.file_variables import file_variables
-from pyplay.templating.scope import MapScope
+from pyplay.language.templating.file_variables import file_variables
+from pyplay.language.templating.scope import MapScope
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

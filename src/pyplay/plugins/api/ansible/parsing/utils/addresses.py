@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyplay.inventory.ranges import split_port
+from pyplay.language.inventory.ranges import split_port
 
 
 def parse_address(address: str, allow_ranges: bool = False) -> tuple[str, int | None]:

@@ -1,6 +1,6 @@
 """Writing YAML."""
 
-from pyplay.templating.filters.yaml_dump import Dumper
+from pyplay.language.templating.filters.yaml_dump import Dumper
 
 
 class AnsibleDumper(Dumper):

@@ -1,6 +1,6 @@
 """The classes of values that were read from YAML."""
 
-from pyplay.source.vault import VaultText
+from pyplay.base.source.vault import VaultText
 
 AnsibleUnicode, AnsibleSequence, AnsibleMapping = str, list, dict
 AnsibleVaultEncryptedUnicode = VaultText

@@ -16,11 +16,11 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.registry import ACTIONS
 from pyplay.plugins.api.ansible.errors import *
 from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleError
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.text import to_bytes
+from pyplay.tasks.actions.registry import ACTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

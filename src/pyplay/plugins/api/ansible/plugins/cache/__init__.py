@@ -12,9 +12,9 @@ import time
 from pathlib import Path
 from typing import Any
 
+from pyplay.base.source.json_cache import is_trusted_file
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-from pyplay.source.json_cache import is_trusted_file
 
 
 class BaseCacheModule(AnsiblePlugin):

@@ -11,23 +11,23 @@ import hashlib
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.inventory.construct import Constructor, safe_group_name
-from pyplay.inventory.ranges import expand_host, expand_range
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source import inputs
+from pyplay.base.source.json_cache import JsonCache
+from pyplay.base.source.text import Trusted, may_be_evaluated
+from pyplay.language.inventory.construct import Constructor, safe_group_name
+from pyplay.language.inventory.ranges import expand_host, expand_range
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleParserError
 from pyplay.plugins.api.ansible.inventory.group import to_safe_group_name as to_safe_group_name
 from pyplay.plugins.api.ansible.parsing.utils.addresses import parse_address as parse_address
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.inventory_cache import CacheBackend, InventoryCache
-from pyplay.source import inputs
-from pyplay.source.json_cache import JsonCache
-from pyplay.source.text import Trusted, may_be_evaluated
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from pyplay.inventory.context import ParseContext
-    from pyplay.source.shapes import Variables
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.inventory.context import ParseContext
 
 
 class InventoryTemplar:

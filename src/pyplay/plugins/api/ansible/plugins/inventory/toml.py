@@ -11,8 +11,8 @@ from typing import Any
 
 import tomli_w
 
-from pyplay.source.shapes import is_list, is_map
-from pyplay.templating.values import finish
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.templating.values import finish
 
 HAS_TOML = importlib.util.find_spec("toml") is not None
 HAS_TOMLIW = HAS_TOMLLIB = True

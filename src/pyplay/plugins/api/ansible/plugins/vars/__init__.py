@@ -6,18 +6,18 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.model import Origin
-from pyplay.inventory.varfiles import EXTENSIONS, files_for
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.text import Computed, mark_trusted
+from pyplay.base.source.yaml import load_text, read_text
+from pyplay.language.inventory.varfiles import EXTENSIONS, files_for
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.ansible.parsing.vault import VaultLib
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-from pyplay.source.text import Computed, mark_trusted
-from pyplay.source.yaml import load_text, read_text
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.base.source.vault import VaultSecrets
 
 
 class BaseVarsPlugin(AnsiblePlugin):

@@ -2,7 +2,7 @@
 
 import json
 
+from pyplay.language.templating.filters.registry import FILTERS
 from pyplay.remote.ansible.module_utils.common.text.converters import *
-from pyplay.templating.filters.registry import FILTERS
 
 json_loads, to_json = json.loads, FILTERS["to_json"]

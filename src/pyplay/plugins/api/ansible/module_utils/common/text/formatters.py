@@ -1,5 +1,5 @@
 """Sizes as text."""
 
-from pyplay.templating.filters.registry import FILTERS
+from pyplay.language.templating.filters.registry import FILTERS
 
 bytes_to_human, human_to_bytes = FILTERS["human_readable"], FILTERS["human_to_bytes"]

@@ -1,0 +1,396 @@
+"""Load settings from the environment and ansible.cfg.
+
+A setting can be set in several places. Each is called a *source* here, and is written as in messages: the name of an
+environment variable (`ANSIBLE_FORKS`), or a section and key (`[defaults] forks`).
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from dataclasses import field
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.config.setting import SettingKind
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.deprecated import SETTINGS, deprecated
+from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.diagnostics.suggest import did_you_mean, shell_word
+from pyplay.base.source import inputs
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.decoding import INI_COMMENT, decode, decode_utf8
+from pyplay.base.source.ownership import is_world_writable, other_owner
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.base.config.setting import Setting
+
+OWN_SECTION = "pyplay"
+_MACRO = r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}"
+_VERSION = r"\d{1,4}\.\d{1,4}\.\d{1,4}"
+_DELIMITER = r"[=:]"
+_VARIABLE = r"\$(?:\{(\w+)\}|(\w+))"
+
+
+class InvalidValueError(ValueError):
+    """The value `text`, found at `source`, is not valid for its setting."""
+
+    def __init__(self, source: str, expected: str, text: str, help_: str = "") -> None:
+        self.source, self.text, self.help = source, text, help_
+        super().__init__(f"{source} must be {expected}, not '{text}'")
+
+
+@dataclass(slots=True)
+class LoadedSettings:
+    """The result of `read_settings`.
+
+    Attributes:
+        values: The value of each setting, by name.
+        origins: The source of each setting that was set explicitly.
+        no_effect: The sources that give a non-default value to a setting that pyplay ignores.
+    """
+
+    values: dict[str, Any] = field(default_factory=dict[str, Any])
+    origins: dict[str, str] = field(default_factory=dict[str, str])
+    config_file: str | None = None
+    warnings: tuple[Diagnostic, ...] = ()
+    no_effect: tuple[str, ...] = ()
+
+
+def read_settings(
+    table: Sequence[Setting], environ: Mapping[str, str], cwd: str, *, whole: bool = True, with_file: bool = True
+) -> LoadedSettings:
+    """Return the values of all settings in `table`. Raises OptionsError with every error found.
+
+    If `whole` is true, `table` holds all of our settings, so any other key in the `[pyplay]` section is an error.
+    Unless `with_file`, only the environment is read.
+    """
+    path, warnings = find_config(environ, cwd) if with_file else (None, [])
+    config = read_config(path) if path else {}
+    loaded = LoadedSettings(config_file=path)
+    errors: list[Diagnostic] = []
+    no_effect: list[str] = []
+    parser = _ValueParser(environ, cwd, path)
+    for row in table:
+        try:
+            value, source = _read_setting(row, environ, config, parser)
+        except InvalidValueError as error:
+            errors.append(_invalid_value_error(row, error, path))
+            continue
+        loaded.values[row.name] = value
+        if source:
+            loaded.origins[row.name] = source
+            if row.no_effect and value != row.default:
+                no_effect.append(source)
+        if row.name == "home":
+            parser.home = value
+    if whole:
+        errors += _unknown_key_errors(table, config, path)
+    if errors:
+        raise OptionsError(errors)
+    warnings += _deprecated_settings(environ, config, path)
+    return replace(loaded, warnings=tuple(warnings), no_effect=tuple(no_effect))
+
+
+def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:
+    """Return the path of the ansible.cfg to use (None if there is none), and warnings about unsafe files.
+
+    The first readable file wins, in this order:
+
+    1. the file named by PYPLAY_CONFIG or ANSIBLE_CONFIG
+    2. ./ansible.cfg, unless the directory is world-writable
+    3. ~/.ansible.cfg
+    4. /etc/ansible/ansible.cfg
+
+    A world-writable file is skipped unless it is named explicitly. If ./ansible.cfg or its directory belongs to another
+    user, the file is used with a warning.
+    Source: the Ansible documentation, "The configuration file".
+    """
+    warnings: list[Diagnostic] = []
+    candidates: list[str] = []
+    home = _home(environ)
+    if explicit_path := environ.get("PYPLAY_CONFIG") or environ.get("ANSIBLE_CONFIG"):
+        explicit_path = os.path.join(cwd, _expand_user(explicit_path, home))  # noqa: PTH118  # text, not a Path
+        explicit_path = os.path.join(explicit_path, "ansible.cfg") if inputs.is_dir(explicit_path) else explicit_path  # noqa: PTH118  # str paths
+        candidates.append(explicit_path)
+    local = os.path.join(cwd, "ansible.cfg")  # noqa: PTH118  # str paths
+    if is_world_writable(cwd):
+        if inputs.exists(local) and local not in candidates:
+            warnings.append(_world_writable_warning(local, cwd))
+    else:
+        candidates.append(local)
+    candidates += [_expand_user("~/.ansible.cfg", home), "/etc/ansible/ansible.cfg"]
+    for candidate in candidates:
+        if not inputs.is_file(candidate) or not inputs.access(candidate, os.R_OK):
+            continue
+        if candidate != explicit_path:
+            if is_world_writable(candidate):
+                warnings.append(_world_writable_warning(candidate, candidate))
+                continue
+            owner = candidate == local and (other_owner(local, environ) or other_owner(cwd, environ))
+            if owner:
+                warnings.append(_other_owner_warning(local, owner))
+        return inputs.abspath(candidate), warnings
+    return None, warnings
+
+
+def _other_owner_warning(path: str, owner: str) -> Diagnostic:
+    return Diagnostic(
+        "foreign-config",
+        f"{path} is controlled by another user, {owner}, who could use it to run commands as you",
+        Origin(path),
+        help=f"if you trust the file, name it explicitly: ANSIBLE_CONFIG={shell_word(path)}",
+        severity=Severity.WARNING,
+    )
+
+
+def _world_writable_warning(path: str, directory: str) -> Diagnostic:
+    return Diagnostic(
+        "unsafe-config",
+        f"{path} is ignored: {'it' if path == directory else directory} is world-writable",
+        Origin(path),
+        help=f"remove the write permission (chmod o-w {shell_word(directory)}), or name the file in ANSIBLE_CONFIG",
+        severity=Severity.WARNING,
+    )
+
+
+def _deprecated_settings(
+    environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], path: str | None
+) -> Iterator[Diagnostic]:
+    """Yield a warning for each deprecated setting that is set, even if pyplay ignores the setting."""
+    for old in SETTINGS.values():
+        section = config.get(old.section, {})
+        sources = [name for name in old.env if name in environ]
+        sources += [f"[{old.section}] {key}" for key in old.keys if key in section]
+        for source in sources[:1]:
+            place, length = _locate_source(source, path)
+            yield deprecated("setting", {"name": source, "instead": old.instead}, place, length)
+
+
+def _invalid_value_error(row: Setting, error: InvalidValueError, path: str | None) -> Diagnostic:
+    place, length = _locate_source(error.source, path)
+    remark = "inline comments start with ';', not '#'" if place and " #" in error.text else ""
+    return Diagnostic(
+        "bad-setting",
+        f"the setting {row.ansible_name} has an invalid value: {error}",
+        place,
+        length=length,
+        help=error.help or remark,
+    )
+
+
+def _locate_source(source: str, path: str | None) -> tuple[Origin | None, int]:
+    """Return the origin and length of the key that `source` names, or (None, 0) for an environment variable."""
+    if path is None or not source.startswith("["):
+        return None, 0
+    section, _, key = source[1:].partition("] ")
+    return find_key(path, section, key)
+
+
+def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
+    """Return the origin and length of `key` (in lower case) in `[section]` of the file at `path`.
+
+    If the key occurs several times, the last occurrence counts. If it is missing, the origin has no line and the length
+    is 0.
+    """
+    origin, current = Origin(path), ""
+    for number, line in enumerate(decode(inputs.read_bytes(path), path).split("\n"), 1):
+        if line.startswith("["):
+            current = line[1:].split("]")[0]
+        elif current == section and re.split(_DELIMITER, line, maxsplit=1)[0].strip().lower() == key:
+            origin = Origin(path, number, len(line) - len(line.lstrip()) + 1)
+    return origin, len(key) if origin.line else 0
+
+
+def read_config(path: str) -> dict[str, dict[str, str]]:
+    """Return the ini file at `path` as `{section: {key: value}}`, with lower-case keys. Raises OptionsError."""
+    import configparser  # noqa: PLC0415  # only if there is a file
+
+    parser = configparser.RawConfigParser(inline_comment_prefixes=(";",))
+    try:
+        parser.read_string(decode_utf8(inputs.read_bytes(inputs.named_by_user(path)), path, comment=INI_COMMENT))
+    except PlaybookError as error:
+        raise OptionsError(error.diagnostics) from error
+    except configparser.Error as error:
+        line = getattr(error, "lineno", None) or next((n for n, _ in getattr(error, "errors", ())), 0)
+        duplicate, reason = "", str(error).split("\n")[0]
+        if isinstance(error, configparser.DuplicateOptionError):  # as in ansible-core, this makes the file unusable
+            duplicate = f"'{error.option}'"
+        elif isinstance(error, configparser.DuplicateSectionError):
+            duplicate = f"[{error.section}]"
+        message = (
+            f"{duplicate} appears twice in this configuration file"
+            if duplicate
+            else "this configuration file is not a valid INI file"
+        )
+        raise OptionsError.of(
+            "bad-config",
+            message,
+            Origin(path, line),
+            label="" if duplicate else reason,
+            help="keep one" if duplicate else "",
+        ) from error
+    except OSError as error:
+        raise OptionsError.of("bad-config", f"cannot read {path}: {error.strerror}", Origin(path)) from error
+    return {section: dict(parser.items(section)) for section in parser.sections()}
+
+
+def _read_setting(
+    row: Setting, environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], parser: _ValueParser
+) -> tuple[Any, str]:
+    """Return the value of `row` and its source. The source is "" if the default applies."""
+    if config or not environ.keys().isdisjoint((row.own_env, *row.env)):  # most settings are not set
+        for source, text, in_file in _configured_values(row, environ, config):
+            return parser.read(row, text, source, in_file=in_file), source
+    return parser.default(row), ""
+
+
+def _configured_values(
+    row: Setting, environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]]
+) -> Iterator[tuple[str, str, bool]]:
+    """Yield `(source, text, is in ansible.cfg)` for each place that sets `row`, highest precedence first."""
+    if row.own:
+        if row.own_env in environ:
+            yield row.own_env, environ[row.own_env], False
+        if (text := config.get(OWN_SECTION, {}).get(row.name)) is not None:
+            yield f"[{OWN_SECTION}] {row.name}", text, True
+    for name in reversed(row.env):  # as in Ansible's configuration, the last name wins
+        if name in environ:
+            yield name, "1" if name == "NO_COLOR" and environ[name] else environ[name], False
+    for section, key in reversed(row.ini):
+        if (text := config.get(section, {}).get(key)) is not None:
+            yield f"[{section}] {key}", text, True
+
+
+def _unknown_key_errors(
+    table: Sequence[Setting], config: Mapping[str, Mapping[str, str]], path: str | None
+) -> Iterator[Diagnostic]:
+    """Yield an error for each unknown key in our own section. Other sections may belong to other tools."""
+    valid_keys = [row.name for row in table]
+    for key in config.get(OWN_SECTION, {}):
+        if key not in valid_keys:
+            place, length = _locate_source(f"[{OWN_SECTION}] {key}", path)
+            message = f"[{OWN_SECTION}] has no setting '{key}'"
+            yield Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, valid_keys))
+
+
+class _ValueParser:
+    """Parses the text of settings into booleans, numbers, lists and paths.
+
+    A relative path starts at the directory of ansible.cfg if it was written there, and at `cwd` otherwise.
+    """
+
+    def __init__(self, environ: Mapping[str, str], cwd: str, config_file: str | None) -> None:
+        self.environ, self.cwd = environ, cwd
+        self.file_dir = os.path.dirname(config_file) if config_file else cwd  # noqa: PTH120  # str paths
+        self.user_home = _home(environ)
+        self.home = ""
+
+    def default(self, row: Setting) -> Any:
+        """Return the default value of a setting, with paths made absolute."""
+        if row.kind in (SettingKind.PATHS, SettingKind.PATH_LIST) and row.default:
+            return tuple(self._path(path, self.cwd) for path in row.default)
+        if row.kind is SettingKind.PATH and row.default is not None:
+            return self._path(row.default, self.cwd)
+        return row.default
+
+    def read(self, row: Setting, text: str, source: str, *, in_file: bool) -> Any:
+        """Parse `text` from `source` as the value of a setting. Raises InvalidValueError."""
+        text = self._expand_macros(text.strip())
+        if in_file and row.kind not in (SettingKind.LIST, SettingKind.PATH_LIST):
+            text = _unquote(text)
+        base = self.file_dir if in_file else self.cwd
+        kind = row.kind
+        if kind is SettingKind.BOOL:
+            return self._bool(text, source)
+        if kind in (SettingKind.INT, SettingKind.FLOAT):
+            return self._number(row, text, source)
+        if kind is SettingKind.VERSION:
+            return self._version(row, text, source)
+        if kind is SettingKind.CHOICE:
+            return self._choice(row, text, source)
+        if kind is SettingKind.LIST:
+            return tuple(part for part in (_unquote(word.strip()) for word in text.split(",")) if part)
+        if kind is SettingKind.PATHS:
+            return tuple(self._path(part.strip(), base) for part in text.split(":") if part.strip())
+        if kind is SettingKind.PATH_LIST:
+            return tuple(self._path(_unquote(part.strip()), base) for part in text.split(",") if part.strip())
+        if kind is SettingKind.PATH:
+            return self._path(text, base) if text else row.default
+        return None if text == "" and row.default is None else text
+
+    @staticmethod
+    def _bool(text: str, source: str) -> bool:
+        value = read_boolean(text or "no")
+        if value is not None:
+            return value
+        raise InvalidValueError(source, "yes or no", text)
+
+    @staticmethod
+    def _version(row: Setting, text: str, source: str) -> str:
+        if text and not re.fullmatch(_VERSION, text):
+            raise InvalidValueError(source, "a three-part version, such as 2.21.5", text)
+        return text or row.default
+
+    @staticmethod
+    def _number(row: Setting, text: str, source: str) -> Any:
+        if not text or text.lower() == "none":
+            return row.default
+        try:
+            value = float(text)
+        except ValueError:
+            raise InvalidValueError(source, "a number", text) from None
+        if row.kind is SettingKind.FLOAT:
+            return value
+        if value != int(value):
+            raise InvalidValueError(source, "an integer", text)
+        return int(value)
+
+    @staticmethod
+    def _choice(row: Setting, text: str, source: str) -> str | None:
+        if not text and row.default is None:
+            return None
+        for choice in row.choices:
+            if choice == text.lower():
+                return choice
+        hint = did_you_mean(text, row.choices)
+        raise InvalidValueError(source, f"one of {', '.join(row.choices)}", text, hint)
+
+    def _expand_macros(self, text: str) -> str:
+        if "{{" not in text:
+            return text
+        text = text.replace("{{ANSIBLE_HOME}}", self.home)  # shortcut for the spelling that the defaults use
+        values = {"CWD": self.cwd, "ANSIBLE_HOME": self.home}
+        return re.sub(_MACRO, lambda match: values[match.group(1)], text)
+
+    def _path(self, text: str, base: str) -> str:
+        text = self._expand_macros(text)
+        if "$" in text:
+            text = re.sub(_VARIABLE, lambda m: self.environ.get(m.group(1) or m.group(2), m.group()), text)
+        return os.path.normpath(os.path.join(base, _expand_user(text, self.user_home)))  # noqa: PTH118  # str paths
+
+
+def _unquote(text: str) -> str:
+    """Return `text` without the quotes around it."""
+    return text[1:-1] if len(text) > 1 and text[0] == text[-1] and text[0] in "'\"" else text
+
+
+def _expand_user(text: str, home: str) -> str:
+    """Return `text` with `~` replaced by `home`, `~user` by that user's home."""
+    if text == "~" or text.startswith("~/"):
+        return home.rstrip("/") + text[1:] or "/"
+    return inputs.expanduser(text) if text.startswith("~") else text
+
+
+def _home(environ: Mapping[str, str]) -> str:
+    """Return the user's home directory. Try HOME, then the user database, and fall back to `/`."""
+    if home := environ.get("HOME"):
+        return home
+    import pwd  # noqa: PLC0415  # HOME is normally set, except in services and cron jobs
+
+    try:
+        return pwd.getpwuid(os.getuid()).pw_dir
+    except KeyError:
+        return "/"

@@ -1,0 +1,64 @@
+"""`pyplay config validate`: find unknown settings in a configuration file or the environment."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from pyplay.base.config.catalogue import all_rows
+from pyplay.base.config.settings_load import OWN_SECTION, find_key, read_config
+from pyplay.base.diagnostics.model import Diagnostic, Origin
+from pyplay.base.diagnostics.suggest import did_you_mean
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.base.config.setting import Setting
+
+OTHER_SECTIONS = re.compile(
+    r"(galaxy_server\.|callback_|inventory_plugin|vars_).*|.*_(lookup|become_plugin|connection|callback)"
+    r"|tags|powershell|winrm|profile_tasks|inventory_plugins"
+)
+"""The sections that are not checked, because they belong to third-party plugins or may have keys of any name."""
+OTHER_VARIABLES = re.compile(
+    r"ANSIBLE_(GALAXY_SERVER|TEST|LOOKUP|CALLBACK|INVENTORY_PLUGIN|VARS_PLUGIN|RUNAS|PSRP|WINRM)_.*"
+)
+"""The environment variables that correspond to `OTHER_SECTIONS`, and are not checked either."""
+
+
+def unknown_in_file(path: str, plugin_rows: Sequence[Setting]) -> list[Diagnostic]:
+    """Return an error for each unknown section or key in the configuration file at `path`."""
+    known_keys: dict[str, set[str]] = {OWN_SECTION: set()}
+    for row in (*all_rows(), *plugin_rows):
+        if row.own:
+            known_keys[OWN_SECTION].add(row.name)
+        for section, key in row.ini:
+            known_keys.setdefault(section, set()).add(key)
+    errors: list[Diagnostic] = []
+    for section, values in read_config(path).items():
+        if section not in known_keys:
+            if not OTHER_SECTIONS.fullmatch(section):
+                hint = did_you_mean(section, known_keys)
+                errors.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=hint))
+            continue
+        unknown = [key for key in values if key not in known_keys[section]]
+        errors += [_unknown_key(path, section, key, known_keys[section]) for key in unknown]
+    return errors
+
+
+def _unknown_key(path: str, section: str, key: str, known_keys: set[str]) -> Diagnostic:
+    origin, length = find_key(path, section, key)
+    message = f"[{section}] has no setting '{key}'"
+    return Diagnostic("unknown-setting", message, origin, length=length, help=did_you_mean(key, known_keys))
+
+
+def unknown_variables(environ: Mapping[str, str], plugin_rows: Sequence[Setting]) -> list[Diagnostic]:
+    """Return an error for each environment variable that looks like a setting but is not one."""
+    known_names = {"ANSIBLE_CONFIG", "PYPLAY_CONFIG"}
+    for row in (*all_rows(), *plugin_rows):
+        known_names |= {*row.env, *([row.own_env] if row.own else [])}
+    return [
+        Diagnostic("unknown-variable", f"{name} is not a known setting", help=did_you_mean(name, known_names))
+        for name in sorted(environ)
+        if name.startswith(("ANSIBLE_", "PYPLAY_")) and name not in known_names and not OTHER_VARIABLES.fullmatch(name)
+    ]

@@ -1,0 +1,242 @@
+"""Find *drift*: differences between the resources on hosts and the state that the ledger recorded for them.
+
+A `StateReader` reads the recorded resources of each machine, in a direct call. With `accepts`, what it finds is written
+to the ledger.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import closing
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.inventory.patterns import select_names
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.documents import PROJECTS
+from pyplay.ledger.drift import EXISTS, drifted_attributes
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.locks import describe, is_dead, scope_lock
+from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
+from pyplay.ledger.shown import attributes_of
+from pyplay.ledger.writer import Writer
+from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.planning.drift.state_reader import SECRET, MachineState, StateReader, deciding_claim
+from pyplay.planning.model.steps import CONTROLLER
+from pyplay.planning.record.hosts import settle_intents
+from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
+from pyplay.planning.render.host_names import host_groups
+from pyplay.report import old_text
+from pyplay.report.diffs import diff_text
+from pyplay.report.masking import mask_value
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping, Sequence
+
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+
+FORMAT_VERSION = 1
+_RECORDED_AGAIN = "it has been recorded again in the meantime"
+
+
+def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
+    """Return the drift of the project's hosts as `find_drift` does, with secrets masked. Raises AuthorError."""
+    with closing(open_ledger(project)) as ledger:
+        project.check_limit()
+        document = find_drift(project, ledger, accepts=accepts, diffs=diffs)
+    for host_report in document["hosts"].values():
+        host_report["reason"] = project.secrets.mask(host_report["reason"])
+        for resource in (each for each in host_report["drifted"] if "reason" in each):
+            resource["reason"] = project.secrets.mask(resource["reason"])
+        for attribute in (attribute for resource in host_report["drifted"] for attribute in resource["attributes"]):
+            attribute["found"] = mask_value(attribute["found"], project.secrets.mask)
+        for resource in host_report["drifted"]:
+            resource["diff"] = _shown_diff(project, resource["diff"])
+    document |= host_groups(document["hosts"], project.inventory, project.secrets.mask)
+    return {**document, "hides_old_text": True} if project.secret_files.has_hidden else document
+
+
+def _shown_diff(project: Project, diff: Mapping[str, Any]) -> str:
+    """Return what may be shown of `diff`. No task is behind it, so both sides are old text."""
+    shown = mask_value([project.secret_files.shown(diff, old_text.Writer())], project.secrets.mask)
+    return diff_text(shown, safe=str, context=max(0, project.settings.diff_context))
+
+
+def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) -> dict[str, Any]:
+    """Probe the project's hosts, and return their drift as the data that `--json` prints. Raises AuthorError.
+
+    With `accepts`, also write the drift to the ledger. With `diffs`, an edited file has an unformatted `diff`.
+    """
+    stack = stack_of(project) if project.request.playbooks else project.request.stack
+    hosts = {*select_names(project.inventory, ["all", CONTROLLER], limit=project.options.limit)}
+    settle_intents(project, ledger, hosts)
+    scopes, not_in_inventory = _scopes_by_machine(ledger, stack, hosts, project.inventory.hosts)
+    if not scopes:
+        message = f"the ledger's workspace {ledger.workspace} has no entries for these hosts"
+        hint = "apply a playbook first, or check -i, --limit, --stack, --workspace and the current directory"
+        raise LedgerError.of("empty-ledger", message, help=hint)
+    if problem := key_problem(ledger):
+        project.warn(replace(problem, severity=Severity.WARNING))
+    machines: dict[str, dict[str, Any]] = {}
+    stacks = {name: set(ledger.scopes(name)) for name in ([stack] if stack else sorted(ledger.stacks()))}
+
+    def add_report(machine: str, answer: MachineState | DirectCallFailure) -> None:
+        if isinstance(answer, MachineState) and answer.diffs:  # before accepting replaces the digests of the layouts
+            project.secret_files.add_recorded(ledger, [machine])
+        machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
+        machines[machine]["stacks"] = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
+
+    with locks_of(project, ledger, "drift --accept") as locks:
+        names = {scope_lock(scope) for machine_scopes in scopes.values() for scope in machine_scopes}
+        if accepts:
+            locks.take(names)
+        elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
+            hint = "its changes may show up as drift"
+            project.warn(Diagnostic("ledger-locked", describe(busy), help=hint, severity=Severity.WARNING))
+        size = project.settings.max_diff_size if diffs else None
+        readers = {
+            machine: StateReader(ledger, machine, own, stack, hosts, max_diff_size=size)
+            for machine, own in scopes.items()
+        }
+        answers = call_hosts(project, ledger, readers, on_answer=add_report, zygote=project.caller.zygote)
+        for machine, answer in answers.items():
+            if machine not in machines:
+                add_report(machine, answer)
+    return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)
+
+
+def _scopes_by_machine(
+    ledger: Ledger,
+    stack: str | None,
+    hosts: Collection[str],
+    inventory: Collection[str],
+) -> tuple[dict[str, list[str]], list[str]]:
+    """Decide which machine probes each scope that belongs to `hosts`.
+
+    Returns a pair: the scopes of each machine, and the scopes that are no longer in the inventory.
+    """
+    scopes: defaultdict[str, list[str]] = defaultdict(list)
+    not_in_inventory: list[str] = []
+    for scope in ledger.scopes(stack):
+        if scope in hosts:
+            scopes[scope].append(scope)
+        # an endpoint, a delegate, or a host that has left the inventory
+        elif scope not in inventory or scope == CONTROLLER:
+            entries = [entry for entry in ledger.entries(scope).values() if any(c.host in hosts for c in entry.claims)]
+            for machine in {claim.machine for entry in entries if (claim := deciding_claim(entry, stack))}:
+                scopes[machine].append(scope)
+            not_in_inventory += [] if entries else [scope]
+    return dict(scopes), not_in_inventory
+
+
+def _machine_report(
+    ledger: Ledger,
+    scopes: Sequence[str],
+    answer: MachineState | DirectCallFailure,
+    *,
+    accepts: bool,
+) -> dict[str, Any]:
+    """Return one machine's part of the drift report. If `accepts` is true, also write the drift to the ledger."""
+    report: dict[str, Any] = {"status": "probed", "reason": "", "unchanged": 0, "drifted": [], "not_probed": []}
+    if isinstance(answer, DirectCallFailure):
+        return report | {"status": "unreachable" if answer.unreachable else "failed", "reason": answer.reason}
+    if answer.is_replaced:
+        report |= {
+            "status": "replaced",
+            "reason": "this name may now belong to another machine, so its entries are not compared; "
+            "run `pyplay ledger rebind` if the machine has only moved",
+        }
+        scopes = [scope for scope in scopes if scope != answer.machine]
+    transaction, writer = Transaction(durable=True), Writer(ledger, "")
+    entries = (entry for scope in scopes for entry in ledger.entries(scope).values() if entry.key in answer.versions)
+    for entry in sorted(entries, key=lambda entry: entry.shown):
+        observed = own_attributes(answer.observed.get(entry.key))
+        comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
+        names = drifted_attributes(entry, observed) if comparable else []
+        if names or (comparable and entry.key in answer.unmet and not entry.accepted):
+            reason = {} if names else {"reason": answer.unmet[entry.key]}
+            diff = {"diff": answer.diffs.get(entry.key, {})}
+            report["drifted"].append(_describe_drift(entry, observed, names) | reason | diff)
+            if accepts:
+                user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
+                accepted = _with_drift_accepted(entry, observed, names)
+                transaction.put.append(writer.credited(user, entry, accepted, transaction, changes=False))
+        elif reason := _reason_not_probed(entry, answer):
+            missed = reason in (SECRET, _RECORDED_AGAIN) or answer.has_missed(entry.key)
+            report["not_probed"].append({**_describe_resource(entry), "reason": reason, "missed": missed})
+        else:
+            report["unchanged"] += 1
+    if accepts:
+        ledger.write(transaction)
+    answer.observed.clear()  # saves memory: all answers are held until the last one arrives
+    answer.versions.clear()
+    return report
+
+
+def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:
+    """Return why `entry` could not be compared with its host, or "" if it could."""
+    if entry.key in answer.unprobed:
+        return answer.unprobed[entry.key]
+    if entry.version != answer.versions[entry.key]:
+        return _RECORDED_AGAIN
+    applied, observed = entry.attributes or {}, answer.observed[entry.key] or {}
+    watched = {name for claim in entry.claims for name in claim.watched if name in applied}
+    if any(isinstance(applied[name], Unreadable) for name in watched):
+        return SECRET
+    return "its content cannot be read" if "content" in watched and "content" not in observed else ""
+
+
+def _with_drift_accepted(entry: LedgerEntry, observed: Attributes | None, names: Collection[str]) -> LedgerEntry:
+    """Return `entry` updated to the `observed` state. `names` lists the attributes that have drifted."""
+    if observed is not None and entry.attributes is not None and "type" not in names:
+        observed = {**entry.attributes, **{name: observed[name] for name in names}}
+    elif observed is not None and entry.ownership is Ownership.OWNED:  # the resource was recreated by someone else
+        entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
+    return replace(entry, attributes=observed, accepted=True)
+
+
+def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
+    claims = [claim for claim in entry.claims if not claim.implied] or entry.claims
+    tasks = dict.fromkeys(claim.shown_name for claim in claims)
+    scope, kind, identity = entry.shown
+    others = sorted({claim.host for claim in entry.claims} - {scope})
+    stacks = sorted({claim.stack for claim in claims})
+    return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others, "stacks": stacks}
+
+
+def _describe_drift(entry: LedgerEntry, observed: Attributes | None, names: Sequence[str]) -> dict[str, Any]:
+    if EXISTS in names:
+        return {**_describe_resource(entry), "drift": "gone" if observed is None else "appeared", "attributes": []}
+    applied, now = (attributes_of(entry, state) or {} for state in (entry.attributes, observed))
+    attributes = [{"name": name, "applied": applied[name], "found": now[name]} for name in names]
+    return {**_describe_resource(entry), "drift": "changed", "attributes": attributes}
+
+
+def _document(
+    machines: Mapping[str, dict[str, Any]],
+    not_in_inventory: Sequence[str],
+    *,
+    accepted: bool,
+) -> dict[str, Any]:
+    reports = machines.values()
+    replaced = any(report["status"] == "replaced" for name, report in machines.items() if name != CONTROLLER)
+    totals = {name: sum(len(report[name]) for report in reports) for name in ("drifted", "not_probed")}
+    has_missed = any(resource["missed"] for report in reports for resource in report["not_probed"])
+    return {
+        "format_version": FORMAT_VERSION,
+        "complete": not has_missed and all(report["status"] in ("probed", "replaced") for report in reports),
+        "has_drift": replaced or bool(totals["drifted"] and not accepted),
+        "accepted": accepted,
+        "totals": {**totals, "unchanged": sum(report["unchanged"] for report in reports)},
+        "hosts": dict(sorted(machines.items())),
+        "not_in_inventory": list(not_in_inventory),
+    }
+
+
+def owners_of_stacks(project: Project) -> dict[str, list[str]]:
+    """Return by stack the projects that have applied it. Raises AuthorError."""
+    with closing(open_ledger(project)) as ledger:
+        return {document.name: document.body for document in ledger.documents(PROJECTS)}

@@ -1,0 +1,67 @@
+"""Before a run is resumed, find out whether anybody has changed its hosts since it stopped.
+
+Going on would then mix the old run's values into the newer state. The history knows of the user's own runs, and of
+the team's if it is shared. The ledger knows of all that it has recorded. A source that cannot be read is named.
+"""
+
+from __future__ import annotations
+
+import os
+from contextlib import closing
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.state import state_directory
+from pyplay.ledger.documents import RUN
+from pyplay.planning.record.opening import open_ledger
+from pyplay.run.history.queries import known_runs, later_changes
+from pyplay.run.history.sharing import synchronize
+from pyplay.run.resume.rehearsal import Findings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from pyplay.run.project import Project
+
+_UNKNOWN = "so it is unknown whether later runs have changed its hosts"
+
+
+def risks_of_later_runs(project: Project, stopped_in: Mapping[str, str]) -> list[str]:
+    """Return what the user must confirm. `stopped_in` has the id of the run in which each host has stopped."""
+    unknown: dict[str, None] = {}
+    changes: dict[str, str] = {}
+    if not synchronize(state_directory(os.environ), project.settings, project.warn):
+        unknown[f"the shared history cannot be read, {_UNKNOWN}"] = None
+    try:
+        if stopped_in and project.has_ledger():
+            changes.update(_in_ledger(project, stopped_in))
+    except AuthorError as error:
+        unknown[f"the ledger cannot be read ({error}), {_UNKNOWN}"] = None
+    for run_id in set(stopped_in.values()):
+        later = later_changes(run_id, {host for host, run in stopped_in.items() if run == run_id})
+        if later is None:
+            unknown[f"the history does not have this run, {_UNKNOWN}"] = None
+        else:
+            changes |= {host: f"was changed by the later run {run}" for host, run in later.items()}
+    findings = Findings()
+    for host, change in sorted(changes.items()):
+        findings.add(host, change)
+    return [*unknown, *findings.lines()]
+
+
+def _in_ledger(project: Project, stopped_in: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield hosts with what the runs have done to them of which only the ledger knows, oldest first."""
+    first = min(stopped_in.values())
+    known = known_runs(first)
+    with closing(open_ledger(project)) as ledger:
+        for run in ledger.documents(RUN):
+            if run.name <= first or run.name in known:
+                continue
+            entries = [record.entry for record in ledger.changes(run.name)]
+            changed = {name for entry in entries for name in (entry.key.scope, *(c.host for c in entry.claims))}
+            # The ledger does not record what a command has changed, so any task that ran counts.
+            visited = {host for host, tasks in run.body.get("seen", {}).items() if tasks}
+            for host in (changed | visited) & stopped_in.keys():
+                if run.name > stopped_in[host]:
+                    verb = "was" if host in changed else "may have been"
+                    yield host, f"{verb} changed by the later run {run.name} of {run.body['who']!r}"

@@ -1,0 +1,32 @@
+"""Load the playbooks of a run, a plan or an apply."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import PlaybookError
+
+if TYPE_CHECKING:
+    from pyplay.run.project import Project
+    from pyplay.scheduler.run import LoadedPlaybook
+
+
+def load(project: Project, *, run: bool = True) -> list[LoadedPlaybook]:
+    """Return the project's playbooks. Raises AuthorError with every error that can be found without a host.
+
+    `run` is false for listings and `--syntax-check`.
+    """
+    try:
+        playbooks = project.load_plays()
+    except PlaybookError as error:
+        from pyplay.planning.file.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only for errors
+        from pyplay.run.checks.static import with_check_errors  # noqa: PLC0415
+
+        for path in filter(is_plan_file, project.request.playbooks):
+            hint = "use `pyplay show` or `pyplay apply`"
+            raise plan_file_error(path, "is a saved plan, not a playbook", hint) from error
+        raise with_check_errors(project, error, run=run) from error
+    project.check_hosts()
+    project.check_limit()
+    project.playbooks = playbooks
+    return list(playbooks)

@@ -1,0 +1,72 @@
+"""A run without a plan. The ledger may record it, or protect resources from it."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.commands.loading import load
+from pyplay.planning.modes import guard_mode, plain_mode
+from pyplay.run.opening import open_project
+from pyplay.run.remembering import Remembering
+from pyplay.run.resume.tracking import tracked
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.run.request import Caller, RunRequest
+    from pyplay.run.resume.pending_store import PendingStore
+    from pyplay.run.runs import Tracking
+    from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.tasks.run_mode import RunMode
+
+
+def run(request: RunRequest, caller: Caller) -> int:
+    """Run the playbooks of `request`, and return the exit code. Raises AuthorError."""
+    with Remembering() as history:
+        history.expect(request, "run")
+        project, console = open_project(request, caller)
+        history.watch(project, console, "run")
+        with console.logging_errors():
+            return history.ended(_run(project, console))
+
+
+def _run(project: Project, console: Console) -> int:
+    playbooks = load(project)
+    return run_loaded(
+        project, console, playbooks, partial(tracked, project, console, playbooks, handlers_of_applies(project))
+    )
+
+
+def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPlaybook], tracking: Tracking) -> int:
+    """Run the loaded `playbooks`, and return the exit code. `run_playbooks` explains `tracking`."""
+    zygote = project.caller.zygote
+    if project.settings.ledger == "always" and not project.request.check:
+        from pyplay.planning.record.recorded_runs import run_recorded  # noqa: PLC0415  # rarely needed
+
+        return run_recorded(project, console, playbooks, zygote, tracking=tracking)
+    from pyplay.run.runs import run_playbooks  # noqa: PLC0415  # slow to import: it loads asyncio
+
+    mode = mode_of(project)
+    if mode is plain_mode:
+        return run_playbooks(project, console, playbooks, zygote, mode=mode, needs_addresses=False, tracking=tracking)
+    from pyplay.commands.unrecorded import warning_of_unrecorded  # noqa: PLC0415  # only beside a ledger
+
+    observing = partial(warning_of_unrecorded, project)
+    return run_playbooks(project, console, playbooks, zygote, mode=mode, observing=observing, tracking=tracking)
+
+
+def mode_of(project: Project) -> Callable[[], RunMode]:
+    """Return the mode of a run that records nothing. Beside a ledger, it protects resources."""
+    return partial(guard_mode, tuple(project.request.playbooks)) if project.has_ledger() else plain_mode
+
+
+def handlers_of_applies(project: Project) -> PendingStore | None:
+    """Return the handlers that applies have left pending, if there is a ledger."""
+    if not project.has_ledger():
+        return None
+    from pyplay.planning.record.handlers_of_applies import OptionalLedgerHandlers  # noqa: PLC0415  # only beside a ledger
+
+    return OptionalLedgerHandlers(project)

@@ -1,0 +1,254 @@
+"""Plans and applies, from request to outcome.
+
+A *proposal* is a plan, its options, and a snapshot of every file that planning read. `propose` makes one, a plan file
+stores one, and `carry_out` applies it. The two halves are imported only when they are needed, since both are large.
+"""
+
+from __future__ import annotations
+
+import os
+from contextlib import contextmanager
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay import VERSION
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.source.user_key import ensure_key, find_key
+from pyplay.commands.loading import load
+from pyplay.planning.file.overrides import request_of
+from pyplay.planning.render.approval import check_can_ask, is_approved
+from pyplay.planning.render.plan_text import PlanText, has_planned_hosts, summary
+from pyplay.run.opening import open_for_planning, open_project
+from pyplay.run.remembering import Remembering
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Mapping, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.ledger.locks import Locks
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.planning.apply.with_ledger import EarlyLocks
+    from pyplay.planning.model.records import Proposal
+    from pyplay.planning.model.steps import Plan
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.run.request import Caller, RunRequest
+
+    Watch = Callable[[Project, Console], None]  # records the run of a project in the history
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PlanRequest:
+    """A request to plan `run`, and to save the plan at `out`. If `brief`, only the text of the plan is needed.
+
+    With `destroy`, the plan is that of `pyplay destroy`.
+    """
+
+    run: RunRequest
+    out: str | None = None
+    brief: bool = False
+    destroy: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ApplyRequest:
+    """A request to apply the plan in `plan_file`, or else to plan `run` and apply that.
+
+    `overrides` replace fields of the request that a saved plan was made with. The other fields are the command line's
+    options of that name.
+    """
+
+    run: RunRequest | None = None
+    plan_file: str | None = None
+    overrides: Mapping[str, Any] | None = None
+    auto_approve: bool = False
+    strict: bool = False
+    allow_newer: bool = False
+    allow_unplanned_commands: bool = False
+
+
+def plan(request: PlanRequest, caller: Caller) -> tuple[JsonObject, Console]:
+    """Make a plan. Return its document, and the console on which to show it. Raises AuthorError."""
+    with Remembering() as history:
+        document, console = _plan(request, caller, partial(history.watch, kind="plan"))
+
+        history.planned(summary(document), complete=document["complete"])
+        return document, console
+
+
+def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObject, Console]:
+    from pyplay.planning.predict import making  # noqa: PLC0415
+
+    if request.out is None:  # a plan that is never applied needs no snapshot
+        project, console = open_for_planning(replace(request.run, only_shown=True), caller)
+        watch(project, console)
+        with console.logging_errors():
+            made = _make(project, console, destroy=request.destroy)
+            return making.describe(project, made, brief=request.brief and not project.options.verbosity), console
+    from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
+
+    archive.check_destination(request.out)  # before the hosts are probed, which takes time
+    key = ensure_key(os.environ)
+    proposal, project, console = propose(request.run, caller, watch=watch, destroy=request.destroy)
+    if project.settings.diff_reveal:
+        hint = "others may read a saved plan; leave out -o, or unset PYPLAY_DIFF_REVEAL"
+        raise OptionsError.of("plan-option", "a plan cannot be saved with the setting diff_reveal", help=hint)
+    plan_file.write_proposal(request.out, proposal, key, VERSION)
+    return proposal.document, console
+
+
+def _make(project: Project, console: Console, early_locks: EarlyLocks | None = None, *, destroy: bool) -> Plan:
+    if destroy:
+        from pyplay.planning.remove.destroy_command import plan_destroy  # noqa: PLC0415
+
+        return plan_destroy(project, console)
+    from pyplay.planning.predict import making  # noqa: PLC0415
+
+    playbooks = load(project)
+    if early_locks is not None:
+        early_locks.take(project)
+    return making.make_plan(project, console, playbooks)
+
+
+def apply(request: ApplyRequest, caller: Caller) -> int:
+    """Apply a plan, and return the exit code. A new plan is shown and needs approval. Raises AuthorError."""
+    with Remembering() as history:
+        if request.run is None:
+            path = request.plan_file or ""
+            proposal, watch = restore(path), partial(history.watch, kind="apply", words=("apply", path))
+            run = request_of(proposal.options, request.overrides or {})
+            history.expect(run, "apply")
+            return history.ended(carry_out(proposal, run, request, caller, watch))
+        history.expect(request.run, "apply")
+        code = _plan_and_apply(request.run, request, caller, partial(history.watch, kind="apply"))
+        return history.ended(1, "declined") if code is None else history.ended(code)
+
+
+def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watch: Watch) -> int | None:
+    """Return the exit code of the apply, or None if the user declines the plan."""
+    from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
+
+    if not request.auto_approve:
+        check_can_ask(run.playbooks)
+    with EarlyLocks() as early_locks:
+        proposal, project, console = propose(run, replace(caller, reporters=()), early_locks, watch=watch)
+        PlanText(console.output).write(proposal.document)
+        if proposal.plan.has_work and not request.auto_approve:
+            if console.history is not None:  # until the user approves, however the question ends
+                console.history().withdraw()
+            if not is_approved(console):
+                return None
+        if not proposal.plan.is_complete:
+            console.output.line(
+                "The apply goes on, but stops each host that was not planned before it changes anything."
+                if has_planned_hosts(proposal.document)
+                else "Without a plan, each host stops before it changes anything."
+            )
+        caller = replace(caller, zygote=None)
+        return carry_out(proposal, run, request, caller, watch, earlier=project, locks=early_locks.locks)
+
+
+def import_existing(
+    request: RunRequest, caller: Caller, *, patterns: Sequence[str], own: bool
+) -> tuple[Plan, list[LedgerEntry]]:
+    """Plan `request`, and record the resources that exist already. Return the plan and their entries."""
+    from pyplay.planning.apply.with_ledger import EarlyLocks  # noqa: PLC0415
+    from pyplay.planning.edit.importing import record_existing  # noqa: PLC0415
+
+    with EarlyLocks("ledger import") as early:
+        proposal, project, _ = propose(request, replace(caller, zygote=None), early)
+        return proposal.plan, record_existing(project, proposal.plan, early.locks, patterns=patterns, own=own)
+
+
+def propose(
+    request: RunRequest,
+    caller: Caller,
+    early_locks: EarlyLocks | None = None,
+    *,
+    watch: Watch | None = None,
+    destroy: bool = False,
+) -> tuple[Proposal, Project, Console]:
+    """Plan the playbooks of `request`, for an apply. Raises AuthorError.
+
+    If `early_locks` is given, the hosts are locked in the ledger before planning starts.
+    """
+    from pyplay.planning.model.records import Proposal  # noqa: PLC0415
+    from pyplay.planning.predict import making  # noqa: PLC0415
+    from pyplay.planning.snapshot import recorder, taking  # noqa: PLC0415
+
+    reads = recorder.Recorder()
+    with reads.installed():
+        project, console = open_for_planning(request, caller)
+        reads.use_vault(project.vault)
+        if watch is not None:
+            watch(project, console)
+        with console.logging_errors():
+            made = _make(project, console, early_locks, destroy=destroy)
+            document = making.describe(project, made)
+            snapshot = taking.take_snapshot(reads, project, made)
+    return Proposal(plan=made, document=document, options=request.options(), snapshot=snapshot), project, console
+
+
+def restore(path: str) -> Proposal:
+    """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
+    from pyplay.planning.file.plan_file import read_proposal  # noqa: PLC0415
+
+    return read_proposal(path, find_key(os.environ))
+
+
+@contextmanager
+def reopened(proposal: Proposal, opening: Callable[[], tuple[Project, Console]]) -> Generator[tuple[Project, Console]]:
+    """Yield the project that `opening` returns. Within the block, it reads what the plan of `proposal` read."""
+    from pyplay.planning.snapshot.taking import replaying  # noqa: PLC0415
+
+    with replaying(proposal.snapshot, proposal.plan, proposal.options["playbooks"]) as replay:
+        project, console = opening()
+        replay.use_vault(project.vault)
+        for secret in proposal.snapshot.secrets:
+            project.secrets.add(secret, derived=True)
+        yield project, console
+
+
+def carry_out(
+    proposal: Proposal,
+    run: RunRequest,
+    request: ApplyRequest,
+    caller: Caller,
+    watch: Watch,
+    *,
+    earlier: Project | None = None,
+    locks: Locks | None = None,
+) -> int:
+    """Apply `proposal` with the options `run`, and return the exit code. Raises AuthorError.
+
+    If the proposal was made by the same command, pass its project as `earlier` and its ledger locks as `locks`.
+    """
+    from pyplay.planning.apply.applying import apply_plan  # noqa: PLC0415
+    from pyplay.planning.apply.task_checks import ApplyOptions  # noqa: PLC0415
+
+    options = ApplyOptions(
+        strict=request.strict,
+        allow_newer=request.allow_newer,
+        allow_unplanned_commands=request.allow_unplanned_commands,
+        no_refresh=run.no_refresh,
+        planned_at=proposal.snapshot.began.timestamp(),
+    )
+    with (
+        reopened(proposal, lambda: open_project(run, caller, earlier=earlier)) as (project, console),
+        console.logging_errors(),
+    ):
+        watch(project, console)
+        if proposal.plan.destroys and proposal.plan.ledger is not None:
+            from pyplay.planning.remove.destroy_command import apply_destroy  # noqa: PLC0415
+
+            return apply_destroy(project, console, proposal.plan, proposal.plan.ledger)
+        return apply_plan(
+            project,
+            console,
+            load(project),
+            proposal.plan,
+            options,
+            locks=locks,
+            fingerprint=proposal.fingerprint,
+        )

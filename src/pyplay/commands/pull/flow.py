@@ -1,0 +1,212 @@
+"""One pull: wait, lock the directory, update it, and run a playbook from it."""
+
+from __future__ import annotations
+
+import fcntl
+import hashlib
+import os
+import random
+import shutil
+import socket
+import time
+from contextlib import chdir, contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.base.config.settings import Settings, load_settings
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.source.state import state_directory
+from pyplay.commands.pull.checkout import check_out
+from pyplay.commands.pull.own_work import check_remote_has_all
+from pyplay.commands.pull.updates import Updates
+from pyplay.language.inventory.patterns import HostNames, split_pattern
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Sequence
+
+    from pyplay.commands.pull.checkout import Repository
+    from pyplay.run.request import Caller, RunRequest
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PullRequest:
+    """The repository, the run of its playbooks, and the options of `pyplay pull` that concern neither."""
+
+    repository: Repository
+    run: RunRequest
+    directory: str | None = None
+    sleep: int = 0
+    only_if_changed: bool = False
+    force: bool = False
+    purge: bool = False
+
+
+def pull(
+    request: PullRequest, caller: Caller, run: Callable[[RunRequest, Caller], int], say: Callable[[str], None]
+) -> int:
+    """Update the checkout, call `run` inside it, and return the exit code. Raises AuthorError."""
+    request.repository.check()
+    fqdn = socket.getfqdn()
+    directory = _directory(request, fqdn)
+    say(f"Starting Ansible Pull at {time.strftime('%Y-%m-%d %H:%M:%S')}")  # log watchers match these words
+    if request.sleep:
+        seconds = random.randint(0, request.sleep)  # noqa: S311  # it only spreads the load
+        say(f"Sleeping for {seconds} seconds...")
+        time.sleep(seconds)
+    with _locked(directory) as lock:
+        inside = replace(caller, zygote=None, warnings=(), is_pull=True)
+        names = split_pattern(request.run.limit) if request.run.limit else _own_names(fqdn)
+        updates = Updates(directory, lock.with_suffix(".failed"), names, _with_present_settings(inside, directory))
+        due = lock.with_suffix(".due")  # exists from a change of the checkout until a real run begins
+        try:
+            code, changed = _update(request, directory, caller)
+            if changed:
+                due.touch()
+            may_run = not code or (request.force and not request.repository.verify_commit and directory.is_dir())
+            in_checkout = _request_in(directory, request.run, fqdn) if may_run else None
+            if may_run:  # a run with broken settings could record nothing
+                updates = replace(updates, caller=replace(inside, settings=_settings_in(directory)))
+        except AuthorError as error:
+            updates.failed(f"The pull has ended with the error `{error.diagnostics[0].code}`.")
+            raise
+        if not code and in_checkout is not None:
+            updates.succeeded()
+            if request.only_if_changed and not due.exists():
+                updates.idle(in_checkout.playbooks)
+                say("Repository has not changed, quitting.")
+                return 0
+        try:
+            if in_checkout is None:
+                return code
+            if code:
+                say("The repository could not be updated; running the playbook that is already there.")
+            if not in_checkout.check:
+                due.unlink(missing_ok=True)
+            with chdir(directory):
+                run_code = run(in_checkout, inside)
+        finally:
+            if code:  # after the run, so that the success of an old playbook does not hide it
+                updates.failed("The checkout could not be updated.")
+            # Only after an update is the directory known to be a checkout.
+            purge_code = _purge(request, directory, say) if request.purge and not code else 0
+        return run_code or purge_code
+
+
+def _update(request: PullRequest, directory: Path, caller: Caller) -> tuple[int, bool]:
+    if request.purge:
+        _check_may_purge(request, directory)
+    repository = replace(request.repository, url=_outside(request.repository.url))
+    return check_out(repository, str(directory), caller, request.run.verbose)
+
+
+def _settings_in(checkout: Path) -> Settings:
+    with chdir(checkout):
+        return load_settings(os.environ, str(checkout))
+
+
+def _with_present_settings(caller: Caller, checkout: Path) -> Caller:
+    """Return `caller` with the settings from before the update, which say where to report that it has broken them."""
+    try:
+        return replace(caller, settings=_settings_in(checkout))
+    except (OSError, AuthorError):
+        return caller
+
+
+def _own_names(fqdn: str) -> list[str]:
+    """Return the names by which others may know this machine."""
+    forms = (form for name in (fqdn, socket.gethostname()) for form in (name, name.partition(".")[0]))
+    return [form for form in forms if form != "localhost"]
+
+
+def _directory(request: PullRequest, fqdn: str) -> Path:
+    if request.directory is None:
+        return Path(load_settings(os.environ, str(Path.cwd())).home, "pull", fqdn).expanduser().resolve()
+    directory = Path(os.path.expandvars(request.directory)).expanduser().resolve()
+    if directory.exists() and not directory.is_dir():
+        raise OptionsError.of("pull-directory", f"{directory} is not a directory", help="choose another with -d")
+    if request.purge and any(place.resolve().is_relative_to(directory) for place in (Path.home(), Path.cwd())):
+        message = f"--purge would delete {directory}, which holds your home or the current directory"
+        raise OptionsError.of("pull-directory", message, help="give the checkout a directory of its own with -d")
+    return directory
+
+
+@contextmanager
+def _locked(directory: Path) -> Generator[Path]:
+    """Keep this user's other pulls out of `directory`. The lock lies outside it, since it may be purged."""
+    name = hashlib.sha256(os.fsencode(directory)).hexdigest()[:16]
+    path = Path(state_directory(os.environ), "pull", f"{name}.lock")
+    try:
+        for folder in (path.parent.parent, path.parent):
+            folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        file = path.open("a")
+    except OSError as error:
+        hint = "set XDG_STATE_HOME to a directory that you can write to"
+        raise AuthorError.of("pull-lock", f"cannot create the lock {path}: {error.strerror}", help=hint) from error
+    with file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            message = f"another pull is still working in {directory}"
+            raise AuthorError.of(
+                "pull-running", message, help="nothing was done; try again when it has ended"
+            ) from None
+        yield path
+
+
+def _request_in(directory: Path, run: RunRequest, fqdn: str) -> RunRequest:
+    """Return `run` as it must read inside the checkout: on this machine only, and with the caller's files."""
+    return replace(
+        run,
+        playbooks=_playbooks(directory, run.playbooks, fqdn),
+        connection=run.connection or "local",
+        limit=run.limit or HostNames(",".join(dict.fromkeys(["localhost", *_own_names(fqdn), "127.0.0.1"]))),
+        extra_vars=[f"@{_outside(text[1:])}" if text.startswith("@") else text for text in run.extra_vars],
+        vault_id=[
+            label + at + _outside(source) for label, at, source in (text.rpartition("@") for text in run.vault_id)
+        ],
+        vault_password_file=[_outside(path) for path in run.vault_password_file],
+        module_path=[_outside(part) for path in run.module_path for part in path.split(os.pathsep)],
+        private_key=run.private_key and _outside(run.private_key),
+        connection_password_file=run.connection_password_file and _outside(run.connection_password_file),
+        become_password_file=run.become_password_file and _outside(run.become_password_file),
+    )
+
+
+def _outside(name: str) -> str:
+    """Return the absolute path of the file `name` if it exists here. Otherwise it is left to the checkout."""
+    return str(Path(name).absolute()) if name and os.path.exists(name) else name  # noqa: PTH110  # never raises
+
+
+def _playbooks(directory: Path, named: Sequence[str], fqdn: str) -> Sequence[str]:
+    """Return the `named` playbooks, or else the checkout's playbook for this machine. Raises OptionsError."""
+    if named:
+        for name in named:
+            if not (directory / name).is_file():
+                raise OptionsError.of("pull-playbook", f"Could not find a playbook to run: {directory} has no {name}")
+        return named
+    candidates = list(dict.fromkeys(f"{name}.yml" for name in (fqdn, fqdn.partition(".")[0], "local")))
+    for name in candidates:
+        if (directory / name).is_file():
+            return [name]
+    message = f"Could not find a playbook to run: {directory} has no {' or '.join(candidates)}"
+    raise OptionsError.of("pull-playbook", message, help="add local.yml, or name the playbook on the command line")
+
+
+def _check_may_purge(request: PullRequest, directory: Path) -> None:
+    if not request.repository.clean:
+        check_remote_has_all(directory, request.repository.private_key and _outside(request.repository.private_key))
+
+
+def _purge(request: PullRequest, directory: Path, say: Callable[[str], None]) -> int:
+    """Delete the checkout, unless the run has left something in it. Return the exit code."""
+    try:
+        _check_may_purge(request, directory)
+    except OptionsError as error:
+        say(f"The checkout is kept: {error}. Move what the run wrote elsewhere, or add --clean.")
+        return 1
+    try:
+        shutil.rmtree(directory)
+    except OSError as error:
+        raise AuthorError.of("pull-purge", f"cannot remove {error.filename}: {error.strerror}") from error
+    return 0

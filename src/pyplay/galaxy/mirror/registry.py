@@ -1,0 +1,232 @@
+"""Download providers from a Terraform registry, verifying their checksums and signatures.
+
+The registry's URL is normally discovered from the host name in the provider's address.
+Source: Terraform's documentation, "Remote Service Discovery" and "Provider Registry Protocol".
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from typing import TYPE_CHECKING, Any
+from urllib.parse import quote
+
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.galaxy.errors import ContentError, NotFoundError
+from pyplay.galaxy.mirror.address import OPENTOFU_HOST, is_platform
+from pyplay.galaxy.mirror.provider_source import no_platform_error
+from pyplay.galaxy.mirror.signing import check_signature
+from pyplay.galaxy.network.cli_config import cli_config_paths, read_cli_config
+from pyplay.galaxy.network.urls import checked_url, display_url, resolve_link
+from pyplay.galaxy.versions import is_version
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from pathlib import Path
+
+    from pyplay.galaxy.mirror.address import ProviderAddress
+    from pyplay.galaxy.network.web import HttpWeb
+    from pyplay.galaxy.server import Progress
+
+_SERVICE = "providers.v1"
+_SUM = re.compile(r"([0-9a-fA-F]{64}) [ *](\S.*)", re.ASCII)
+_FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+~-]*", re.ASCII)
+_MAX_SUMS, _MAX_SIGNATURE = 4 << 20, 1 << 16
+_LINKS = ("shasums_url", "shasums_signature_url")
+_HELP = "report this to the registry's maintainer"
+
+
+@dataclass(frozen=True, slots=True)
+class _DownloadInfo:
+    """The registry's metadata for one archive. `keys` are public keys in ASCII armour."""
+
+    url: str
+    file: str
+    sha256: str
+    sums_url: str
+    signature_url: str
+    keys: tuple[str, ...]
+
+
+class Registry:
+    """The client for provider registries.
+
+    If `url` is given, that registry is used for all addresses. Otherwise the registry is found from the address's host
+    name. `services` holds the URLs that the user has configured for host names, and other hosts use service discovery.
+
+    If `unverified` is true, archives without signed checksums are accepted. So are those of OpenTofu's registry that
+    has no key for them, as OpenTofu accepts them, unless `needs_keys` is true. `on_warning` is then called.
+    """
+
+    def __init__(
+        self,
+        web: HttpWeb,
+        *,
+        url: str = "",
+        services: Mapping[str, str] | None = None,
+        unverified: bool = False,
+        needs_keys: bool = False,
+        on_warning: Callable[[str], object] = str,
+    ) -> None:
+        self._needs_keys, self._on_warning = needs_keys, on_warning
+        self._web, self._url, self._services, self._unverified = web, url, services or {}, unverified
+        self.shown = f"the registry {display_url(url)}" if url else "the registry named in its address"
+        self._base_url, self._platforms_by_version, self._sums = (
+            cache(self._discover),
+            cache(self._fetch_versions),
+            cache(self._fetch_verified_sums),
+        )
+
+    def versions(self, address: ProviderAddress) -> list[str]:
+        """Return the versions that the registry has. Raises NotFoundError if it has no such provider."""
+        return list(self._platforms_by_version(address))
+
+    def platforms(self, address: ProviderAddress, version: str) -> list[str]:
+        """Return the platforms of a version."""
+        return self._platforms_by_version(address)[version]
+
+    def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
+        """Write an archive to `target`, verified against the registry's checksum and the signed checksum list."""
+        name = f"{address} {version} {platform}"
+        if platform not in self.platforms(address, version):
+            raise no_platform_error(
+                address, version, platform, self.platforms(address, version), self._display_name(address)
+            )
+        download = self._fetch_download_info(address, version, platform)
+        is_keyless = address.hostname == OPENTOFU_HOST and not download.keys and not self._needs_keys
+        expected = self._expected_sha256(download, name, is_keyless=is_keyless and bool(download.sums_url))
+        actual = self._web.download(download.url, target, progress=progress)
+        if expected and actual != expected:
+            target.unlink(missing_ok=True)
+            message = f"{name} has the SHA-256 {actual}, but {self._display_name(address)} says {expected}"
+            raise ContentError.of("wrong-hash", message, help="do not use this archive; " + _HELP)
+
+    def _display_name(self, address: ProviderAddress) -> str:
+        return display_url(self._url) if self._url else address.hostname
+
+    def _discover(self, host: str) -> str:
+        """Return the base URL of the provider API for `host`."""
+        if not self._url and host in self._services:
+            return self._services[host]
+        document_url = resolve_link(self._url or f"https://{host}/", "/.well-known/terraform.json")
+        try:
+            document, document_url = self._web.json(checked_url(document_url, https_only=True))
+        except NotFoundError as error:
+            message = f"{host} is not a provider registry: {error}"
+            raise NotFoundError.of("no-registry", message, help="specify another source for this provider") from error
+        link: Any = document.get(_SERVICE) if is_map(document) else None
+        if not isinstance(link, str) or not link:
+            message = f"{host} is not a provider registry: {display_url(document_url)} has no `{_SERVICE}`"
+            raise NotFoundError.of("no-registry", message, help="specify another source for this provider")
+        base = checked_url(resolve_link(document_url, link), https_only=True)
+        return base if base.endswith("/") else base + "/"
+
+    def _fetch_versions(self, address: ProviderAddress) -> dict[str, list[str]]:
+        """Return the platforms of each version."""
+        url = resolve_link(self._base_url(address.hostname), f"{address.namespace}/{address.type}/versions")
+        try:
+            document, document_url = self._web.json(url)
+        except NotFoundError as error:
+            message = f"the registry {self._display_name(address)} does not have {address}"
+            raise NotFoundError.of("not-found", message, help="check the address") from error
+        versions: Any = document.get("versions") if is_map(document) else None
+        if not is_list(versions):
+            raise _registry_error(document_url, "has no `versions` list")
+        by_version: dict[str, list[str]] = {}
+        for entry in versions:
+            version = entry.get("version") if is_map(entry) else None
+            if not isinstance(version, str):
+                raise _registry_error(document_url, "lists a version without `version`")
+            if is_version(version):
+                by_version[version] = _platforms(entry.get("platforms"), document_url)
+        return by_version
+
+    def _fetch_download_info(self, address: ProviderAddress, version: str, platform: str) -> _DownloadInfo:
+        system, _, machine = platform.partition("_")
+        path = f"{address.namespace}/{address.type}/{quote(version, safe='+')}/download/{system}/{machine}"
+        try:
+            document, document_url = self._web.json(resolve_link(self._base_url(address.hostname), path))
+        except NotFoundError as error:
+            message = f"the registry lists {address} {version} for {platform}, but does not have it"
+            raise ContentError.of("bad-registry", message, help=_HELP) from error
+        table = document if is_map(document) else {}
+        url, file, sha256 = (_text(table, key) for key in ("download_url", "filename", "shasum"))
+        if not url or not _FILE.fullmatch(file):
+            raise _registry_error(document_url, "is missing `download_url` or a plain `filename`")
+        keys: Any = table.get("signing_keys")
+        listed: Any = keys.get("gpg_public_keys") if is_map(keys) else None
+        armours = (
+            tuple(_text(key_info, "ascii_armor") for key_info in listed if is_map(key_info)) if is_list(listed) else ()
+        )
+        links = [resolve_link(document_url, _text(table, key)) if _text(table, key) else "" for key in _LINKS]
+        return _DownloadInfo(
+            resolve_link(document_url, url), file, sha256.lower(), links[0], links[1], tuple(filter(None, armours))
+        )
+
+    def _expected_sha256(self, download: _DownloadInfo, name: str, *, is_keyless: bool) -> str:
+        """Return the SHA-256 that the archive must have. Return "" if it is unknown and `unverified` is set."""
+        if is_keyless:
+            self._on_warning(f"the registry has no key for {name}, so its checksum is verified, but no signature")
+        elif not download.sums_url or not download.signature_url or not download.keys:
+            if not self._unverified:
+                raise ContentError.of(
+                    "unverified", f"the registry has no signed checksums for {name}",
+                    help="set `unverified: true` on this source to trust it anyway",
+                )  # fmt: skip
+            return download.sha256
+        sums = self._sums(download.sums_url, download.signature_url, download.keys)
+        listed = sums.get(download.file, "")
+        if not listed:
+            raise ContentError.of(
+                "wrong-hash",
+                f"the signed checksums of {name} do not list {download.file}",
+                help="do not use it; " + _HELP,
+            )
+        if download.sha256 and download.sha256 != listed:
+            message = (
+                f"the registry says that {name} has the SHA-256 {download.sha256[:64]}, "
+                f"but the signed list says {listed}"
+            )
+            raise ContentError.of("wrong-hash", message, help="do not use it; " + _HELP)
+        return listed
+
+    def _fetch_verified_sums(self, sums_url: str, signature_url: str, keys: tuple[str, ...]) -> dict[str, str]:
+        sums = self._web.content(sums_url, _MAX_SUMS)
+        if keys:
+            check_signature(sums, self._web.content(signature_url, _MAX_SIGNATURE), keys, display_url(sums_url))
+        matches = map(_SUM.fullmatch, sums.decode("utf-8", errors="replace").splitlines())
+        return {match[2]: match[1].lower() for match in matches if match is not None}
+
+
+def _platforms(value: Any, document_url: str) -> list[str]:
+    if value is None:
+        return []
+    if not is_list(value):
+        raise _registry_error(document_url, "has `platforms` that are not a list")
+    names = [f"{_text(item, 'os')}_{_text(item, 'arch')}" for item in value if is_map(item)]
+    return [name for name in names if is_platform(name)]
+
+
+def _text(table: Mapping[Any, Any], key: str) -> str:
+    value = table.get(key)
+    return value if isinstance(value, str) else ""
+
+
+def _registry_error(document_url: str, problem: str) -> ContentError:
+    return ContentError.of("bad-registry", f"{display_url(document_url)} {problem}", help=_HELP)
+
+
+def read_services(environ: Mapping[str, str]) -> dict[str, str]:
+    """Return the configured registry URLs by host name. They are used instead of service discovery.
+
+    They come from the `host` blocks of the CLI configuration of Terraform or OpenTofu. Raises ContentError.
+    """
+    services: dict[str, str] = {}
+    for block in (block for path in cli_config_paths(environ) for block in read_cli_config(path).blocks):
+        block_services: Any = block.values.get("services") if block.type == "host" and len(block.labels) == 1 else None
+        url: Any = block_services.get(_SERVICE) if is_map(block_services) else None
+        if isinstance(url, str) and url:
+            normalized = checked_url(url, https_only=True)
+            services[block.labels[0].lower()] = normalized if normalized.endswith("/") else normalized + "/"
+    return services

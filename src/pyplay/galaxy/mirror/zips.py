@@ -1,0 +1,69 @@
+"""A directory of zips as a provider source."""
+
+from __future__ import annotations
+
+import shutil
+from functools import cache
+from typing import TYPE_CHECKING
+
+from pyplay.galaxy.errors import ContentError, NotFoundError
+from pyplay.galaxy.mirror.address import read_archive_name
+from pyplay.galaxy.mirror.provider_source import no_platform_error
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from pyplay.galaxy.mirror.address import ProviderAddress
+    from pyplay.galaxy.server import Progress
+
+
+class ZipDirectory:
+    """The provider archives directly in `root`, or in `HOSTNAME/NAMESPACE/TYPE/` below it.
+
+    They have no checksums to verify, and are trusted as they are.
+    """
+
+    def __init__(self, root: Path) -> None:
+        self.root, self.shown = root, str(root)
+        self._archives_of = cache(self._scan)
+
+    def versions(self, address: ProviderAddress) -> list[str]:
+        """Return the versions that have archives. Raises NotFoundError if there is none."""
+        versions = list(self._archives_of(address))
+        if not versions:
+            message = f"no zip of {address} was found in {self.root} or {self.root / str(address)}"
+            raise NotFoundError.of(
+                "no-archives", message, help="name the files terraform-provider-TYPE_VERSION_OS_ARCH.zip"
+            )
+        return versions
+
+    def platforms(self, address: ProviderAddress, version: str) -> list[str]:
+        """Return the platforms of a version."""
+        return sorted(self._archives_of(address)[version])
+
+    def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
+        """Copy an archive to `target`."""
+        path = self._archives_of(address)[version].get(platform)
+        if path is None:
+            raise no_platform_error(address, version, platform, self.platforms(address, version), self.shown)
+        try:
+            size = path.stat().st_size
+            shutil.copyfile(path, target)
+        except OSError as error:
+            message = f"{path} cannot be copied to {target}: {error.strerror}"
+            raise ContentError.of("unreadable", message, help="check its permissions and the free space") from error
+        progress(size, size)
+
+    def _scan(self, address: ProviderAddress) -> dict[str, dict[str, Path]]:
+        """Return a provider's archives by version and platform.
+
+        If the provider has its own subdirectory, only that is searched. Otherwise `root` is searched.
+        """
+        provider_directory = self.root / str(address)
+        archives: dict[str, dict[str, Path]] = {}
+        for path in (provider_directory if provider_directory.is_dir() else self.root).glob(
+            f"terraform-provider-{address.type}_*.zip"
+        ):
+            if name := read_archive_name(path.name):
+                archives.setdefault(name.version, {})[name.platform] = path
+        return archives

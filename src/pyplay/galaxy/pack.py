@@ -1,0 +1,172 @@
+"""Pack collections and roles into reproducible archives: the same files always produce the same bytes.
+
+Source: the Ansible documentation, "Collection Galaxy metadata structure" (`build_ignore`); observed with
+`ansible-galaxy collection build`.
+"""
+
+from __future__ import annotations
+
+import fnmatch
+import gzip
+import hashlib
+import io
+import json
+import os
+import tarfile
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.yaml import load_file
+from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, list_files, read_collection, sha256_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+_IGNORED = ("*.pyc", "*.retry", "tests/output", ".pyplay-*", "galaxy.yaml")
+_IGNORED_ANYWHERE = frozenset({".git", ".svn", ".hg", ".bzr", "CVS", ".tox", "__pycache__"})
+_LIST_KEYS = ("authors", "tags", "license")
+_TEXT_KEYS = ("description", "license_file", "repository", "documentation", "homepage", "issues")
+
+
+def pack_collection(directory: Path, output: Path, *, force: bool = False, directives: bool = True) -> Path:
+    """Write the archive of the collection in `directory` into the directory `output`; return the archive's path.
+
+    If `directives` is false, `manifest` in `galaxy.yml` is ignored.
+    """
+    info = read_collection(directory)
+    target = output / f"{info.name.replace('.', '-')}-{info.version}.tar.gz"
+    if target.exists() and not force:
+        raise ContentError.of("file-exists", f"{target} already exists", help="use --force to replace it")
+    files = _entries(directory, _ignore_test(directory, info, directives=directives))
+    listing = _encode_json({"files": [{"name": ".", **_DIRECTORY_ENTRY}, *files], "format": 1})
+    manifest = _encode_json(_manifest(directory, info, listing))
+    output.mkdir(parents=True, exist_ok=True)
+    temporary = target.with_name(f".{target.name}.{os.getpid()}")
+    try:
+        with temporary.open("wb") as raw, gzip.GzipFile("", "wb", fileobj=raw, mtime=0) as stream:
+            _write_tar(stream, directory, files, {MANIFEST: manifest, FILES: listing})
+        temporary.replace(target)
+    finally:
+        temporary.unlink(missing_ok=True)
+    return target
+
+
+def pack_role(directory: Path, target: Path) -> Path:
+    """Pack the role in `directory` into the archive `target`, below a top-level directory `role/`. Return `target`."""
+    with (
+        target.open("wb") as raw,
+        gzip.GzipFile("", "wb", fileobj=raw, mtime=0) as stream,
+        tarfile.open(fileobj=stream, mode="w", format=tarfile.PAX_FORMAT) as tar,
+    ):
+        for name in list_files(directory):
+            _add_file(tar, directory / name, f"role/{name}")
+    return target
+
+
+def _add_file(tar: tarfile.TarFile, path: Path, name: str) -> None:
+    if path.is_symlink():
+        # Store the link's target unchanged, so that the unpacked link has the same `tree_hash`.
+        tar.addfile(_member(name, kind=tarfile.SYMTYPE, link=os.readlink(path)))  # noqa: PTH115
+        return
+    mode = 0o755 if path.stat().st_mode & 0o111 else 0o644
+    with path.open("rb") as source:
+        tar.addfile(_member(name, path.stat().st_size, mode=mode), source)
+
+
+_DIRECTORY_ENTRY: dict[str, Any] = {"ftype": "dir", "chksum_type": None, "chksum_sha256": None, "format": 1}
+
+
+def _write_tar(stream: Any, directory: Path, files: list[dict[str, Any]], generated_files: dict[str, bytes]) -> None:
+    with tarfile.open(fileobj=stream, mode="w", format=tarfile.PAX_FORMAT) as tar:
+        for name, data in generated_files.items():
+            tar.addfile(_member(name, len(data)), io.BytesIO(data))
+        for entry in files:
+            path = directory / str(entry["name"])
+            if path.is_symlink() and path.is_dir():
+                link = os.path.relpath(path.resolve(), path.parent.resolve())
+                tar.addfile(_member(entry["name"], kind=tarfile.SYMTYPE, link=link))
+            elif entry["ftype"] == "dir":
+                tar.addfile(_member(entry["name"], mode=0o755, kind=tarfile.DIRTYPE))
+            else:
+                _add_file(tar, path.resolve(), entry["name"])
+
+
+def _member(
+    name: str, size: int = 0, *, mode: int = 0o644, kind: bytes = tarfile.REGTYPE, link: str = ""
+) -> tarfile.TarInfo:
+    member = tarfile.TarInfo(name)  # the constructor accepts only the name
+    member.size, member.mode, member.type, member.linkname = size, mode, kind, link
+    return member
+
+
+def _ignore_test(directory: Path, info: CollectionInfo, *, directives: bool) -> Callable[[str], bool]:
+    """Return a test of whether a relative path is left out of the archive."""
+    path = directory / GALAXY
+    data: Any = load_file(path) if path.is_file() else None
+    if directives and is_map(data) and "manifest" in data:
+        from pyplay.galaxy.manifest import selected_paths  # noqa: PLC0415  # few collections need distlib
+
+        selected = selected_paths(directory, data) - {MANIFEST, FILES}
+        return lambda name: name not in selected
+    patterns: Any = (data.get("build_ignore") if is_map(data) else None) or []
+    ignored = [*_IGNORED, *map(str, patterns), GALAXY, MANIFEST, FILES, f"{info.name.replace('.', '-')}-*.tar.gz"]
+    return lambda name: _is_ignored(name, ignored)
+
+
+def _entries(directory: Path, is_ignored: Callable[[str], bool]) -> list[dict[str, Any]]:
+    entries: list[dict[str, Any]] = []
+    for parent, directories, files in os.walk(directory):
+        relative = Path(parent).relative_to(directory)
+        directories[:] = sorted(name for name in directories if not is_ignored((relative / name).as_posix()))
+        for name in directories:
+            _check_inside(Path(parent, name), directory)
+            entries.append({"name": (relative / name).as_posix(), **_DIRECTORY_ENTRY})
+        for name in sorted(files):
+            path = Path(parent, name)
+            if is_ignored((relative / name).as_posix()):
+                continue
+            _check_inside(path, directory)
+            entries.append(
+                {"name": (relative / name).as_posix(), "ftype": "file", "chksum_type": "sha256",
+                 "chksum_sha256": sha256_of(path), "format": 1}
+            )  # fmt: skip
+    return sorted(entries, key=lambda entry: entry["name"])
+
+
+def _check_inside(path: Path, directory: Path) -> None:
+    if path.is_symlink() and not (path.exists() and path.resolve().is_relative_to(directory.resolve())):
+        message = f"{path.relative_to(directory)} is a link whose target is missing or outside the collection"
+        raise ContentError.of("bad-collection", message, help="replace it with a copy, or add it to build_ignore")
+
+
+def _is_ignored(name: str, patterns: list[str]) -> bool:
+    last = name.rpartition("/")[2]
+    return last in _IGNORED_ANYWHERE or any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
+
+
+def _manifest(directory: Path, info: CollectionInfo, listing: bytes) -> dict[str, Any]:
+    data: Any = {}
+    if (directory / GALAXY).is_file():
+        data = load_file(directory / GALAXY)
+    elif (directory / MANIFEST).is_file():
+        data = json.loads((directory / MANIFEST).read_bytes())["collection_info"]
+    namespace, name = info.name.split(".")
+    metadata: dict[str, Any] = {"namespace": namespace, "name": name, "version": info.version}
+    metadata |= {key: _as_list(data.get(key)) for key in _LIST_KEYS}
+    metadata |= {key: data.get(key) and str(data[key]) for key in _TEXT_KEYS}
+    metadata |= {"readme": str(data.get("readme") or "README.md"), "dependencies": info.dependencies}
+    sha256 = hashlib.sha256(listing).hexdigest()
+    file = {"name": FILES, "ftype": "file", "chksum_type": "sha256", "chksum_sha256": sha256, "format": 1}
+    return {"collection_info": metadata, "file_manifest_file": file, "format": 1}
+
+
+def _as_list(value: Any) -> list[str]:
+    if value is None:
+        return []
+    return [str(value)] if isinstance(value, str) else [str(item) for item in value]
+
+
+def _encode_json(data: Any) -> bytes:
+    return json.dumps(data, indent=1).encode() + b"\n"

@@ -1,0 +1,1 @@
+"""Find installed collections, and the plugins in them. `pyplay.galaxy` installs them."""

@@ -1,0 +1,119 @@
+"""Addresses: names for tasks that are the same in every run and survive most edits of a playbook.
+
+Plans and the ledger (the database of applied resources) use addresses to recognize a task in a later run. The parser
+assigns them. An address is a path of steps, and never contains line numbers:
+
+    site.yml > Web servers > role:nginx > tasks/setup.yml > Install packages
+
+- Each step is a playbook, play, role, file or task.
+- The step of a task with an `id` is `id:ID`. Other tasks use their unrendered name, or `(module)` if they have no name.
+- If a role, import or include has arguments, its step ends with their digest, as in `role:nginx@1f3a…`.
+- If two siblings have the same step, the second gets the suffix `#2`, the third `#3`, and so on.
+- A loop item appends `[key]` to its task's address.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
+
+if TYPE_CHECKING:
+    from collections.abc import Container
+
+SEPARATOR = " > "
+_INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
+
+
+class AddressScope:
+    """Assigns unique addresses to the direct children of `address`, such as the tasks of one file."""
+
+    __slots__ = ("_counts", "_prefix")
+
+    def __init__(self, address: str = "") -> None:
+        self._prefix = address and address + SEPARATOR
+        self._counts: dict[str, int] = {}
+
+    def __contains__(self, step: str) -> bool:
+        return step in self._counts
+
+    def add(self, step: str, *arguments: Any) -> str:
+        """Return the address of the next child with this `step` and these `arguments`."""
+        if any(arguments):
+            step = f"{step}@{_digest(list(arguments), {})}"
+        count = self._counts[step] = self._counts.get(step, 0) + 1
+        if ">" in step or "#" in step or step.endswith(("]", "'", '"')) or not step.isprintable():
+            # Quote a step that could be mistaken for several steps, a `#2` suffix, a loop key or a quoted step.
+            step = repr(str(step))
+        return self._prefix + step if count == 1 else f"{self._prefix}{step}#{count}"
+
+    def enter(self, step: str, *arguments: Any) -> AddressScope:
+        """Return the scope of the next child with this `step` and these `arguments`."""
+        return AddressScope(self.add(step, *arguments))
+
+
+def file_step(path: str, directory: str) -> str:
+    """Return the step of the file at `path`, relative to the `directory` of its role or playbook."""
+    inside = path.removeprefix(directory + os.sep)
+    return os.path.relpath(path, directory) if inside.startswith(os.sep) else inside
+
+
+def key_field(item: Container[Any]) -> str:
+    """Return the name of the field that holds the key of the mapping `item`, if it has one."""
+    return next((name for name in ("name", "key") if name in item), "item")
+
+
+def loop_key(label: Any, directory: str = "") -> str:
+    """Return the `[key]` suffix of a loop item's address.
+
+    `label` is the item's `loop_control.label`, or the item itself if there is no label. A string or number is its own
+    key. For a mapping, the key is the value of `name`, `key` or `item`. Any other item gets `[]`. If the key is a path
+    inside `directory`, it is made relative.
+
+    The key is never a digest of the item. Items may contain time stamps, which change between runs. They may also
+    contain secrets, which could be guessed from a digest.
+    """
+    if is_map(label):
+        label = label.get(key_field(label))
+    key = str(label) if isinstance(label, str | int | float) else ""
+    if directory:
+        key = key.removeprefix(directory + os.sep)
+    return f"[{key}]" if key.isprintable() and "]" not in key else "[]"
+
+
+def _digest(value: Any, cache: dict[int, str]) -> str:
+    """Return a digest of `value` as 12 hex digits. The order of a mapping's keys does not affect it.
+
+    `cache` holds digests by object id, so that a value is hashed only once even if YAML aliases repeat it.
+    """
+    from hashlib import blake2s  # noqa: PLC0415  # the import takes 3 ms and is often not needed
+
+    if id(value) not in cache:
+        cache[id(value)] = ""  # stops the recursion if the value contains itself
+        text = _canonical(value, cache).encode("utf-8", "surrogatepass")
+        cache[id(value)] = blake2s(text, digest_size=6).hexdigest()
+    return cache[id(value)]
+
+
+def _canonical(value: Any, cache: dict[int, str]) -> str:
+    if isinstance(value, (VaultText, Secret, *SECRET_SCALARS)):
+        # Changing a password must not change the address, and a password could be guessed from its digest.
+        return "secret"
+    if is_map(value):
+        return "map " + " ".join(sorted(f"{key}:{_digest(member, cache)}" for key, member in value.items()))
+    if is_list(value):
+        return "list " + " ".join(_digest(member, cache) for member in value)
+    if isinstance(value, set):
+        return "set " + " ".join(sorted(map(str, cast("set[Any]", value))))
+    return f"{'text' if isinstance(value, str) else 'value'} {value}"
+
+
+def stable_address(address: str) -> str:
+    """Return a task's `address` without the loop keys of its includes: `a > inc[x] > b` becomes `a > inc > b`.
+
+    These keys can differ between plan and apply, because they depend on unknown values and on other hosts.
+    """
+    return _INCLUDE_ITEM_KEY.sub("", address)

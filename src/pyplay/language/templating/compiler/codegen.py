@@ -1,0 +1,214 @@
+"""Jinja's compiler, changed to return native values and to render templates inside string constants.
+
+A template that is a single expression returns its value, not a string. Constant expressions are not evaluated at
+compile time, because a filter that makes a random password would then always return the same one.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, cast
+
+import jinja2
+from jinja2 import nodes
+from jinja2.compiler import CodeGenerator, DependencyFinderVisitor, Frame, has_safe_repr
+from jinja2.nodes import EvalContext
+from jinja2.parser import Parser
+
+from pyplay.language.templating.syntax import has_template
+from pyplay.language.templating.values import concat
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+LOOKUP_FUNCTIONS = frozenset({"lookup", "query", "q"})
+_LOADERS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
+EMBEDDED = "__render_constant__"
+"""The name of the global function that renders a template inside a string constant. See `embed`."""
+SELF = "<self>"
+"""The name of the variable that holds the value of `self` in the conditions of a task's `lifecycle` keyword.
+
+Everywhere else this variable is unset, and `self` refers to the template, as usual in Jinja.
+"""
+
+
+class NativeCodeGenerator(CodeGenerator):
+    """Generates code that returns native values."""
+
+    _is_simple = False
+    """Whether the template has no `{% %}` statements. Then it assigns nothing, so each name is looked up only once."""
+
+    def visit_Template(self, node: nodes.Template, frame: Frame | None = None) -> None:  # noqa: N802  # Jinja's name
+        """Generate the Python module for a template.
+
+        Most of the time goes into compiling that module. So a template without `{% %}` statements gets a shorter
+        module, without Jinja's usual imports. `ScopedTemplate` provides the imported names instead.
+        """
+        root = Frame(EvalContext(self.environment, self.name))
+        if not _has_only_output(node) or self.environment.extensions or not self._declare_functions(node):
+            super().visit_Template(node, frame)
+            return
+        root.symbols.analyze_node(node)
+        if "self" in root.symbols.refs:
+            super().visit_Template(node, frame)
+            return
+        self._is_simple = root.toplevel = root.rootlevel = True
+        self.writeline("def root(context):")
+        self.indent()
+        if root.symbols.loads:
+            self.writeline("resolve = context.resolve_or_undefined")
+        self.enter_frame(root)
+        for kind, names in (("filters", self.filters), ("tests", self.tests)):
+            for name, identifier in names.items():
+                self.writeline(f"{identifier} = environment.{kind}[{name!r}]")
+        for part in node.body:
+            self.visit(part, root)
+        self.outdent()
+        if self.name is not None:  # a file, whose line numbers appear in errors
+            self.writeline(f"name = {self.name!r}")
+            lines = "&".join(f"{template_line}={line}" for template_line, line in self.debug_info)
+            self.writeline(f"debug_info = {lines!r}")
+
+    def visit_Name(self, node: nodes.Name, frame: Frame) -> None:  # noqa: N802  # Jinja's name
+        """Write a variable's name. In a template without statements, its value was already looked up at the start."""
+        if self._is_simple:
+            self.write(frame.symbols.ref(node.name))
+        elif node.name == "self" and node.ctx == "load":
+            self.write(f"context.get({SELF!r}, {frame.symbols.ref(node.name)})")
+        else:
+            super().visit_Name(node, frame)
+
+    def _declare_functions(self, node: nodes.Template) -> bool:
+        """Give each of a template's filters and tests a Python identifier.
+
+        Return False if any of them does not exist.
+        """
+        environment, finder = cast("Any", self.environment), DependencyFinderVisitor()
+        for part in node.body:
+            finder.visit(part)
+        for names, table in ((finder.filters, environment.filters), (finder.tests, environment.tests)):
+            if not all(name in table for name in names):
+                return False
+        self.filters.update((name, self.temporary_identifier()) for name in sorted(finder.filters))
+        self.tests.update((name, self.temporary_identifier()) for name in sorted(finder.tests))
+        return True
+
+    @staticmethod
+    def _default_finalize(value: Any) -> Any:
+        return value
+
+    def _output_const_repr(self, group: Iterable[Any]) -> str:
+        return repr(concat(group))
+
+    def _output_child_to_const(self, node: nodes.Expr, frame: Frame, finalize: Any) -> Any:
+        del finalize
+        if not isinstance(node, (nodes.TemplateData, nodes.Const)):
+            raise nodes.Impossible
+        const = node.as_const(frame.eval_ctx)
+        if not has_safe_repr(const):
+            raise nodes.Impossible
+        return const
+
+    def _output_child_pre(self, node: nodes.Expr, frame: Frame, finalize: Any) -> None:  # noqa: ARG002  # Jinja's
+        """Write the code before an output value. In template files, this opens a call of `require_defined`."""
+        if getattr(self.environment, "checks_output", False):
+            self.write("environment.require_defined(")
+
+    def _output_child_post(self, node: nodes.Expr, frame: Frame, finalize: Any) -> None:  # noqa: ARG002  # Jinja's
+        """Close the call that `_output_child_pre` opened."""
+        if getattr(self.environment, "checks_output", False):
+            self.write(")")
+
+    def visit_Getitem(self, node: nodes.Getitem, frame: Frame) -> None:  # noqa: N802  # Jinja's name
+        """Write a subscript. A slice calls `environment.getslice`, so that a slice of a secret is masked, too."""
+        if not isinstance(node.arg, nodes.Slice):
+            super().visit_Getitem(node, frame)
+            return
+        self.write("environment.getslice(")
+        self.visit(node.node, frame)
+        for bound in (node.arg.start, node.arg.stop, node.arg.step):
+            self.write(", ")
+            if bound is None:
+                self.write("None")
+            else:
+                self.visit(bound, frame)
+        self.write(")")
+
+    def visit_CondExpr(self, node: nodes.CondExpr, frame: Frame) -> None:  # noqa: N802  # Jinja's name
+        """Write `a if b else c`. A missing `else` gives `MissingElse`, our version of Jinja's lenient undefined."""
+        frame = frame.soft()
+        self.write("(")
+        self.visit(node.expr1, frame)
+        self.write(" if ")
+        self.visit(node.test, frame)
+        self.write(" else ")
+        if node.expr2 is not None:
+            self.visit(node.expr2, frame)
+        else:
+            self.write("environment.missing_else()")
+        self.write(")")
+
+
+def _has_only_output(node: nodes.Template) -> bool:
+    """Whether a template consists only of text and `{{ }}` expressions, without statements."""
+    return bool(node.body) and all(isinstance(part, nodes.Output) and part.nodes for part in node.body)
+
+
+def may_load(tree: nodes.Template) -> bool:
+    """Whether a template contains `include`, `import` or `extends`."""
+    return not _has_only_output(tree) and next(tree.find_all(_LOADERS), None) is not None
+
+
+def embed(tree: nodes.Template, text: str, *, everywhere: bool) -> nodes.Template:
+    """Rewrite `tree`, parsed from `text`, so that string constants that contain templates are rendered.
+
+    An example is `lookup('file', '{{ dir }}/motd')`. As in ansible-core, this normally applies only to the arguments of
+    lookups. In conditions it applies to all constants, so callers pass `everywhere=True` for them.
+    """
+    if not everywhere and "lookup" not in text and "q" not in text:  # "q" also matches "query"
+        return tree
+    if "{{" not in text and "{%" not in text and "\\" not in text:  # `{` may be written as an escape
+        return tree
+    roots: Iterable[nodes.Node] = [tree] if everywhere else _lookup_calls(tree)
+    for root in roots:
+        _replace_constants(root)
+    return tree
+
+
+def _lookup_calls(tree: nodes.Node) -> list[nodes.Node]:
+    return [
+        call
+        for call in tree.find_all(nodes.Call)
+        if isinstance(call.node, nodes.Name) and call.node.name in LOOKUP_FUNCTIONS
+    ]
+
+
+def _replace_constants(node: nodes.Node) -> None:
+    for name, value in list(node.iter_fields()):
+        if isinstance(value, list):
+            children = cast("list[Any]", value)
+            children[:] = [_replace_node(child) if isinstance(child, nodes.Node) else child for child in children]
+        elif isinstance(value, nodes.Node):
+            setattr(node, name, _replace_node(value))
+
+
+def _replace_node(node: nodes.Node) -> nodes.Node:
+    if isinstance(node, nodes.Const) and isinstance(node.value, str) and has_template(node.value):
+        line = node.lineno
+        function = nodes.Name(EMBEDDED, "load", lineno=line)
+        return nodes.Call(function, [node], [], None, None, lineno=line)
+    if isinstance(node, nodes.Call) and isinstance(node.node, nodes.Name) and node.node.name == EMBEDDED:
+        return node
+    _replace_constants(node)
+    return node
+
+
+def parse_expression(environment: jinja2.Environment, text: str) -> nodes.Template:
+    """Return the tree of a template that consists only of the expression `text`. Raises jinja2.TemplateSyntaxError."""
+    parser = Parser(environment, text, state="variable")
+    expression = parser.parse_expression()
+    if not parser.stream.eos:
+        token = parser.stream.current
+        raise jinja2.TemplateSyntaxError(f"'{token.value}' after the end of the expression", token.lineno)
+    tree = nodes.Template([nodes.Output([expression], lineno=1)], lineno=1)
+    tree.set_environment(environment)
+    return tree

@@ -1,0 +1,460 @@
+"""The template environment, which compiles and caches templates and holds the filters, tests and lookups.
+
+Each process has one `TemplateEnvironment`, shared by all its templars. It owns a `JinjaEnvironment`, our subclass of
+Jinja's sandbox, whose methods the compiled templates call.
+"""
+
+from __future__ import annotations
+
+import codecs
+import datetime as dt
+import re
+from functools import partial
+from types import MappingProxyType
+from typing import TYPE_CHECKING, Any, cast
+
+import jinja2
+from jinja2.runtime import Macro
+from jinja2.sandbox import SandboxedEnvironment, safe_range
+from jinja2.utils import Namespace, missing
+
+from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.deprecated import deprecated
+from pyplay.base.source import inputs
+from pyplay.base.source.decoding import BOM
+from pyplay.base.source.inputs import stat
+from pyplay.base.source.text import origin_of
+from pyplay.language.templating import functions
+from pyplay.language.templating.compiler.calls import CallTable
+from pyplay.language.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
+from pyplay.language.templating.compiler.lexer import TemplateLexer
+from pyplay.language.templating.compiler.members import is_hidden
+from pyplay.language.templating.context import ScopeContext, ScopedTemplate, globals_of
+from pyplay.language.templating.effects import pure
+from pyplay.language.templating.lazy import RAW_MAP, LazyMap
+from pyplay.language.templating.marks import is_lazy
+from pyplay.language.templating.memo import Memo, note_impure
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.read_hook import Reader, read_plainly
+from pyplay.language.templating.rendering import RenderState
+from pyplay.language.templating.result_size import check_repetition
+from pyplay.language.templating.secrets import SecretTexts
+from pyplay.language.templating.text_files import decode_template, warn_of_bom
+from pyplay.language.templating.undefined import MissingElse, Undefined
+from pyplay.language.templating.values import concat, finish
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+    from jinja2 import nodes
+    from jinja2.lexer import Lexer
+
+    from pyplay.language.templating.compiler.calls import ShortNameFinder
+    from pyplay.language.templating.rendering import Renderer
+
+MAX_COMPILED = 20_000
+MAX_TEMPLATES = 500
+"""The sizes at which the caches of compiled strings and of template files are cleared. Projects rarely reach them."""
+
+ENGINE_FILTERS = {"ansible._protomatter.finalize": pure(finish)}
+"""Filters implemented by the engine. `finalize` returns a value as a variable would store it."""
+
+_DICT_ATTRIBUTES = frozenset(dir({}))
+_JINJA_OPTIONS = ("_loop_vars", "_block_vars")  # Jinja adds these to the keyword arguments of a call
+_VARIABLE_PATH = re.compile(r"\{\{\s*([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)\s*\}\}\n?", re.ASCII)
+_JINJA_KEYWORDS = frozenset(
+    {"true", "false", "none", "True", "False", "None", "not", "and", "or", "in", "is", "if", "else"}
+)
+
+
+class JinjaEnvironment(SandboxedEnvironment):
+    """Jinja's sandbox, changed to return native values and to find included files on the task's search path.
+
+    `owner` is the `TemplateEnvironment` that created it. `checks_output` is true in the copies that render template
+    files, where printing an undefined value fails immediately.
+    """
+
+    code_generator_class = NativeCodeGenerator
+    context_class = ScopeContext
+    template_class = ScopedTemplate
+    table_class = CallTable
+    concat = staticmethod(concat)  # unlike Jinja's, this may return any object, not only a string
+    checks_output = False
+    options: Mapping[str, Any] = MappingProxyType({})
+
+    def __init__(
+        self,
+        owner: TemplateEnvironment,
+        extensions: list[str],
+        filters: Mapping[str, Any],
+        tests: Mapping[str, Any],
+        short_name_finders: Mapping[str, ShortNameFinder],
+    ) -> None:
+        super().__init__(
+            extensions=extensions,
+            undefined=Undefined,
+            trim_blocks=True,
+            optimized=False,
+            auto_reload=False,
+            cache_size=0,
+        )
+        self.owner = owner
+        self.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": functions.json_default}
+        self.own_lexer = TemplateLexer(self, raw=True)
+        untyped_self: Any = self
+        table = partial(
+            self.table_class,
+            reader=lambda call, compute: owner.reader(call, compute),  # noqa: PLW0108  # a plan replaces it
+            secrets=owner.secrets,
+            tolerate=owner.state.tolerate,
+            is_legacy=owner.accepts_legacy_syntax,
+        )
+        self.filters = table(
+            "filter", filters, {**untyped_self.filters, **ENGINE_FILTERS}, short_name_finders.get("filter")
+        )
+        self.tests = table("test", tests, untyped_self.tests, short_name_finders.get("test"))
+        names = globals_of(self)
+        names.update(functions.GLOBALS, omit=OMIT)
+        names[EMBEDDED] = functions.render_constant
+
+    def for_files(self, options: Mapping[str, Any]) -> JinjaEnvironment:
+        """Return a copy for template files with Jinja's `options`."""
+        copy = self.overlay(**options)
+        copy.own_lexer, copy.checks_output, copy.options = TemplateLexer(copy, raw=False), True, dict(options)
+        return copy
+
+    @property
+    def lexer(self) -> Lexer:
+        """The lexer. For text in playbooks, it treats string literals as raw."""
+        return self.own_lexer
+
+    def getattr(self, obj: Any, attribute: str) -> Any:
+        """Return `obj.attribute`. As in Jinja, a Python attribute is tried first, then a key."""
+        if (type(obj) is LazyMap or type(obj) is dict) and attribute not in _DICT_ATTRIBUTES:
+            mapping = cast("dict[Any, Any]", obj)
+            is_present = RAW_MAP.__contains__(mapping, attribute)
+            return mapping[attribute] if is_present else self.undefined(obj=obj, name=attribute)
+        return self._item(obj, attribute) if is_hidden(cast("Any", obj), attribute) else super().getattr(obj, attribute)
+
+    def getitem(self, obj: Any, argument: Any) -> Any:
+        """Return `obj[argument]`. As in Jinja, if there is no such key, the attribute of that name is tried."""
+        try:
+            return obj[argument]
+        except (AttributeError, TypeError, LookupError):
+            if isinstance(argument, str) and is_hidden(obj, argument):
+                return self.undefined(obj=obj, name=argument)
+            return super().getitem(obj, argument)
+
+    def _item(self, obj: Any, key: str) -> Any:
+        try:
+            return obj[key]
+        except (AttributeError, TypeError, LookupError):
+            return self.undefined(obj=obj, name=key)
+
+    def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:
+        """Call `obj`, a function or method. If `obj` or an argument is undefined, return that undefined value instead.
+
+        Macros, namespaces and lookups are exceptions: they accept undefined arguments.
+        Source: observed in ansible-core 2.21.
+        """
+        if type(obj) is Undefined:
+            return obj
+        if not isinstance(obj, Macro) and obj is not Namespace:
+            for value in (*args, *kwargs.values()) if kwargs else args:
+                if type(value) is Undefined and not is_lazy(obj):
+                    return value
+        if not _is_pure_callable(obj):
+            note_impure()
+        result = super().call(context, obj, *args, **kwargs)
+        # If this was a method of a secret, such as `split` or `strftime`, then its result is secret, too. The sandbox
+        # wraps the method `format`.
+        if self.owner.secrets and isinstance(
+            scalar := getattr(getattr(obj, "__wrapped__", obj), "__self__", None), str | bytes | int | float | dt.date
+        ):
+            options = [value for name, value in kwargs.items() if name not in _JINJA_OPTIONS]
+            self.owner.secrets.derive((scalar, *args, *options), result)
+        return result
+
+    @property
+    def intercepted_binops(self) -> frozenset[str]:  # pyright: ignore[reportIncompatibleVariableOverride]
+        """The operators that are compiled to `call_binop`. `+` is common, and stays inline in runs without secrets."""
+        secrets = self.owner.secrets
+        return frozenset("%+*" if secrets or secrets.expects_short else "%*")
+
+    def call_binop(self, context: Any, operator: str, left: Any, right: Any) -> Any:
+        """Apply an operator. If that disguises a secret, the result is recorded as secret, too.
+
+        `%` may cut or escape a secret. `+` and `*` leave a secret string whole, but may extend a list of its letters.
+        """
+        del context
+        if operator == "*":
+            check_repetition(left, right)
+        result, secrets = self.binop_table[operator](left, right), self.owner.secrets
+        if secrets and (isinstance(left, str) if operator == "%" else secrets.has_split_secret((left, right))):
+            secrets.derive((left, right), result)
+        return result
+
+    def getslice(self, obj: Any, start: Any, stop: Any, step: Any) -> Any:
+        """Return `obj[start:stop:step]` for a compiled template. A slice of a secret is recorded as secret, too."""
+        result = obj[start:stop:step]
+        if self.owner.secrets:
+            self.owner.secrets.derive((obj,), result)
+        return result
+
+    @staticmethod
+    def missing_else() -> MissingElse:
+        """Return the value of an `if` without `else` whose condition is false."""
+        return MissingElse("the condition of an `if` without `else` was false")
+
+    @staticmethod
+    def require_defined(value: Any) -> Any:
+        """Return a value that a template file is about to output. Raises UndefinedUse if it is undefined.
+
+        The compiled template calls this directly, so the traceback shows the line of the template.
+        """
+        if type(value) is Undefined:
+            value.fail()
+        return value
+
+    def _load_template(self, name: str, globals: Any) -> jinja2.Template:  # noqa: A002  # Jinja's name
+        """Return the template file that an include, import or extends names."""
+        del globals
+        note_impure()
+        templar = self.owner.state.templar
+        path = templar.find_template(name) if templar is not None else None
+        if path is None:
+            raise jinja2.TemplateNotFound(name, f"template file {name} not found")
+        return self.owner.compile_file(path, self.options)
+
+
+def _is_pure_callable(obj: Any) -> bool:
+    """Whether a template that calls `obj` learns nothing from outside, as it does from `lookup`, `now` or a tag."""
+    owner = getattr(getattr(obj, "__wrapped__", obj), "__self__", None)
+    return isinstance(owner, (str, list, dict)) or isinstance(obj, Macro) or obj in (safe_range, dict, Namespace)
+
+
+@dataclass(frozen=True, slots=True)
+class Compiled:
+    """A compiled template.
+
+    `newlines` is the number of newlines at the end of its source, which are restored after rendering. `loads` says
+    whether it includes or imports other templates.
+    """
+
+    template: ScopedTemplate
+    newlines: int = 0
+    loads: bool = False
+
+    def parts(self, templar: Renderer) -> Iterator[Any]:
+        """Render the template with the variables of `templar`, yielding the output part by part."""
+        return self.template.open(templar)
+
+    def run(self, templar: Renderer) -> Any:
+        """Render the template and return its native value.
+
+        The value may still hold undefined items and containers that render on access; `values.finish` resolves them.
+        """
+        if not self.loads:
+            value = concat(self.parts(templar))
+        else:
+            with templar.environment.state.loading_for(templar):
+                value = concat(self.parts(templar))
+        if self.newlines and isinstance(value, str):
+            return value + "\n" * max(0, self.newlines - (len(value) - len(value.rstrip("\n"))))
+        return value
+
+
+@dataclass(frozen=True, slots=True)
+class PathTemplate:
+    """A template that only reads a variable, like `{{ name }}` or `{{ name.key }}`. For speed, it is not compiled."""
+
+    name: str
+    keys: tuple[str, ...]
+    newlines: int = 0
+
+    def run(self, templar: Renderer) -> Any:
+        """Return the variable's value, like `Compiled.run`."""
+        value = templar.variable(self.name)
+        environment = templar.environment.jinja
+        if value is missing:
+            value = environment.undefined(name=self.name)
+        for key in self.keys:
+            value = environment.getattr(value, key)
+        if self.newlines and isinstance(value, str) and not value.endswith("\n"):
+            return value + "\n"
+        return value
+
+
+class TemplateEnvironment:
+    """The state that all templates share in one process: functions, settings and the caches of compiled templates.
+
+    Args:
+        settings: The run's settings, such as `jinja2_extensions` and `allow_broken_conditionals`.
+        filters: Filters by short name or `ansible.builtin.` name. The mapping may load plugins on demand.
+        tests: Tests, in the same form.
+        lookups: Lookups, in the same form.
+        secrets: Collects decrypted texts, so that they can be masked in output.
+        inventory_hostnames: Returns the hosts that match a pattern. It is passed to lookups; see `LookupCall`.
+        read_bytes: Reads a file and decrypts it if necessary. It is passed to lookups, too.
+        short_name_finders: For "filter" and "test", a function that searches the collections for a short name.
+            It is called only if no other function has that name.
+        reader: Makes the calls of lookups, and of the filters and tests that are not pure.
+    """
+
+    jinja_class = JinjaEnvironment
+    compiled_class = Compiled
+
+    def __init__(
+        self,
+        settings: Any,
+        *,
+        filters: Mapping[str, Callable[..., Any]] | None = None,
+        tests: Mapping[str, Callable[..., Any]] | None = None,
+        lookups: Mapping[str, Callable[..., Any]] | None = None,
+        secrets: SecretTexts | None = None,
+        inventory_hostnames: Callable[[str], list[str]] | None = None,
+        read_bytes: Callable[[str], bytes] | None = None,
+        short_name_finders: Mapping[str, ShortNameFinder] | None = None,
+        reader: Reader = read_plainly,
+    ) -> None:
+        self.settings = settings
+        self.lookups: Mapping[str, Callable[..., Any]] = lookups if lookups is not None else {}
+        self.secrets = secrets if secrets is not None else SecretTexts()
+        self.inventory_hostnames = inventory_hostnames
+        self.read_bytes = read_bytes
+        self.reader = reader
+        self.state = RenderState()
+        self.memo = Memo(self.secrets, self.state)
+        self.reported: set[str] = set()  # once-only deprecations already reported by this process
+        self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})
+        self._compiled: dict[str, Compiled | PathTemplate] = {}
+        self._expressions: dict[tuple[str, bool], Compiled] = {}
+        self._templates: dict[tuple[str, str | None, int], Compiled] = {}
+        self._files: dict[tuple[str, int, int, int], jinja2.Template] = {}
+        self._overlays: dict[tuple[tuple[str, Any], ...], JinjaEnvironment] = {}
+
+    def _make_jinja(
+        self, filters: Mapping[str, Any], tests: Mapping[str, Any], short_name_finders: Mapping[str, ShortNameFinder]
+    ) -> JinjaEnvironment:
+        extensions: list[str] = list(getattr(self.settings, "jinja2_extensions", None) or ())
+        if extensions:
+            # few projects use extensions
+            from pyplay.language.templating.compiler.extensions import check_extensions  # noqa: PLC0415
+
+            check_extensions(extensions)
+        return self.jinja_class(self, extensions, filters, tests, short_name_finders)
+
+    def warm_up(self) -> None:
+        """Compile the lexer's patterns and load its codec now, so that forked processes inherit them."""
+        codecs.lookup("unicode-escape")
+        for _ in self.jinja.own_lexer.tokeniter("{{ a[0].b | c(1.5, 'd') }}\n", None):
+            pass
+
+    def function(self, name: str) -> Any:
+        """Return the global function or value `name`, or Jinja's `missing` if there is none."""
+        return globals_of(self.jinja).get(name, missing)
+
+    def deprecate(self, code: str, **details: str) -> None:
+        """Record that the current template uses the deprecated feature `code`; see `diagnostics.deprecated`.
+
+        `details` fill the placeholders in the warning's text.
+        """
+        note_impure()
+        sink = self.state.sink
+        if sink is None:
+            return
+        notice = deprecated(code, details, origin_of(self.state.template))
+        if notice not in sink:
+            sink.append(notice)
+
+    @property
+    def allows_broken_conditionals(self) -> bool:
+        """Whether a non-boolean condition is only a warning instead of an error."""
+        return bool(getattr(self.settings, "allow_broken_conditionals", False)) or self.accepts_legacy_syntax
+
+    @property
+    def accepts_legacy_syntax(self) -> bool:
+        """Whether syntax that worked up to ansible-core 2.18 is accepted with a warning (`compat = 2.18`)."""
+        return getattr(self.settings, "compat", None) == "2.18"
+
+    def compile_text(self, text: str) -> Compiled | PathTemplate:
+        """Compile the template `text`, or return it from the cache. Raises jinja2.TemplateSyntaxError."""
+        compiled = self._compiled.get(text)
+        if compiled is None:
+            if len(self._compiled) >= MAX_COMPILED:
+                self._compiled.clear()
+            compiled = self._compiled[str.__str__(text)] = self._as_path_template(text) or self._compile(
+                self.jinja, text
+            )
+        return compiled
+
+    def compile_expression(self, text: str, *, conditional: bool = False) -> Compiled:
+        """Return the compiled expression `text`.
+
+        If `conditional` is true, templates inside the expression's string constants are rendered.
+        """
+        compiled = self._expressions.get((text, conditional))
+        if compiled is None:
+            if len(self._expressions) >= MAX_COMPILED:
+                self._expressions.clear()
+            tree = embed(parse_expression(self.jinja, text), text, everywhere=conditional)
+            compiled = self._expressions[str.__str__(text), conditional] = self._link(self.jinja, tree, None)
+        return compiled
+
+    def compile_template(self, text: str, options: Mapping[str, Any], path: str | None) -> Compiled:
+        """Compile `text`, the content of the template file at `path`. `options` are Jinja's, such as `trim_blocks`."""
+        environment = self._overlay(options)
+        key = (text, path, id(environment))
+        compiled = self._templates.get(key)
+        if compiled is None:
+            if len(self._templates) >= MAX_TEMPLATES:
+                self._templates.clear()
+            tree = embed(environment.parse(text, path, path), text, everywhere=False)
+            compiled = self._templates[str.__str__(text), path, id(environment)] = self._link(environment, tree, path)
+        return compiled
+
+    def compile_file(self, path: str, options: Mapping[str, Any]) -> jinja2.Template:
+        """Return the included template file at `path`. It is compiled again if the file has changed.
+
+        `options` come from the including template. As in ansible-core, a trailing newline is dropped.
+        """
+        environment = self._overlay({**options, "keep_trailing_newline": False})
+        stat_result = stat(path)
+        key = (path, stat_result.st_mtime_ns, stat_result.st_size, id(environment))
+        compiled = self._files.get(key)
+        if compiled is None:
+            text = decode_template(inputs.read_bytes(path), path)
+            if text.startswith(BOM) and self.state.sink is not None:
+                warn_of_bom(self.state.sink, path)
+            tree = embed(environment.parse(text, path, path), text, everywhere=False)
+            compiled = self._files[key] = self._link(environment, tree, path).template
+        return compiled
+
+    def _overlay(self, options: Mapping[str, Any]) -> JinjaEnvironment:
+        """Return the cached Jinja environment for template files with these `options`."""
+        key = tuple(sorted(options.items()))
+        overlay = self._overlays.get(key)
+        if overlay is None:
+            overlay = self._overlays[key] = self.jinja.for_files(options)
+        return overlay
+
+    def _as_path_template(self, text: str) -> PathTemplate | None:
+        match = _VARIABLE_PATH.fullmatch(text)
+        if match is None:
+            return None
+        name, *keys = match[1].split(".")
+        if name in _JINJA_KEYWORDS:
+            return None
+        return PathTemplate(name, tuple(keys), text.endswith("\n"))
+
+    def _compile(self, environment: JinjaEnvironment, text: str) -> Compiled:
+        tree = embed(environment.parse(text), text, everywhere=False)
+        compiled = self._link(environment, tree, None)
+        newlines = len(text) - len(text.rstrip("\n"))
+        return self.compiled_class(compiled.template, newlines, compiled.loads)
+
+    def _link(self, environment: JinjaEnvironment, tree: nodes.Template, path: str | None) -> Compiled:
+        """Turn the syntax tree of a template into runnable code."""
+        code = environment.compile(tree, path, path)
+        template = ScopedTemplate.from_code(environment, code, globals_of(environment))
+        return self.compiled_class(template, 0, may_load(tree))

@@ -1,0 +1,112 @@
+"""Filters that treat lists as sets.
+
+Items keep their original order, whereas ansible-core returns them in hash order.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+from jinja2 import pass_environment
+from jinja2.filters import make_attrgetter
+
+from pyplay.language.templating.effects import effects, pure
+from pyplay.language.templating.filters.errors import FilterError
+from pyplay.language.templating.filters.plain import as_list, freeze, short_repr
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from jinja2 import Environment
+
+
+def _by_key(items: list[Any]) -> dict[Any, Any]:
+    """Return the distinct `items` in their original order, keyed by the hashable form that `freeze` returns."""
+    unique_items: dict[Any, Any] = {}
+    for item in items:
+        unique_items.setdefault(freeze(item), item)
+    return unique_items
+
+
+@effects(passes_fields=True, merges=True)
+@pass_environment
+def unique(environment: Environment, value: Any, case_sensitive: Any = None, attribute: Any = None) -> list[Any]:
+    """Return the items of a list without duplicates. Strings are compared ignoring case, unless `case_sensitive`.
+
+    With `attribute`, items that have the same value for that attribute are duplicates. As in ansible-core, comparing
+    mappings is an error if `attribute` or `case_sensitive=false` is given.
+    """
+    strict = attribute is not None or (case_sensitive is not None and not case_sensitive)
+    get: Callable[[Any], Any] = make_attrgetter(environment, attribute)  # the item itself, if that is None
+    unique_items: dict[Any, Any] = {}
+    for item in as_list(value):
+        key = get(item)
+        if strict and isinstance(key, Mapping):
+            raise FilterError(
+                "cannot fall back to comparing mappings by attribute or case-insensitively", help="value | unique"
+            )
+        unique_items.setdefault(key.lower() if isinstance(key, str) and not case_sensitive else freeze(key), item)
+    return list(unique_items.values())
+
+
+@effects(passes_fields=True, merges=True)
+def union(first: Any, second: Any) -> list[Any]:
+    """Return the items of both lists, each once."""
+    return list(_by_key([*as_list(first), *as_list(second)]).values())
+
+
+@pure
+def intersect(first: Any, second: Any) -> list[Any]:
+    """Return the items that both lists have, each once."""
+    other = _by_key(as_list(second))
+    return [item for key, item in _by_key(as_list(first)).items() if key in other]
+
+
+@pure
+def difference(first: Any, second: Any) -> list[Any]:
+    """Return the items of the first list that are not in the second, each once."""
+    other = _by_key(as_list(second))
+    return [item for key, item in _by_key(as_list(first)).items() if key not in other]
+
+
+@pure
+def symmetric_difference(first: Any, second: Any) -> list[Any]:
+    """Return the items that only one of the lists has, each once."""
+    return [*difference(first, second), *difference(second, first)]
+
+
+@pure
+def rekey_on_member(value: Any, key: str, duplicates: str = "error") -> dict[Any, Any]:
+    """Convert a list (or mapping) of mappings to a mapping keyed by each one's value for `key`.
+
+    `duplicates`: error, or overwrite to let the last one win.
+    """
+    if duplicates not in ("error", "overwrite"):
+        raise FilterError(
+            f"duplicates parameter to rekey_on_member has unknown value {duplicates!r}", help="error or overwrite"
+        )
+    result: dict[Any, Any] = {}
+    for item in _mappings(value):
+        if key not in item:
+            raise FilterError(f"Key {key!r} was not found in {short_repr(item)}")
+        name = item[key]
+        if name in result and duplicates == "error":
+            raise FilterError(
+                f"Key {name!r} is not unique, cannot convert to dict",
+                help="use duplicates='overwrite' to keep the last one",
+            )
+        result[name] = item
+    return result
+
+
+def _mappings(value: Any) -> list[Any]:
+    if isinstance(value, dict):
+        items: list[Any] = list(value.values())  # type: ignore[arg-type]
+    elif isinstance(value, (list, tuple, set)):
+        items = list(value)  # type: ignore[arg-type]
+    else:
+        raise FilterError(f"Type is not a valid list, set, or dict: {short_repr(value)}")
+    if not all(isinstance(item, dict) for item in items):
+        raise FilterError("List item is not a valid dict")
+    return items

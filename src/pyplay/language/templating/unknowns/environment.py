@@ -1,0 +1,177 @@
+"""The template environment of a plan, in which using an unknown value gives another unknown instead of an error.
+
+An *unknown* is a value that is known only after apply, such as a registered result; see `value.Unknown`.
+
+Only the smallest enclosing expression becomes unknown: in `[1, x + 1]`, the first item stays known. `and` and `or` use
+three-valued logic, so `unknown or true` is true. If `{% if %}` or `{% for %}` depends on an unknown, the output is
+unknown from that point on.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from jinja2 import nodes
+from jinja2.runtime import Macro
+from jinja2.utils import Namespace
+
+from pyplay.language.templating.compiler.codegen import NativeCodeGenerator
+from pyplay.language.templating.environment import Compiled, JinjaEnvironment, TemplateEnvironment
+from pyplay.language.templating.undefined import Undefined
+from pyplay.language.templating.unknowns.calls import UnknownAwareTable, attempt_call, first_unknown
+from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.language.templating.values import text_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from jinja2.compiler import Frame
+
+    from pyplay.language.templating.rendering import Renderer
+
+_OPERATORS = (nodes.BinExpr, nodes.UnaryExpr, nodes.Compare, nodes.Concat, nodes.CondExpr, nodes.Getitem, nodes.Dict)
+_MUTATORS = frozenset({"add", "append", "clear", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"})
+"""Methods that change their container. If such a call depends on an unknown, the rest of the output is unknown."""
+# keys that the result lacks if its task is certain to run
+_NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")
+
+
+class _CodeGenerator(NativeCodeGenerator):
+    def visit(self, node: nodes.Node, *args: Any, **kwargs: Any) -> Any:
+        """Write a node. An operator is wrapped in `attempt`, so that an unknown operand gives an unknown result."""
+        if not isinstance(node, _OPERATORS) or _mutates(node):
+            return super().visit(node, *args, **kwargs)
+        self.write("environment.attempt(lambda: ")
+        if isinstance(node, (nodes.And, nodes.Or)):
+            self._write_logic(node, *args)
+        else:
+            super().visit(node, *args, **kwargs)
+        return self.write(")")
+
+    def visit_Compare(self, node: nodes.Compare, frame: Frame) -> None:  # noqa: N802  # Jinja's name
+        """Write a comparison."""
+        self.write("(environment.require_known(")
+        self.visit(node.expr, frame)
+        self.write(")")
+        for operand in node.ops:
+            self.visit(operand, frame)
+        self.write(")")
+
+    def _write_logic(self, node: nodes.And | nodes.Or, frame: Frame) -> None:
+        self.write("environment.logic(")
+        self.visit(node.left, frame)
+        self.write(", lambda: ")
+        self.visit(node.right, frame)
+        self.write(f", decisive={isinstance(node, nodes.Or)})")
+
+
+def _mutates(node: nodes.Node) -> bool:
+    methods = (call.node for call in node.find_all(nodes.Call))
+    return any(isinstance(method, nodes.Getattr) and method.attr in _MUTATORS for method in methods)
+
+
+class _JinjaEnvironment(JinjaEnvironment):
+    code_generator_class = _CodeGenerator
+    table_class = UnknownAwareTable
+
+    @staticmethod
+    def attempt(expression: Callable[[], Any]) -> Any:
+        """Return the value of `expression`, or an unknown if it uses one."""
+        try:
+            return expression()
+        except UnknownUseError as use:
+            return use.unknown.derived()
+
+    @staticmethod
+    def require_known(value: Any) -> Any:
+        """Return `value`, or raise UnknownUseError if it is unknown.
+
+        Comparisons need this explicit check, because `unknown in "text"` calls no method of the unknown.
+        """
+        return value.refuse() if isinstance(value, Unknown) else value
+
+    @staticmethod
+    def logic(left: Any, right: Callable[[], Any], *, decisive: bool) -> Any:
+        """Evaluate `left or right()` if `decisive` is True, and `left and right()` if it is False.
+
+        `decisive` is the value that decides the result by itself. So if `left` is unknown but `right()` returns that
+        value, the result is still known.
+        """
+        if not isinstance(left, Unknown):
+            return left if bool(left) is decisive else right()
+        try:
+            return decisive if right() is decisive else left.derived()
+        except Exception:  # noqa: BLE001  # in a real run, the left side may short-circuit
+            return left.derived()
+
+    def getattr(self, obj: Any, attribute: str) -> Any:
+        """Return `obj.attribute`."""
+        return self.getitem(obj, attribute) if isinstance(obj, Unknown) else super().getattr(obj, attribute)
+
+    def getitem(self, obj: Any, argument: Any) -> Any:
+        """Return `obj[argument]`."""
+        if isinstance(argument, Unknown):
+            return argument.derived()
+        if not isinstance(obj, Unknown):
+            return super().getitem(obj, argument)
+        if obj.members is not None and argument in _NEVER_IN_RESULTS and argument not in obj.members:
+            return Undefined(obj={}, name=argument)
+        return obj[argument]
+
+    def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:
+        """Call a function or method. If an argument is unknown, return an unknown without making the call.
+
+        Macros, `namespace`, `dict` and the methods of lists and dicts are called anyway, since they can hold unknowns.
+        """
+        if _is_container_method(obj) and obj.__name__ in _MUTATORS:
+            return super().call(context, obj, *args, **kwargs)
+        if isinstance(obj, Macro) or obj is Namespace or obj is dict or _is_container_method(obj):
+            return attempt_call(partial(super().call, context, obj), args, kwargs)
+        options = [value for name, value in kwargs.items() if name not in ("_loop_vars", "_block_vars")]  # from Jinja
+        unknown = unknown_in((obj, args, options))
+        return attempt_call(partial(super().call, context, obj), args, kwargs) if unknown is None else unknown.derived()
+
+
+def _is_container_method(function: Any) -> bool:
+    return isinstance(getattr(function, "__self__", None), (list, dict))
+
+
+class _Compiled(Compiled):
+    __slots__ = ()
+
+    def parts(self, templar: Renderer) -> Iterator[Any]:
+        """Render the template.
+
+        If any output part is unknown, join all parts into one unknown that shows the known text.
+        """
+        parts: list[Any] = []
+        try:
+            parts.extend(super().parts(templar))
+        except UnknownUseError as use:
+            parts.append(use.unknown.derived())
+        if {str}.issuperset(map(type, parts)):
+            return iter(parts)
+        parts = [part for part in parts if part is not None] or parts
+        if len(parts) < 2 or parts[0] is None:
+            return iter(parts)
+        texts = [_text(part) for part in parts]
+        unknown = first_unknown(texts)
+        if unknown is None:
+            return iter(texts)
+        partial_text = "".join(text.text if isinstance(text, Unknown) else text for text in texts)
+        return iter([unknown.derived(defined=True, text=partial_text)])
+
+
+def _text(part: Any) -> str | Unknown:
+    try:
+        return part if isinstance(part, Unknown) else text_of(part)
+    except UnknownUseError as use:
+        return use.unknown.derived()
+
+
+class PlanEnvironment(TemplateEnvironment):
+    """The template environment of a plan; there is one per process."""
+
+    jinja_class = _JinjaEnvironment
+    compiled_class = _Compiled

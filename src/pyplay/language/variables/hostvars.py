@@ -1,0 +1,74 @@
+"""The magic variable `hostvars`. When a host's variable is read, it is rendered with that host's own variables."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Protocol
+
+from pyplay.language.templating.context import NameView, VarsView
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.templating.templar import Templar
+
+
+class HostTemplars(Protocol):
+    """The part of the variable manager that `hostvars` needs."""
+
+    @property
+    def inventory(self) -> Inventory:
+        """The hosts and groups."""
+        ...
+
+    def host_templar(self, name: str, basedir: str) -> Templar:
+        """Return a templar, which renders templates, for a host outside any play.
+
+        Raises KeyError for an unknown host.
+        """
+        ...
+
+
+class HostVars(NameView):
+    """Maps host names to their variables. The implicit localhost can be looked up, but iterating does not yield it.
+
+    Each host has its inventory variables, facts, set facts and registered results. It also has the magic variables that
+    do not depend on a play. It has no variables of plays, roles or tasks.
+
+    `basedir` is the calling play's directory, whose `group_vars` and `host_vars` apply.
+
+    Source: observed in ansible-core 2.21.
+    """
+
+    def __init__(self, manager: HostTemplars, basedir: str, wrap: Callable[[Templar], Templar] | None = None) -> None:
+        self._manager, self._basedir, self._wrap = manager, basedir, wrap
+
+    def seen_by(self, wrap: Callable[[Templar], Templar]) -> HostVars:
+        """Return a copy that also passes each host's templar through `wrap`, for example to watch what it reads."""
+        inner = self._wrap
+        return HostVars(self._manager, self._basedir, wrap if inner is None else lambda templar: wrap(inner(templar)))
+
+    def __getitem__(self, name: str) -> VarsView:
+        templar = self._manager.host_templar(name, self._basedir)
+        return VarsView(templar if self._wrap is None else self._wrap(templar))
+
+    def __contains__(self, name: object) -> bool:
+        return isinstance(name, str) and self._manager.inventory.get_host(name) is not None
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._manager.inventory.hosts)
+
+    def __len__(self) -> int:
+        return len(self._manager.inventory.hosts)
+
+    def name_in_messages(self) -> str:
+        """Return the name of this mapping for messages."""
+        return "hostvars"
+
+    def __repr__(self) -> str:
+        return f"<hostvars of {len(self)} hosts>"
+
+
+def names_only_a_group(hosts: object, name: str) -> bool:
+    """Whether the inventory behind the `hostvars` value `hosts` has a group called `name`, and no such host."""
+    return isinstance(hosts, HostVars) and name not in hosts and name in hosts._manager.inventory.groups  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # a public method would be visible in templates

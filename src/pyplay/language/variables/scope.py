@@ -1,0 +1,223 @@
+"""Look up the variables that one task sees on one host.
+
+Magic variables come first, and then the layers of `precedence.PRECEDENCE` in order. Values are returned *raw*, which
+means that their templates are not rendered yet.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.base.dataclass import dataclass
+from pyplay.base.source.combining import key_origin, merge
+from pyplay.base.source.read_log import READS, STATE, note
+from pyplay.base.source.shapes import is_map
+from pyplay.base.source.text import SourceMap
+from pyplay.language.templating.scope import MISSING
+from pyplay.language.variables.magic import FALLBACKS, MAGIC, may_be_injected
+from pyplay.language.variables.precedence import FACTS, UNEXPECTED_FACTS, stack_for_vars_file
+from pyplay.language.variables.sources import note_variable
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+    from collections.abc import Set as AbstractSet
+
+    from pyplay.base.diagnostics.model import Origin
+    from pyplay.language.inventory.members import Host
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.variables.lookup_context import RunState
+    from pyplay.language.variables.precedence import Layer, Stack, Values
+
+_FACT_LAYER_NAMES = (FACTS.name, UNEXPECTED_FACTS.name)
+
+
+@dataclass(frozen=True, slots=True)
+class ValueSource:
+    """A variable's raw value, the name of the layer that defines it, and where it was written (None if unknown)."""
+
+    value: Any
+    layer: str
+    origin: Origin | None
+
+
+class VariableScope:
+    """The variables of `task` in `play`, on the host called `name`. Any of the three may be None.
+
+    `host` is the host's inventory entry, or None if it has no entry. `stack` lists the precedence layers to search.
+    This class implements `templating.scope.Scope`.
+    """
+
+    __slots__ = ("_merging", "_stack", "host", "inventory_vars", "manager", "name", "play", "task")
+
+    def __init__(
+        self,
+        manager: RunState,
+        name: str | None,
+        host: Host | None,
+        play: Play | None,
+        task: Task | None,
+        *,
+        stack: Stack,
+        inventory_vars: Sequence[Values],
+    ) -> None:
+        self.manager, self.name, self.host, self.play, self.task = manager, name, host, play, task
+        self._stack, self.inventory_vars = stack, inventory_vars
+        self._merging = manager.merging
+
+    def get(self, name: str, /) -> Any:
+        """Return the raw value of `name`, or MISSING."""
+        if READS.get() is not None:
+            note_variable(self, name, self.layers_with(name))
+        magic = MAGIC.get(name)
+        if magic is not None:
+            value = magic(self)
+            if value is not MISSING:
+                return value
+        value = self.find(name)
+        if value is MISSING and name in FALLBACKS and self.play is not None and self.name is not None:
+            return FALLBACKS[name](self)
+        return value
+
+    def find(self, name: str) -> Any:
+        """Like `get`, but without the read-only magic variables and the defaults of connection variables."""
+        if self._merging:
+            return _merged(name, self._layers(name))
+        used = self.manager.store.used
+        # This inlines `_layers`, because half of the time for evaluating a condition is spent in this loop.
+        for layer, static_mappings in self._stack:
+            if not layer.store_layer or layer.store_layer in used:
+                for values in static_mappings or layer.read(self, name):
+                    if name in values:
+                        return values[name]
+        return MISSING
+
+    def for_vars_file(self, earlier: Values) -> VariableScope:
+        """Return the variables that a name in `vars_files` sees. `earlier` holds those of the files before it."""
+        stack = stack_for_vars_file(self._stack, earlier)
+        return type(self)(
+            self.manager, self.name, self.host, self.play, self.task, stack=stack, inventory_vars=self.inventory_vars
+        )
+
+    def find_without_facts(self, name: str) -> Any:
+        """Return the raw value that `name` would have if there were no facts, or MISSING."""
+        layers = ((layer, values) for layer, values in self._layers(name) if layer.name not in _FACT_LAYER_NAMES)
+        if self._merging:
+            return _merged(name, layers)
+        return next((values[name] for _, values in layers if name in values), MISSING)
+
+    def source_of(self, name: str) -> ValueSource | None:
+        """Return where the value of `name` comes from, or None if it is undefined.
+
+        If the value is a mapping merged from several layers, this names the layer with the highest precedence.
+        """
+        value = self.get(name)
+        if value is MISSING:
+            return None
+        if name not in MAGIC or MAGIC[name](self) is MISSING:
+            for layer, values in self.layers_with(name):
+                return ValueSource(value, layer.name, key_origin(values, name))
+        return ValueSource(value, "magic variables", None)
+
+    def layers_with(self, name: str) -> Iterator[tuple[Layer, Values]]:
+        """Yield (layer, mapping) for each mapping that defines `name`, highest precedence first."""
+        return ((layer, values) for layer, values in self._layers(name) if name in values)
+
+    def defined(self, names: frozenset[str]) -> set[str]:
+        """Return the subset of `names` that users, facts or the inventory set, in one pass over the layers."""
+        present: set[str] = set()
+        for _, values in self._layers(""):
+            if values:
+                present |= values.keys() & names
+        if self.name is not None and self.manager.inject_facts:
+            facts = self.manager.store.facts(self.name).keys() & names
+            present.update(name for name in facts if may_be_injected(name))
+        return present
+
+    def above_facts(self, names: AbstractSet[str]) -> set[str]:
+        """Return the subset of `names` that is set in a layer with higher precedence than facts."""
+        overridden: set[str] = set()
+        used = self.manager.store.used
+        for layer, static_mappings in self._stack:
+            if layer is FACTS:
+                break
+            if not layer.store_layer or layer.store_layer in used:
+                for values in static_mappings or layer.read(self, None):
+                    if values:
+                        overridden |= values.keys() & names
+        return overridden
+
+    def set_by_playbook(self, names: AbstractSet[str]) -> set[str]:
+        """Return the subset of `names` for which the playbook overrides the inventory. Extra variables do not count."""
+        overridden = self.above_facts(names)
+        if self.name in self.manager.store.changed_by_add_host:
+            overridden |= self.manager.store.changed_by_add_host[self.name] & names
+        return overridden and overridden - self.manager.extra_vars.keys()
+
+    def names(self) -> Iterator[str]:
+        """Yield the names of all variables."""
+        note(STATE, "it reads all variables, which include the host's state")
+        for _, values in self._layers(None):
+            for name in list(values):  # a layer may grow in another thread
+                if name not in MAGIC:
+                    yield name
+        for name, magic in MAGIC.items():
+            if magic(self) is not MISSING and not (name == "hostvars" and self.play is None):
+                # Inside `hostvars`, the name `hostvars` can be read but is not listed. Listing it would recurse
+                # forever.
+                yield name
+
+    def is_injected(self, name: str, /) -> bool:
+        """Whether `name` is a fact that is also a variable, while `inject_facts_as_vars` is left at its default."""
+        return self.manager.injects_by_default and self.is_fact(name)
+
+    def is_fact(self, name: str, /) -> bool:
+        """Whether the value of `name` is a fact, or a mapping that may have been merged with one."""
+        if self.name is None or name not in self.manager.store.facts(self.name) or not may_be_injected(name):
+            return False
+        source = self.source_of(name)
+        return source is not None and (source.layer in _FACT_LAYER_NAMES or (self._merging and is_map(source.value)))
+
+    def is_constant(self, name: str, /) -> bool:
+        """Return True: the layers only ever replace a value."""
+        del name
+        return True
+
+    def _layers(self, name: str | None) -> Iterator[tuple[Layer, Values]]:
+        """Yield (layer, mapping) for each mapping that may contain `name`, highest precedence first.
+
+        If `name` is None, all mappings are yielded.
+        """
+        for layer, static_mappings in self._stack:
+            for values in static_mappings or layer.read(self, name):
+                yield layer, values
+
+
+def _merged(name: str, layers: Iterable[tuple[Layer, Values]]) -> Any:
+    """Return the value of `name` for `hash_behaviour = merge`, which merges mappings across `layers`."""
+    values_found: list[Any] = []
+    for _, values in layers:
+        value = values.get(name, MISSING)
+        if value is MISSING:
+            continue
+        values_found.append(value)
+        if not isinstance(value, Mapping):
+            break
+    if not values_found:
+        return MISSING
+    if not isinstance(values_found[0], Mapping):
+        return values_found[0]
+    result = SourceMap()
+    for value in reversed(values_found):
+        result = merge(result, cast("Mapping[Any, Any]", value)) if isinstance(value, Mapping) else SourceMap()
+    return result
+
+
+class UnconnectedScope(VariableScope):
+    """The variables before a connection is chosen: `ansible_host` and the like have no defaults yet."""
+
+    __slots__ = ()
+
+    def get(self, name: str, /) -> Any:
+        """Return the raw value of `name`, or MISSING."""
+        return self.find(name) if name in FALLBACKS else super().get(name)

@@ -1,0 +1,100 @@
+"""Turn the log of a run into rows of the database. Importing a log again replaces what it had given."""
+
+# ruff: noqa: S608  # statements are made only of constants and row numbers
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.run.history.findings import RUN, SHARED, Finding, findings_of
+from pyplay.run.history.schema import COUNTS, UPDATE_LATEST, WIDTHS
+from pyplay.run.history.trimming import drop, drop_running
+
+if TYPE_CHECKING:
+    import sqlite3
+
+    from pyplay.run.history.journal import Tables
+
+
+def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool = False, is_own: bool = True) -> None:
+    """Store the run whose log has these `tables`. It `is_own` unless it comes from the shared history."""
+    if "run" not in tables:
+        return
+    head = tables["run"][0]
+    if "end" not in tables:
+        _add_end(tables, is_running=is_running)
+    end, job = tables["end"][0], tables["scope"][0][1] if "scope" in tables else ""
+    drop_running(database, "id = ?", head[0])
+    drop(database, "id = ?", head[0])
+    run = database.execute(f"INSERT INTO runs VALUES (NULL{', ?' * 15})", (*head, *end, job, is_own)).lastrowid or 0
+    uncounted = tables.get("reverted" if "hosts" in tables else "results", [])  # a prune follows the recap
+    rows = {**tables, "hosts": _count_results(uncounted, tables.get("hosts", []))}
+    for table, width in WIDTHS.items():
+        statement = f"INSERT OR IGNORE INTO {table} VALUES ({run}{', ?' * (width - 1)})"
+        database.executemany(statement, rows.get(table, ()))
+    _add_findings(database, run, tables, end[1], is_shared="share" in tables or not is_own)
+    if is_running:
+        return
+    for (destination,) in tables.get("share", ()):
+        from pyplay.run.history.shared_logs import pack  # noqa: PLC0415  # only with a shared history
+
+        database.execute("INSERT INTO outbox VALUES (?, ?, ?)", (run, destination, pack(tables)))
+
+
+def add_missing_findings(database: sqlite3.Connection) -> None:
+    """Give the runs that were stored before schema 3 their findings."""
+    for run, *columns in database.execute("SELECT * FROM runs WHERE outcome != 'running'").fetchall():
+        tables = {
+            table: [[*row[1:]] for row in database.execute(f"SELECT * FROM {table} WHERE run = ?", (run,))]
+            for table in ("results", "changes")
+        }
+        _add_findings(database, run, tables | {"run": [columns[:9]]}, columns[10])
+
+
+def _add_findings(
+    database: sqlite3.Connection, run: int, tables: Tables, outcome: str, *, is_shared: bool = False
+) -> None:
+    findings = [*findings_of(tables, outcome)]
+    playbooks = {(finding.project, finding.playbook) for finding in findings if finding.aspect == RUN}
+    findings += [Finding(*playbook, "", "", SHARED, "", is_shared) for playbook in playbooks]
+    numbers: dict[tuple[str, str], int] = {}
+    for names in {finding[:2] for finding in findings}:
+        database.execute("INSERT OR IGNORE INTO playbooks VALUES (NULL, ?, ?)", names)
+        query = "SELECT playbook FROM playbooks WHERE project = ? AND path = ?"
+        numbers[names] = database.execute(query, names).fetchone()[0]
+    rows = ((run, numbers[finding[:2]], *finding[2:]) for finding in findings)
+    database.executemany("INSERT OR REPLACE INTO findings VALUES (?, ?, ?, ?, ?, ?, ?)", rows)
+    database.execute(UPDATE_LATEST.format(condition="run = ?"), (run,))
+
+
+def _add_end(tables: Tables, *, is_running: bool) -> None:
+    """Complete a log that has no `end` entry."""
+    began = tables["run"][0][-1]
+    last = began + max((row[4] + row[5] for row in tables.get("results", ())), default=0) / 1000
+    # A second signal may end the process between the recap and the `end` entry.
+    outcome = "running" if is_running else "interrupted" if "hosts" in tables else "killed"
+    summary = f"The last task to begin was '{tables['tasks'][-1][2]}'." if "tasks" in tables else ""
+    tables["end"] = [[last, outcome, None, summary]]
+    if outcome == "killed":
+        _add_unfinished_loops(tables)
+
+
+def _add_unfinished_loops(tables: Tables) -> None:
+    """Add a result and a change for each loop in which an item changed something, but which has no result."""
+    results, changes = tables.setdefault("results", []), tables.setdefault("changes", [])
+    latest = {(task, host): number for number, task, host, *_ in results}
+    for task, host, target, earlier_results, start, predicted in tables.get("items", ()):
+        if latest.get((task, host), 0) <= earlier_results:
+            number = latest[task, host] = len(results) + 1
+            results.append([number, task, host, "interrupted", start, 0, "killed after an item changed something"])
+            changes.append([number, target, "", "", predicted])
+
+
+def _count_results(results: list[list[Any]], recap: list[list[Any]]) -> list[list[Any]]:
+    """Return the rows of `hosts`: those of the `recap`, plus the `results` that it has not counted."""
+    hosts = {host: dict(zip(COUNTS, counts, strict=True)) for host, *counts in reversed(recap)}
+    for _, _, host, status, *_ in results:
+        counts = hosts.setdefault(host, dict.fromkeys(COUNTS, 0))
+        for name in counts.keys() & {status, "ok" if status in ("changed", "ignored") else ""}:
+            counts[name] += 1
+    return [[host, *counts.values()] for host, counts in hosts.items()]

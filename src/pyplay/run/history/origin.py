@@ -1,0 +1,110 @@
+"""Where a run came from and went: its command line, git revision, CI job and playbooks."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import shlex
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.base.source.project_roots import project_name, project_root
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.base.config.settings import Settings
+
+_SHORT = {"extra_vars": "-e", "inventory": "-i", "module_args": "-a", "module_name": "-m"}
+_WITHOUT_VALUE = frozenset({"extra_vars", "module_args", "ssh_common_args", "ssh_extra_args"})
+_NOT_OPTIONS = frozenset({"playbooks", "pattern", "planning", "only_shown"})
+_REVISION = re.compile(r"[0-9a-f]{40,64}")
+_LOGIN = re.compile(r"(?<=://)[^/]*@|\b(\w*password|user)=[^&]*")
+_CI_SYSTEMS = (  # columns: the variable with the actor, and the job's URL
+    ("GITHUB_ACTOR", "{GITHUB_SERVER_URL}/{GITHUB_REPOSITORY}/actions/runs/{GITHUB_RUN_ID}"),
+    ("GITLAB_USER_LOGIN", "{CI_JOB_URL}"),
+    ("BUILDKITE_BUILD_CREATOR", "{BUILDKITE_BUILD_URL}"),
+    ("CIRCLE_USERNAME", "{CIRCLE_BUILD_URL}"),
+    ("BUILD_USER_ID", "{BUILD_URL}"),  # Jenkins
+)
+
+
+def ci_job(environ: Mapping[str, str]) -> tuple[str, str]:
+    """Return who has started the CI job that has this environment, and its URL. What is unknown is empty."""
+    for actor, url in _CI_SYSTEMS:
+        with suppress(KeyError):
+            return environ.get(actor, ""), url.format_map(environ)
+    return "", ""
+
+
+def playbook_identity(path: str) -> tuple[str, str]:
+    """Return the name of a playbook's project, and its path within that. Both are the same in every checkout."""
+    absolute = Path(os.path.abspath(path))  # noqa: PTH100  # a playbook that is a link keeps its own name
+    directory = Path(os.path.realpath(absolute.parent))
+    root = project_root(directory)
+    return project_name(root), str(directory.relative_to(root) / absolute.name)
+
+
+def shared_url(settings: Settings) -> str:
+    """Return the URL that the setting `history_url` stands for, or "" if there is none."""
+    return (settings.ledger_url if settings.history_url == "ledger" else settings.history_url) or ""
+
+
+def destination_of(settings: Settings) -> str:
+    """Return what identifies the shared history, if any, in local files. A new login does not change it."""
+    return digest(_LOGIN.sub("", shared_url(settings))) if settings.history_url else ""
+
+
+def digest(text: str) -> str:
+    """Return a digest that stands for `text` in the history."""
+    return hashlib.blake2s(text.encode("utf-8", "surrogatepass"), digest_size=8).hexdigest()
+
+
+def command_line(words: Sequence[str], options: Mapping[str, Any]) -> str:
+    """Return the command `pyplay WORDS OPTIONS`, with `...` for the values that may hold secrets.
+
+    The line is built from the parsed options, so no way to spell or abbreviate an option lets its value through.
+    """
+    line = ["pyplay", *words]
+    for name, value in options.items():
+        option = _SHORT.get(name) or f"--{name.replace('_', '-')}"
+        if name == "verbose":
+            line.append("-" + "v" * value)
+        elif value is True and name not in _NOT_OPTIONS:
+            line.append(option)
+        elif name not in _NOT_OPTIONS:
+            for member in cast("Sequence[Any]", value) if isinstance(value, list | tuple) else [value]:
+                line += option, "..." if name in _WITHOUT_VALUE else str(member)
+    return shlex.join(line)
+
+
+def git_revision(directory: Path) -> str:
+    """Return the commit that is checked out in or above `directory`, or "". Source: gitrepository-layout(5).
+
+    Running git would cost more than the rest of the history, and would obey the repository's configuration.
+    """
+    try:
+        git = next((top / ".git" for top in (directory, *directory.parents) if (top / ".git").exists()), None)
+        if git is None:
+            return ""
+        if git.is_file():  # a worktree or submodule
+            git = git.parent / _text(git).removeprefix("gitdir:").strip()
+        head = _text(git / "HEAD")
+        if head.startswith("ref:"):
+            head = _resolve(git / _text(git / "commondir"), head.removeprefix("ref:").strip())
+    except (OSError, ValueError):
+        return ""
+    return head if _REVISION.fullmatch(head) else ""
+
+
+def _resolve(git: Path, ref: str) -> str:
+    if loose := _text(git / ref):
+        return loose
+    packed = (line.partition(" ") for line in _text(git / "packed-refs").splitlines())
+    return next((revision for revision, _, name in packed if name == ref), "")
+
+
+def _text(path: Path) -> str:
+    return path.read_text().strip() if path.is_file() else ""

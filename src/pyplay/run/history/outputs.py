@@ -1,0 +1,57 @@
+"""The diffs and failure output of a run, which the history holds only in encrypted form."""
+
+from __future__ import annotations
+
+import binascii
+import json
+import os
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.user_key import DecryptionError, ensure_key, find_key
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.base.source.user_key import Key
+
+_PURPOSE = "history"
+
+
+class Outputs:
+    """Encrypts and decrypts the outputs of the run `run_id`. An output has the texts `failure` and `diff`."""
+
+    def __init__(self, run_id: str) -> None:
+        self._run_id = run_id
+
+    def encrypt(self, output: Mapping[str, str]) -> str:
+        """Return `output` encrypted, or "" if the user's key cannot be used. The key is created if there is none."""
+        if self._encrypting_key is None:
+            return ""
+        encrypted = self._encrypting_key.encrypt(json.dumps(output).encode(), self._run_id)
+        return binascii.b2a_base64(encrypted, newline=False).decode()
+
+    def open(self, encrypted: str) -> dict[str, str] | None:
+        """Return what `encrypt` was given, or None if the user's key is missing or is another one."""
+        if self._decrypting_key is None:
+            return None
+        try:
+            return json.loads(self._decrypting_key.decrypt(binascii.a2b_base64(encrypted), self._run_id))
+        except (DecryptionError, ValueError):
+            return None
+
+    @cached_property
+    def _encrypting_key(self) -> Key | None:
+        try:
+            return ensure_key(os.environ).derive(_PURPOSE)
+        except AuthorError:
+            return None
+
+    @cached_property
+    def _decrypting_key(self) -> Key | None:
+        try:
+            key = find_key(os.environ)
+        except AuthorError:
+            return None
+        return key and key.derive(_PURPOSE)

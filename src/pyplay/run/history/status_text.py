@@ -1,0 +1,148 @@
+"""The document of `status` as a table, as a list of names, and as metrics for Prometheus."""
+
+from __future__ import annotations
+
+from collections import Counter
+from datetime import datetime
+from typing import TYPE_CHECKING
+
+from pyplay.report.shown import one_line
+from pyplay.run.history.findings import UNREAD
+from pyplay.run.history.row_states import PROBLEMS, STATES
+from pyplay.run.history.text import local_time, table
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from pyplay.run.history.row_states import Document
+    from pyplay.run.history.text import Paint
+
+_TITLES = ("STATE", "HOST", "PLAYBOOK", "LAST RUN", "RESULT", "CHANGED", "LAST SUCCESS", "REVISION", "WHO", "NOTES")
+_EVENTS = {
+    "unprobed": "not reached by a drift check",
+    "retired": "retired by hand",
+    "left": "in no play of a later run",
+}
+
+
+def table_lines(status: Document, paint: Paint) -> Iterator[str]:
+    """Yield the table, a line with the totals, and one for each playbook that could not start."""
+    rows = status["rows"]
+    namesakes = Counter(playbook for _, playbook in {(row["project"], row["playbook"]) for row in rows})
+    cells = [_cells(row, with_project=namesakes[row["playbook"]] > 1) for row in rows]
+    lines = table([_TITLES, *cells])
+    yield next(lines)
+    for line, row, (states, *_) in zip(lines, rows, cells, strict=True):
+        colour = "error" if row["states"][0] in PROBLEMS else "ok" if states == "ok" else "changed"
+        yield paint(states, colour) + line.removeprefix(states)
+    totals = ", ".join(f"{count} {state}" for state, count in status["totals"].items() if count)
+    overlap = " A host counts in each of its states." if sum(status["totals"].values()) > status["hosts"] else ""
+    yield ""
+    yield f"{status['hosts']} host{'' if status['hosts'] == 1 else 's'}{totals and ': '}{totals}.{overlap}"
+    yield from (paint(line, "error") for line in not_started_lines(status))
+
+
+def not_started_lines(status: Document) -> Iterator[str]:
+    """Yield a sentence for each playbook whose latest run could not start."""
+    for entry in status["not_started"]:
+        run = entry["run"]
+        where = " on the hosts of an unreadable inventory source" if run["result"] == UNREAD else ""
+        hint = f"see `pyplay runs show {run['id']}`"
+        yield f"The latest run of {entry['playbook']} ({_origin(run)}) could not start{where}: {hint}."
+
+
+def _origin(run: Document) -> str:
+    return f"{local_time(run['began'])[:-3]}, {run['user']}"
+
+
+def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
+    last, success = row["last_run"], row["last_success"]
+    return (
+        ",".join(row["states"]),
+        one_line(row["host"]),
+        (row["playbook"] or "-") + (f" ({row['project']})" if with_project and row["project"] else ""),
+        *((local_time(last["began"])[:-3], last["result"], str(last["changes"])) if last else "---"),
+        local_time(success["began"])[:-3] if success else "never",
+        *(((last["revision"] or "-")[:8], last["user"]) if last else "--"),
+        "; ".join([*notes(row), *filter(None, [last and last["job_url"]])]),
+    )
+
+
+def notes(row: Document) -> Iterator[str]:
+    """Yield what is outstanding on the host of `row`."""
+    if "unfinished" in row["states"]:
+        yield "still running, or ended without a report"
+    if cause := row["cause"]:
+        place = f" on {cause['host']}" if cause["host"] != one_line(row["host"]) else ""
+        is_past = "incomplete" in row["states"] and not row["error"]
+        lead = "no whole run since the failure " if is_past else ""
+        yield lead + ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", cause["message"]]))
+    if row["error"]:
+        yield f"error in run {row['error']['id']}"
+    if row["pending_handlers"]:
+        yield f"pending: {', '.join(row['pending_handlers'])} (reported by {row['pending']['user']})"
+    yield from (f"{text} ({_origin(row[key])})" for key, text in _EVENTS.items() if row[key])
+    for key, verb, check in (("planned", "would change", "check"), ("drift", "drifted", "drift check")):
+        if row[key] and row[key]["changes"]:
+            yield f"{row[key]['changes']} {verb}"
+        if row[key] and row[key]["result"] not in ("ok", "partial"):
+            yield f"last {check}: {row[key]['result']}"
+
+
+def name_lines(status: Document) -> list[str]:
+    """Return each host once, for `--limit @FILE`. An empty file would be no limit, so no host is written `!all`."""
+    return [*dict.fromkeys(one_line(row["host"]) for row in status["rows"])] or ["!all"]
+
+
+def _epoch(timestamp: str | None) -> int:
+    return int(datetime.fromisoformat(timestamp).timestamp()) if timestamp else 0
+
+
+def _seconds(run: Document | None) -> int:
+    return _epoch(run["began"]) if run else 0
+
+
+def _changes(run: Document | None) -> int:
+    return run["changes"] if run else 0
+
+
+_METRICS: tuple[tuple[str, str, Callable[..., int], str], ...] = (
+    ("last_run_timestamp_seconds", "last_run", _seconds, "When the last real run began, or 0."),
+    ("last_success_timestamp_seconds", "last_success", _seconds, "When the last complete success began, or 0."),
+    ("confirmed_timestamp_seconds", "confirmed", _epoch, "The last complete success, or a later idle pull, or 0."),
+    ("changed_tasks", "last_run", _changes, "Tasks that changed something in the last real run."),
+    ("planned_tasks", "planned", _changes, "Tasks that would change something, by the last plan or check."),
+    ("drifted_resources", "drift", _changes, "Resources of the host that have drifted."),
+    ("pending_handlers", "pending_handlers", len, "Handlers that were notified and have not run."),
+)
+
+
+def prometheus_lines(status: Document) -> Iterator[str]:
+    """Yield gauges in Prometheus's text format. They have no timestamps, which the textfile collector refuses."""
+    inventory = _labels(status, "inventory")
+    labelled = [(f"{inventory},{_labels(row, 'host', 'project', 'playbook')}", row) for row in status["rows"]]
+    yield from _heading("status_complete", "Whether the whole inventory, and any shared history, could be read.")
+    yield f"pyplay_status_complete{{{inventory}}} {int(status['complete'])}"
+    yield from _heading("hosts", "Hosts that are in this state with some playbook.")
+    yield from (f'pyplay_hosts{{{inventory},state="{state}"}} {status["totals"][state]}' for state in STATES)
+    yield from _heading("playbook_not_started", "1 for each playbook whose latest run could not start.")
+    for entry in status["not_started"]:
+        yield f"pyplay_playbook_not_started{{{inventory},{_labels(entry, 'project', 'playbook')}}} 1"
+    yield from _heading("host_state", "1 for each state that the host is in.")
+    for labels, row in labelled:
+        yield from (f'pyplay_host_state{{{labels},state="{state}"}} 1' for state in row["states"])
+    for name, key, value_of, meaning in _METRICS:
+        yield from _heading(f"host_{name}", meaning)
+        yield from (f"pyplay_host_{name}{{{labels}}} {value_of(row[key])}" for labels, row in labelled)
+
+
+def _heading(name: str, meaning: str) -> tuple[str, str]:
+    return f"# HELP pyplay_{name} {meaning}", f"# TYPE pyplay_{name} gauge"
+
+
+def _labels(entry: Document, *keys: str) -> str:
+    return ",".join(f'{key}="{_label(entry[key] or "")}"' for key in keys)
+
+
+def _label(text: str) -> str:
+    return one_line(text).replace("\\", "\\\\").replace('"', '\\"')

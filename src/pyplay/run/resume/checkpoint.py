@@ -1,0 +1,127 @@
+"""Open the file of a stopped run.
+
+It is the run's `progress_log`, whose first line is the *head*: the options, directory and settings. Vault passwords are
+not in it, although encrypted values refer to them.
+
+Up to format 3, a run that stopped in good order wrote the line `pyplay checkpoint FORMAT` instead, followed by the head
+and a whole checkpoint, compressed and encrypted.
+"""
+
+from __future__ import annotations
+
+import binascii
+import os
+import re
+import zlib
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.user_key import DecryptionError, find_key
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.run.history.journal import progress_rows
+from pyplay.run.resume import codec, old_checkpoints
+from pyplay.run.resume.model import FORMAT, KEY_PURPOSE, RUN_AGAIN
+from pyplay.run.resume.recovery import recover
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+    from pathlib import Path
+
+    from pyplay.base.source.user_key import Key
+    from pyplay.run.resume.configuration import Configuration
+    from pyplay.run.resume.model import Checkpoint
+
+_HEADER = re.compile(rb"pyplay checkpoint (\d{1,9})\n")
+_LAST_PICKLED_FORMAT = 2
+
+
+@dataclass(frozen=True, slots=True)
+class CheckpointFile:
+    """A decrypted file. `options` and `directory` are those of the stopped command.
+
+    Format 1 has no `configuration`.
+    """
+
+    path: Path
+    _read: Callable[[VaultSecrets], Checkpoint]
+    options: Mapping[str, Any]
+    directory: str
+    configuration: Configuration | None
+
+    @property
+    def run_id(self) -> str:
+        """The id of the stopped run."""
+        return self.path.name.partition(".")[0]
+
+    def checkpoint(self, vault: VaultSecrets) -> Checkpoint:
+        """Return the content, whose encrypted values will be decrypted with `vault`. Raises AuthorError."""
+        try:
+            checkpoint = self._read(vault)
+        except (AttributeError, LookupError, TypeError, ValueError) as error:
+            raise _unusable(self.run_id, f"this version of pyplay cannot read it ({error})") from error
+        stops = {host: replace(stop, run=stop.run or self.run_id) for host, stop in checkpoint.stops.items()}
+        return replace(checkpoint, stops=stops)
+
+    def claim(self) -> None:
+        """Delete the file, so that nobody can run its remaining tasks a second time. Raises AuthorError."""
+        discard(self.path)
+
+
+def discard(path: Path) -> None:
+    """Delete the checkpoint at `path`. Raises AuthorError."""
+    run_id = path.name.partition(".")[0]
+    try:
+        path.unlink()
+    except FileNotFoundError:
+        raise AuthorError.of("checkpoint", f"run {run_id} has been resumed or repeated meanwhile") from None
+    except OSError as error:
+        raise _unusable(run_id, f"it cannot be deleted ({error})") from error
+
+
+def open_file(path: Path) -> CheckpointFile:
+    """Decrypt the checkpoint at `path`. Raises AuthorError."""
+    run_id = path.name.partition(".")[0]
+    try:
+        data = path.read_bytes()
+        if (header := _HEADER.match(data)) is None:
+            return _open_log(path, run_id, data)
+        data = zlib.decompress(_key_for(run_id, int(header[1])).decrypt(data[header.end() :], run_id))
+        if int(header[1]) <= _LAST_PICKLED_FORMAT:
+            head, content = old_checkpoints.read_head(data)
+            return CheckpointFile(path, partial(old_checkpoints.read_content, content), **head)
+        first, _, content = data.partition(b"\n")
+        return CheckpointFile(path, partial(codec.loads, content), **codec.loads(first, VaultSecrets()))
+    except OSError as error:
+        raise _unusable(run_id, str(error)) from error
+    except DecryptionError:
+        raise _unusable(run_id, "it is damaged, or was encrypted with another key") from None
+    except (LookupError, TypeError, ValueError) as error:
+        raise _unusable(run_id, "it is damaged") from error
+
+
+def _open_log(path: Path, run_id: str, log: bytes) -> CheckpointFile:
+    rows = progress_rows(log)
+    key = _key_for(run_id, rows[0][0])
+    decrypted = (key.decrypt(binascii.a2b_base64(row[1]), f"{run_id} {number}") for number, row in enumerate(rows))
+    head, *lines = (line if line.startswith((b"[", b"{")) else zlib.decompress(line) for line in decrypted)
+    if not lines:  # the first of them says which checkpoint the run had resumed
+        raise _unusable(run_id, "the run was killed before its first task")
+    return CheckpointFile(path, partial(_recovered, lines), **codec.loads(head, VaultSecrets()))
+
+
+def _recovered(lines: Sequence[bytes], vault: VaultSecrets) -> Checkpoint:
+    return recover(event for line in lines for event in codec.loads(line, vault))
+
+
+def _key_for(run_id: str, stored_format: int) -> Key:
+    if stored_format > FORMAT:
+        raise _unusable(run_id, f"a newer version of pyplay wrote it, in format {stored_format}")
+    if (key := find_key(os.environ)) is None:
+        raise _unusable(run_id, "the key that encrypted it is missing")
+    return key.derive(KEY_PURPOSE)
+
+
+def _unusable(run_id: str, reason: str) -> AuthorError:
+    return AuthorError.of("checkpoint", f"cannot use the checkpoint of run {run_id}: {reason}", help=RUN_AGAIN)

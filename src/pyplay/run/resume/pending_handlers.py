@@ -1,0 +1,282 @@
+"""Carry pending handlers over from one run to the next. Applies and plain runs differ only in where they store them.
+
+A handler is *pending* if it was notified but has not run. Say that a task changes `nginx.conf`, and the host fails
+before "Restart nginx". The next run finds the file right and notifies nothing, so the restart would be lost.
+
+A handler that is carried over runs at the first flush after the task that had notified it, so that it does not come
+before that task. If the host does not reach the task, the handler runs at the end of the play.
+
+A host's pending handlers are a mapping from the digest of each handler's name to the digest of the notifying task's
+address. After a removal, that is followed by the digests of the names of what has gone (see `with_removed`).
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from typing import TYPE_CHECKING, cast
+
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import Play, Task
+from pyplay.run.resume.earlier_changes import EarlierChanges
+from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.scheduler.state import Phase
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.tasks.contract.messages import Round, TaskResult
+
+    ByHost = Mapping[str, Mapping[str, str]]
+
+_MAX_REMOVED, _MAX_SEARCHED = 50, 4000
+_DIGEST_LENGTH = 16
+_ARGUMENT = "argument "  # marks the last part of a path, which counts only as the argument of a command
+
+
+def name_digest(text: str) -> str:
+    """Return a digest of `text`. Names are not stored directly in the ledger, whose documents are not encrypted."""
+    import hashlib  # noqa: PLC0415  # the import takes 3 ms and is often not needed
+
+    return hashlib.sha256(text.encode("utf-8", "surrogatepass")).hexdigest()[:_DIGEST_LENGTH]
+
+
+def handler_key(handler: Task) -> str:
+    """Return the key under which `handler` is stored. A number follows the digest if earlier plays have its name."""
+    key = name_key(handler.name or handler.address, handler.role.name if handler.role else "")
+    return f"{key}{handler.namesakes or ''}"
+
+
+def name_key(name: object, role: str = "") -> str:
+    """Return the key of the handler called `name`, whether or not there is one."""
+    return name_digest(f"{role} : {name}")
+
+
+def with_removed(notifier: str, names: Sequence[str]) -> str:
+    """Add to the digest of a notifying task the `names` of removed paths, packages and services.
+
+    A handler that fails at one of those can never succeed, so it does not stay pending.
+    """
+    spellings = (text for name in names[:_MAX_REMOVED] for text in (name, _ARGUMENT + name.rpartition("/")[2]))
+    return " ".join((notifier, *map(name_digest, spellings)))
+
+
+def _fails_at_removed(notifier: str, result: TaskResult) -> bool:
+    """Whether a failure names something that `with_removed` has added to `notifier`."""
+    _, *removed = notifier.split(" ")
+    texts = (str(result.result.get(key))[:_MAX_SEARCHED] for key in ("cmd", "msg", "stderr"))
+    command, *messages = (re.findall(r"[\w.@+/-]*\w", text) for text in texts)
+    words = {*command, *(_ARGUMENT + word for word in command[1:]), *(word for each in messages for word in each)}
+    return not set(removed).isdisjoint(name_digest(word.removesuffix(".service")) for word in words)
+
+
+class PendingHandlers(ForwardingObserver):
+    """An observer that wraps `observer`, and notifies the handlers left over from an earlier run.
+
+    `earlier` holds those handlers by host. `save` is called with the hosts whose pending handlers have changed, and
+    `on_run` with each host and handler that has run. A handler that includes tasks has run once those have succeeded.
+    `warn` is told if a handler of an earlier run does not do its work.
+    """
+
+    _batch: Batch
+
+    def __init__(
+        self,
+        observer: Observer,
+        earlier: ByHost,
+        save: Callable[[ByHost], None] | None = None,
+        *,
+        on_run: Callable[[str, Task], None] | None = None,
+        warn: Callable[[Diagnostic], None] = lambda _: None,
+    ) -> None:
+        super().__init__(observer)
+        self._save, self._on_run, self._warn = save, on_run, warn
+        self._including: dict[str, Task] = {}  # by host, the handler whose included tasks are running
+        self._run_once_hosts: dict[int, Sequence[str]] = {}  # by the id of a `run_once` task
+        # Handlers from earlier runs that this run has not notified yet.
+        self._carried_over: dict[str, dict[str, str]] = {}
+        self._left_over: defaultdict[str, set[str]] = defaultdict(set)  # those that have not run yet
+        self._earlier_notifiers: defaultdict[str, set[str]] = defaultdict(set)  # the tasks that had notified them
+        self._earlier_changes = EarlierChanges()
+        self._pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
+        self._reached_tasks: defaultdict[str, set[str]] = defaultdict(set)
+        self._unsaved_hosts: set[str] = set()
+        self._last_flush: Task | None = None
+        self._address = ""  # the address of the task whose result is being processed
+        for host, handlers in earlier.items():
+            self.carry_over(host, handlers)
+
+    def of(self, host: str) -> Mapping[str, str]:
+        """Return the pending handlers of `host`."""
+        return self._pending.get(host, {})
+
+    def never_notified(self, host: str) -> list[str]:
+        """Return the handlers of earlier runs that no flush of this run has found for `host`."""
+        return [*self._carried_over.get(host, ())]
+
+    def carry_over(self, host: str, handlers: Mapping[str, str]) -> None:
+        """Have `host` run the `handlers` that an earlier run left pending."""
+        self._carried_over.setdefault(host, {}).update(handlers)
+        self._pending[host].update(handlers)
+        self._left_over[host].update(handlers)
+        self._earlier_notifiers[host].update(notifier.partition(" ")[0] for notifier in handlers.values())
+
+    def add(self, host: str, handlers: Iterable[Task], address: str) -> None:
+        """Record that the task at `address` has notified `handlers`."""
+        self.add_keys(host, map(handler_key, handlers), address)
+
+    def add_keys(self, host: str, keys: Iterable[str], address: str) -> None:
+        """Like `add`, for the handlers with these `keys`."""
+        self._pending[host].update(dict.fromkeys(keys, name_digest(stable_address(address))))
+        self._unsaved_hosts.add(host)
+
+    def _remove(self, host: str, handler: Task) -> None:
+        """Record that `handler` has run."""
+        self._carried_over.get(host, {}).pop(handler_key(handler), None)
+        self._pending[host].pop(handler_key(handler), None)
+        self._left_over[host].discard(handler_key(handler))
+        self._unsaved_hosts.add(host)
+        if self._on_run is not None:
+            self._on_run(host, handler)
+
+    def end_includes(self, finished: Iterable[str]) -> None:
+        """Record that the `finished` hosts have run all the tasks that their handlers included."""
+        for host in self._including.keys() & finished:
+            self._remove(host, self._including.pop(host))
+
+    def _end_include(self, iterator: PlayIterator, host: str) -> None:
+        """If `host` has left the tasks that a handler included, record that the handler has run."""
+        if host in self._including:
+            state = iterator.state(host)
+            if not state.in_handlers or state.phase is Phase.HANDLERS:
+                self.end_includes((host,))
+
+    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
+        """Remember the play's last flush, at which all remaining handlers of earlier runs are notified."""
+        self._last_flush = play.flush_points[-1]
+        self._observer.play_began(play, hosts)
+
+    def batch_made(self, batch: object) -> None:
+        """Remember the batch, which knows its handlers and variables."""
+        self._batch = cast("Batch", batch)
+        self._observer.batch_made(batch)
+
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]
+    ) -> None:
+        """Notify the pending handlers that are due at this task."""
+        if self._including:
+            for host in hosts:
+                self._end_include(iterator, host)
+        for host in filter(self._carried_over.get, hosts):
+            named = {handler_key(handler): handler for handler in handlers if isinstance(handler, Task)}
+            self._renumber(host, named)
+            for name, notifier in list(self._carried_over[host].items()):
+                is_reached = notifier.partition(" ")[0] in self._reached_tasks[host]
+                if name in named and (task is self._last_flush or is_reached):
+                    iterator.notify((host,), (named[name],))
+                    del self._carried_over[host][name]
+
+    def _renumber(self, host: str, keys: Iterable[str]) -> None:
+        """Give the play's `keys` to its carried-over handlers, in case other plays with their names have come or gone.
+
+        A key without a number, as 0.4.0 has stored them all, belongs to the host's first play that has the name.
+        """
+        by_name = {key[:_DIGEST_LENGTH]: key for key in keys}
+        for old, notifier in list(self._carried_over[host].items()):
+            new = by_name.get(old[:_DIGEST_LENGTH], old)
+            if new != old and (old in by_name or notifier.partition(" ")[0] in self._reached_tasks[host]):
+                del self._carried_over[host][old]
+                self._pending[host].pop(old, None)
+                self.carry_over(host, {new: notifier})
+                self._unsaved_hosts.add(host)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Record that a notifying task was reached, or that a handler has run."""
+        host, self._address = result.host, task.address
+        if notifiers := self._earlier_notifiers.get(host):
+            digest = name_digest(stable_address(task.address))
+            self._reached_tasks[host].add(digest)
+            self._earlier_changes.hide(self._batch, host)
+            if result.register:
+                self._earlier_changes.registered(host, result.register, had_changed=digest in notifiers)
+            if iterator.state(host).phase is Phase.HANDLERS and handler_key(task) in self._left_over[host]:
+                self._warn_unless_done(task, result)
+        self.follow_handler(iterator, task, result)
+        self._observer.result_received(iterator, task, result)
+
+    def _warn_unless_done(self, handler: Task, result: TaskResult) -> None:
+        """Warn if `result` shows that a `handler` of an earlier run has not done its work."""
+        if result.skipped:
+            message = f"the pending handler '{handler.label}' is skipped on {result.host}, and will not be tried again"
+            hint = "an earlier run notified it; if its work is still needed, do that by hand"
+            self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
+        elif result.failed and _fails_at_removed(self.of(result.host).get(handler_key(handler), ""), result):
+            self._remove(result.host, handler)
+            message = f"the handler '{handler.label}' needs something that was removed, and will not be tried again"
+            hint = "check that the removal has taken effect without it"
+            self._warn(Diagnostic("handler-given-up", message, severity=Severity.WARNING, help=hint))
+        elif result.failed and not result.ignored:
+            message = f"the handler '{handler.label}' is pending from an earlier run, and stays so while it fails"
+            hint = "correct the handler; to give it up, delete it, or give it `when: false` for one run"
+            self._warn(Diagnostic("pending-handler", message, severity=Severity.WARNING, help=hint))
+
+    def follow_handler(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Record what `result` says about a handler: that it has run, or that its included tasks begin or end."""
+        host = result.host
+        self._end_include(iterator, host)
+        if (result.failed or result.unreachable) and not result.ignored:
+            self._including.pop(host, None)
+        elif (self._on_run or self._pending.get(host)) and iterator.state(host).phase is Phase.HANDLERS:
+            if result.includes:
+                self._including[host] = task
+            else:
+                self._remove(host, task)
+            self.mark_run_once_done(task, [each for each in self._run_once_hosts.pop(task.id, ()) if each != host])
+
+    def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
+        """Remember the `hosts` for which one of them runs `task`."""
+        self._run_once_hosts[task.id] = hosts
+        return self._observer.run_once_host(task, hosts)
+
+    def mark_run_once_done(self, handler: Task, hosts: Iterable[str]) -> None:
+        """Record that another host has run the `run_once` handler for `hosts`."""
+        for host in hosts:
+            self._remove(host, handler)
+
+    def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
+        """Record the host's newly pending handlers."""
+        self.add(result.host, handlers, self._address)
+        self._observer.notified(result, handlers)
+
+    def handlers_hidden(self, host: str, hidden: Sequence[Task], handlers: Sequence[Task]) -> None:
+        """Record that `handlers` are pending in place of the `hidden` ones."""
+        self.add(host, handlers, self._address)
+        for handler in hidden:
+            if handler_key(handler) not in map(handler_key, handlers):
+                self._remove(host, handler)
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Save the pending handlers before the next task is sent."""
+        self.write()
+        return self._observer.rounds(iterator, task, self.with_earlier_changes(rounds))
+
+    def with_earlier_changes(self, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Return `rounds`, in which handlers see the changes that have left some of them pending."""
+        if not self._earlier_notifiers:
+            return rounds
+        return [self._earlier_changes.show(self._batch, work) for work in rounds]
+
+    def write(self, finished: Iterable[str] = ()) -> None:
+        """Save the pending handlers.
+
+        `finished` names the hosts that completed the playbook; their handlers are dropped.
+        """
+        self._unsaved_hosts.update(host for host in finished if self._pending.pop(host, None))
+        if self._save is not None:
+            self._save({str.__str__(host): self._pending[host] for host in self._unsaved_hosts})
+        self._unsaved_hosts.clear()

@@ -1,0 +1,146 @@
+"""Divide the tasks that were sent to a stopped host into the finished ones and its *places*, which must run again.
+
+The place is not always the last task. Say that "Migrate" fails, and an `always` section then removes a lock file. The
+host goes on at "Migrate", and the cleanup counts as not done, since it must follow again. A failure that a `rescue` has
+handled is finished. Under the graph strategy, several tasks run at once, so a host may have several places.
+
+Of a task, this reads only `id`, `label` and `resolved_action`, so it works as well on the log.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, TypedDict
+
+from pyplay.base.dataclass import dataclass
+from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.walk import tasks_of, walk
+from pyplay.run.resume.fingerprints import step_address
+from pyplay.run.resume.uncommitted import reopen_uncommitted
+from pyplay.tasks.contract.messages import TaskResult
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping, Sequence
+
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.run.resume.sent_task import SentTask
+
+
+class Stage(TypedDict):
+    """The tasks that the graph strategy runs as one graph, by id.
+
+    Attributes:
+        blocks: For each outermost block, all its tasks, and those of its `rescue` and `always` sections.
+        rescued: The tasks whose failure is handled within the stage.
+    """
+
+    addresses: dict[int, str]
+    blocks: list[tuple[frozenset[int], frozenset[int]]]
+    rescued: list[int]
+
+
+def stage_of(units: Sequence[Task | Block], rescued: Collection[Task], plays: Mapping[int, Play]) -> Stage:
+    """Describe the stage that consists of `units`."""
+    blocks = [[*walk([unit])] for unit in units if isinstance(unit, Block)]
+    return {
+        "addresses": {task.id: step_address(task, plays) for task in tasks_of(units)},
+        "blocks": [
+            (frozenset(task.id for task, _ in block), frozenset(task.id for task, at in block if at.cleanup))
+            for block in blocks
+        ],
+        "rescued": [task.id for task in rescued],
+    }
+
+
+class Stages:
+    """The stages so far. A host's state does not move during one, so its entries do not show the blocks."""
+
+    def __init__(self) -> None:
+        self.block_of: dict[int, tuple[frozenset[int], frozenset[int]]] = {}
+        self.rescued: set[int] = set()
+        self.latest: dict[str, Mapping[int, str]] = {}  # by host, the `addresses` of its latest stage
+
+    def add(self, stage: Stage, hosts: Sequence[str]) -> None:
+        """Note that `hosts` begin `stage`."""
+        self.block_of.update((task, block) for block in stage["blocks"] for task in block[0])
+        self.rescued.update(stage["rescued"])
+        self.latest.update(dict.fromkeys(hosts, stage["addresses"]))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Division:
+    """A host's entries, as `finished` ones and `places`. Cleanup tasks after a failure are in neither.
+
+    `cause` is the first task that failed or was running, and `unanswered` are those in doubt. `Stop` explains the rest.
+    """
+
+    finished: list[SentTask]
+    places: list[SentTask]
+    cause: SentTask | None
+    unanswered: list[SentTask]
+    unstarted: frozenset[str]
+    uncertainties: list[str]
+    has_recovered: bool
+    has_lost_work: bool
+
+    def describe(self, name: str = "") -> str:
+        """Say where the host has stopped. `name` is the rendered name of the `cause`, if that is known."""
+        if self.cause is not None:
+            return f"{_how_it_ended(self.cause)} at '{name or self.cause.task.label}'"
+        done = self.places or self.finished
+        return f"stopped after '{done[-1].task.label}'" if done else "stopped before its first task"
+
+
+def divide(host: str, entries: Sequence[SentTask], stages: Stages, *, has_failed: bool) -> Division:
+    """Divide the `entries` of `host`. It `has_failed` if no `rescue` has handled its failure."""
+    kept = list(entries)
+    # A host that has failed goes back to its first failure. One that was only cut off may be in a `rescue`.
+    is_cut_off = bool(kept) and _is_unreachable(kept[-1])
+    goes_back = kept[-1].is_failing if is_cut_off else has_failed
+    if goes_back:
+        while kept and kept[-1].is_recovering:
+            kept.pop()
+    stopped = [entry for entry in kept if _must_run_again(entry, kept[-1], stages)]
+    # The graph strategy goes on with other tasks after a failure, so its cleanup tasks need not be the last ones.
+    block_of = stages.block_of
+    blocks = {block_of[entry.task.id] for entry in stopped if entry.has_failed and entry.task.id in block_of}
+    if cleanup := {task for _, tasks in blocks for task in tasks}:
+        kept = [entry for entry in kept if entry.task.id not in cleanup]
+        stopped = [e for e in kept if e in stopped or (e.has_failed and block_of.get(e.task.id) in blocks)]
+    lost = reopen_uncommitted(kept, stopped)
+    places = [entry for entry in kept if entry in stopped or entry in lost]
+    finished = [entry for entry in kept if entry not in places]
+    unanswered = [entry for entry in entries if entry.doubt and entry not in finished]
+    started = {entry.task.id for entry in kept}
+    return Division(
+        finished=finished,
+        places=places,
+        cause=stopped[0] if stopped else None,
+        unanswered=unanswered,
+        unstarted=frozenset(address for task, address in stages.latest.get(host, {}).items() if task not in started),
+        uncertainties=[
+            *(f"the outcome of '{entry.task.label}' is unknown" for entry in unanswered if entry not in stopped),
+            *(f"the uncommitted work of '{entry.task.label}' has ended with its session" for entry in lost),
+        ],
+        has_recovered=len(kept) < len(entries),
+        has_lost_work=bool(lost),
+    )
+
+
+def _must_run_again(entry: SentTask, last: SentTask, stages: Stages) -> bool:
+    """Whether `entry` was running, or has failed without a rescue. `last` is the last entry before any cleanup."""
+    if not entry.has_failed or entry.batch != last.batch:
+        return entry.outcome is None
+    if _is_unreachable(entry):
+        return True
+    return entry.task.id not in stages.rescued and (entry is last or not entry.is_guarded)
+
+
+def _how_it_ended(entry: SentTask) -> str:
+    """Return the word for a task that has stopped its host."""
+    if entry.outcome is None:
+        return "interrupted"
+    return "unreachable" if _is_unreachable(entry) else "failed"
+
+
+def _is_unreachable(entry: SentTask) -> bool:
+    return isinstance(entry.outcome, TaskResult) and entry.outcome.unreachable

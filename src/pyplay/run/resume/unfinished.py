@@ -1,0 +1,58 @@
+"""Find the hosts that a run or an apply has not brought to its end, whether or not they have failed.
+
+If web1 fails under `serial: 1`, the run ends, and web2 has neither failed nor run. `resume` and `status` must know of
+it all the same. So the hosts of the batches and plays that never began count, too.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Protocol
+
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.scheduler.play_run import PlayRun
+from pyplay.scheduler.render import Renderer
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.scheduler.batch import Batch
+    from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.run import LoadedPlaybook
+
+
+class Progress(Protocol):
+    """How far a run has come. `ProgressJournal` explains the attributes."""
+
+    playbooks: Sequence[LoadedPlaybook]
+    plays: list[tuple[Play, Sequence[str]]]
+    batch: Batch | None
+    batched: set[str]
+
+
+def unfinished_hosts(progress: Progress, context: RunContext) -> dict[str, str]:
+    """Return the unfinished hosts, each with what it would have done next. That is empty if the host has failed."""
+    batch, hosts = progress.batch, dict[str, str]()
+    all_plays = [play for _, plays in progress.playbooks for play in plays]
+    # From the last play to the present task, so that what comes next for a host overwrites what comes later.
+    for play in reversed(all_plays[len(progress.plays) :]):
+        with suppress(AuthorError):  # the pattern cannot be evaluated yet
+            matched = PlayRun(context, play).hosts(Renderer(context.variables, play), warn_of_unknown=False)
+            hosts |= dict.fromkeys(matched, f"has not begun the play '{play.name or play.hosts}'")
+    if progress.plays and not (batch and batch.ended):
+        play, matched = progress.plays[-1]
+        waiting = [host for host in matched if host not in progress.batched]
+        hosts |= dict.fromkeys(waiting, f"has not begun the play '{play.name or play.hosts}'")
+    if batch is not None:
+        for host in batch.live:
+            task = _next_task(batch, host)
+            hosts[host] = f"stopped before '{task.label}'" if task else "stopped at the end of the play"
+    return hosts | dict.fromkeys(context.failed_hosts.hosts, "")
+
+
+def _next_task(batch: Batch, host: str) -> Task | None:
+    state, task = batch.iterator.peek(host)
+    while task is not None and task.implicit:
+        state, task = batch.iterator.step(state)
+    return task

@@ -1,0 +1,187 @@
+"""Find all dependencies among a list of tasks.
+
+Dependencies come from:
+
+- `depends_on` and variables (`references.py`)
+- paths and other resources (`resources.py`)
+- *barriers*, which are tasks whose effects are unknown, and which therefore keep their position (`barriers.py`)
+
+Paths may depend on host variables. Hosts are therefore divided into groups on which the paths are the same, and each
+group gets its own dependencies. A `Unit` is a task or a block.
+"""
+
+from __future__ import annotations
+
+from itertools import chain
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.model import Block, Task
+from pyplay.language.playbook.walk import tasks_of, walk
+from pyplay.scheduler.graph.barriers import barrier_dependencies
+from pyplay.scheduler.graph.links import Links, follow_links, links_of
+from pyplay.scheduler.graph.model import Dependency, Reason
+from pyplay.scheduler.graph.ordering import reorder
+from pyplay.scheduler.graph.preview import Preview
+from pyplay.scheduler.graph.references import (
+    fact_dependencies,
+    forward_references,
+    named_dependencies,
+    variable_dependencies,
+)
+from pyplay.scheduler.graph.resources import Use, resource_dependencies, uses_of
+from pyplay.scheduler.graph.units import Unit, members_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.scheduler.graph.names import TaskNames
+    from pyplay.scheduler.graph.profiles import Profiles
+
+
+class HostGroup(NamedTuple):
+    """Hosts on which the tasks touch the same resources.
+
+    Attributes:
+        uses: What each task reads and writes on these hosts.
+        preview: Renders task options for these hosts before the tasks run.
+        links: The symbolic and hard links that tasks create on these hosts.
+    """
+
+    hosts: Sequence[str | None]
+    uses: Mapping[Task, Sequence[Use]]
+    preview: Preview
+    links: Links
+
+
+class Analysis:
+    """The dependencies among the tasks of `items`. Raises PlaybookError for unknown task names and for cycles.
+
+    Args:
+        wanted: Returns whether a task will run at all. For example, tags may exclude it.
+        guarded: Whether all `items` are inside a block that has a `rescue`.
+        symbolic: Whether facts are unavailable because no run has started (see `Preview`).
+        unseen: Takes a variable name, and returns whether a task that is not in `profiles` may set the variable.
+    """
+
+    def __init__(
+        self,
+        items: Sequence[Unit],
+        profiles: Profiles,
+        names: TaskNames,
+        *,
+        wanted: Callable[[Task], bool] = lambda _: True,
+        guarded: bool = False,
+        symbolic: bool = False,
+        unseen: Callable[[str], bool] = lambda _: False,
+    ) -> None:
+        self.items, self.profiles, self._guarded, self._symbolic = items, profiles, guarded, symbolic
+        self.tasks, self._link_tasks = tasks_of(items), names.link_tasks
+        self._changing = {name for task in self.tasks for name in profiles[task].sets}
+        named, own_tasks = named_dependencies(self.tasks, names, wanted), set(self.tasks)
+        _reject_order(dep for dep in named if dep.needs not in own_tasks and names.is_before(dep.task, dep.needs))
+        self._named = [dep for dep in named if dep.needs in own_tasks]
+        forward = forward_references(
+            self.tasks, profiles, {task for body in self._guarded_task_lists(items) for task in body}
+        )
+        self.ordered = self._reorder([*self._named, *(dep for dep in forward if not unseen(dep.detail))])
+        """The tasks and blocks in a valid sequential order. This is `items` itself, unless a task had to move."""
+
+    @property
+    def rescued(self) -> set[Task]:
+        """The tasks that are inside a block with a `rescue`. Only the blocks among `items` count."""
+        return {task for task, position in walk(self.items) if position.rescued}
+
+    def groups(self) -> Iterator[HostGroup]:
+        """Yield the groups of hosts on which the tasks touch the same resources."""
+        first, *others = self.profiles.variables.equal_hosts(self._first_group.preview.consulted)
+        yield self._first_group._replace(hosts=first)
+        yield from map(self._make_group, others)
+
+    def dependencies(self, group: HostGroup | None = None) -> list[Dependency]:
+        """Return the dependencies that apply to the hosts of `group` (default: the first host).
+
+        The same two tasks may be linked by several dependencies, for different reasons.
+        """
+        by_name, barriers = self._host_independent
+        return [*by_name, *resource_dependencies(tasks_of(self.ordered), (group or self._first_group).uses), *barriers]
+
+    def across_hosts(self, groups: Sequence[HostGroup]) -> list[Dependency]:
+        """Return the dependencies that must finish on all hosts before any host continues.
+
+        `groups` is the result of `groups()`. If several hosts may be the same machine, every dependency is returned.
+        Otherwise only the barriers are returned, and the `depends_on` entries that name a conditional task.
+        """
+        tasks, machines = tasks_of(self.ordered), self.profiles.variables.machines
+        if len(machines) == 1:
+            return []
+        if len(set(machines.values())) < len(machines) or any(t.delegate_to or t.connection == "local" for t in tasks):
+            uses = {task: list({use: None for group in groups for use in group.uses[task]}) for task in tasks}
+            return self.dependencies(groups[0]._replace(uses=uses))
+        barriers = barrier_dependencies(tasks, lambda task: "" if task.depends_on else self.profiles[task].barrier)
+        return [*barriers, *(dep for dep in self._named if dep.needs.when)]
+
+    @cached_property
+    def _host_independent(self) -> tuple[list[Dependency], list[Dependency]]:
+        """The dependencies that are the same on every host: those from names and variables, and those from barriers."""
+        tasks = tasks_of(self.ordered)
+        barriers = [*self._fences(tasks), *barrier_dependencies(tasks, lambda task: self.profiles[task].barrier)]
+        for body in self._guarded_task_lists(self.ordered):
+            barriers += barrier_dependencies(body, lambda _: "a rescue expects its failure")
+        barriers += fact_dependencies(tasks, self.profiles)
+        return [*self._named, *variable_dependencies(tasks, self.profiles)], barriers
+
+    @cached_property
+    def _first_group(self) -> HostGroup:
+        return self._make_group(self.profiles.variables.hosts[:1])
+
+    def _make_group(self, hosts: Sequence[str | None]) -> HostGroup:
+        preview = Preview(self.profiles.variables, hosts[0], self._changing, symbolic=self._symbolic)
+        links = links_of(self._link_tasks, preview)
+        uses = {task: follow_links(links, task, uses_of(task, preview)) for task in self.tasks}
+        return HostGroup(hosts, uses, preview, links)
+
+    def _reorder(self, needs: list[Dependency]) -> Sequence[Unit]:
+        """Return `items`, reordered if any of `needs` makes a task wait for a later task."""
+        if not _forward_dependencies(self.tasks, needs):
+            return self.items
+        variables = list(variable_dependencies(self.tasks, self.profiles))
+        needs += chain((dep for dep in variables if dep.reason is Reason.REFERENCE), self._fences(self.tasks))
+        ordered = reorder(self.items, needs, [*variables, *resource_dependencies(self.tasks, self._first_group.uses)])
+        # a task cannot move to another section of its block
+        _reject_order(_forward_dependencies(tasks_of(ordered), self._named))
+        return ordered
+
+    def _fences(self, tasks: Sequence[Task]) -> Iterator[Dependency]:
+        """Yield the dependencies around *fences*: tasks at which all hosts must synchronize."""
+        return barrier_dependencies(tasks, lambda task: self.profiles[task].fence, absolute=True)
+
+    def _guarded_task_lists(self, items: Sequence[Unit]) -> list[list[Task]]:
+        """Return one list of tasks for each `rescue`: the tasks whose failure it handles."""
+        bodies = [tasks_of(member.tasks) for member in members_of(items) if isinstance(member, Block) and member.rescue]
+        return [tasks_of(items), *bodies] if self._guarded else bodies
+
+
+def _forward_dependencies(tasks: Sequence[Task], dependencies: Iterable[Dependency]) -> list[Dependency]:
+    """Return the `dependencies` in which a task needs itself or a task that comes later in `tasks`."""
+    positions = {task: position for position, task in enumerate(tasks)}
+    return [dep for dep in dependencies if positions[dep.needs] >= positions[dep.task]]
+
+
+def _reject_order(dependencies: Iterable[Dependency]) -> None:
+    """Raise PlaybookError unless `dependencies` is empty.
+
+    The caller passes the dependencies in which a task waits for a later task that cannot be moved up.
+    """
+    errors = [
+        Diagnostic(
+            "later-task", f"'{dep.task.label}' waits for '{dep.needs.label}', which cannot run first", dep.origin,
+            help="move that task up; tasks cannot be reordered out of an include or a block section, or past a "
+            "repeated role",
+        )
+        for dep in dependencies
+    ]  # fmt: skip
+    if errors:
+        raise PlaybookError(errors)

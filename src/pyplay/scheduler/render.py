@@ -1,0 +1,209 @@
+"""Render the values that the controller evaluates itself. Workers render everything else.
+
+These are task and play names, tags, the `when` of meta tasks, and keywords such as `run_once`, `throttle` and `serial`.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.base.source.text import Trusted, origin_of
+from pyplay.base.source.vault import Secret
+from pyplay.language.inventory.patterns import select_names
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.syntax import is_template
+from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, truth
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.base.source.shapes import Variables
+    from pyplay.language.inventory.model import Inventory
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
+    from pyplay.language.variables.scope import VariableScope
+    from pyplay.scheduler.context import TemplarSource
+
+_EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
+
+
+class Renderer:
+    """Renders the raw values of one play. If a method is given no host, only extra vars and play vars are visible."""
+
+    def __init__(self, variables: TemplarSource, play: Play) -> None:
+        self._variables, self._play = variables, play
+
+    def value(self, raw: Any, host: str | None = None, task: Task | None = None) -> Any:
+        """Return `raw` with its templates rendered. Raises TemplateError."""
+        if raw is None or isinstance(raw, (bool, int, float)) or (isinstance(raw, str) and not is_template(raw)):
+            return raw
+        return self._variables.templar(host, self._play, task).resolve(raw)
+
+    def vars_file_name(self, raw: Any, host: str, earlier: Variables) -> Any:
+        """Render a name in `vars_files`, given the variables of the `earlier` files. Raises TemplateError."""
+        if not is_template(raw):
+            return raw
+        templar = self._variables.templar(host, self._play, None)
+        return templar.with_scope(cast("VariableScope", templar.scope).for_vars_file(earlier)).resolve(raw)
+
+    def keep_secret(self, text: str) -> None:
+        """Mask `text` in all output from now on."""
+        self._variables.templar(None, self._play, None).resolve(Secret(text, literal=True))  # using it is enough
+
+    def reads_data(self, raws: Iterable[Any], host: str | None, task: Task | None = None) -> bool:
+        """Whether rendering `raws` reads a fact or task result of `host`.
+
+        If so, an error should fail only that host.
+        """
+        from pyplay.language.variables.trust import reads_data  # noqa: PLC0415  # only needed after an error
+
+        return reads_data(raws, self._variables.templar(host, self._play, task))
+
+    def may_depend_on_data(self, raws: Sequence[Any], host: str, task: Task) -> bool:
+        """Like `reads_data`, but a variable that an earlier task has set counts, too."""
+        from pyplay.language.variables.trust import reads_task_variable  # noqa: PLC0415  # only needed after an error
+
+        templar = self._variables.templar(host, self._play, task)
+        return self.reads_data(raws, host, task) or reads_task_variable(raws, templar)
+
+    def flag(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> bool:
+        """Render a boolean keyword; unset means false. Raises PlaybookError if it is not a boolean."""
+        if raw is None or isinstance(raw, bool):
+            return bool(raw)
+        value = self.keyword(raw, keyword, host, task)
+        return value is not OMIT and truth(value, keyword, origin_of(raw) or self._play.origin)
+
+    def may_be_set(self, task: Task, keyword: str, host: str, *, default: bool) -> bool:
+        """Return the boolean `keyword` of `task`, or `default` if the task does not set it.
+
+        A value that cannot be rendered here, for example because it uses the loop item, counts as true.
+        """
+        raw = getattr(task, keyword)
+        if raw is None:
+            return default
+        try:
+            return self.flag(raw, keyword, host, task)
+        except AuthorError:
+            return True
+
+    def number(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> float:
+        """Render a numeric keyword; unset means 0. Raises PlaybookError if it is not a number."""
+        if raw is None or isinstance(raw, (int, float)):
+            return float(raw or 0)
+        return number(self.keyword(raw, keyword, host, task) or 0, keyword, origin_of(raw) or self._play.origin)
+
+    def integer(self, raw: Any, keyword: str, host: str, task: Task) -> int:
+        """Render an integer keyword; `omit` means 0. Raises AuthorError if it is not an integer."""
+        prefix = f"Failed to convert the {keyword} value to an integer:"
+        try:
+            value = self.value(raw, host, task)
+            return 0 if value is OMIT else int(value)
+        except AuthorError as error:
+            raise error.with_prefix(prefix) from error
+        except (TypeError, ValueError, OverflowError) as error:
+            raise PlaybookError.of("not-number", f"{prefix} {error}", origin_of(raw) or task.origin) from error
+
+    def keyword(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> Any:
+        """Render a keyword's value. Raises AuthorError with the keyword prefixed to its message."""
+        try:
+            return self.value(raw, host, task)
+        except AuthorError as error:
+            raise error.with_prefix(KEYWORD_ERROR_PREFIX.format(keyword)) from error
+
+    def conditions(self, when: Iterable[Any], host: str, task: Task) -> bool:
+        """Whether every condition holds on `host`. Raises TemplateError."""
+        conditions = list(when)
+        if not conditions:
+            return True
+        templar = self._templar_without_connection(host, task)
+        return all(templar.condition(condition) for condition in conditions)
+
+    def _templar_without_connection(self, host: str | None, task: Task) -> Templar:
+        """Return the templar for names and meta tasks, which see no connection defaults, as in ansible-core."""
+        return self._variables.templar(host, self._play, task, connected=False)
+
+    def tags(self, task: Task) -> list[str]:
+        """Return the task's tags, with templates rendered, lists flattened and comma-separated strings split."""
+        return [tag for raw in task.tags for tag in self.tag_names(raw, task)]
+
+    def tag_names(self, raw: Any, task: Task | None = None) -> list[str]:
+        """Return the tags that one entry of `tags` names."""
+        try:
+            value = self.value(raw, None, task)
+        except AuthorError:
+            value = raw  # the tag needs a host's variables, so keep it unrendered
+        return [tag for name in flattened(value) for part in str(name).split(",") if (tag := part.strip())]
+
+    def label(self, task: Task, host: str, item_vars: Variables) -> Any:
+        """Return the loop item's rendered label. If there is no label, return the item. Outside a loop, return None."""
+        item = item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
+        raw = task.loop_control.label if task.loop_control is not None else None
+        if raw is None:
+            return item
+        try:
+            return self._variables.templar(host, self._play, task).with_vars(item_vars).resolve(raw)
+        except AuthorError:
+            return item
+
+    def name(self, task: Task, host: str | None) -> str:
+        """Return the name for the task's banner, prefixed with its role and rendered as far as possible.
+
+        If an expression cannot be rendered, its error message is shown in its place. Source: observed with ansible-core
+        2.21.
+        """
+        text = task.name
+        if text is not None and task.kind is not TaskKind.META and is_template(text):
+            try:
+                value = self._templar_without_connection(host, task).resolve(text)
+                # during planning, str() raises for a value that is not known yet
+                text = "" if value is None or value is OMIT else str(value)
+            except AuthorError:
+                text = self._render_parts(text, host, task)
+        return task.titled((text or "").rstrip() or _default_name(task)).lstrip()
+
+    def _render_parts(self, text: str, host: str | None, task: Task) -> str:
+        """Render each expression in `text` separately, replacing failed ones with their errors."""
+        shown: list[str] = []
+        error_count = 0
+        for part in _EXPRESSION.split(text):
+            try:
+                shown.append(str(self._templar_without_connection(host, task).resolve(Trusted(part, origin_of(text)))))
+            except AuthorError as error:
+                error_count += 1
+                shown.append(f"<< error {error_count} - {error.diagnostics[0].message} >>")
+        return "".join(shown)
+
+    def play_name(self) -> str:
+        """Return the play's rendered name, or its hosts if it is unnamed. Raises TemplateError."""
+        raw = self._play.name if self._play.name is not None else self._play.hosts
+        return comma_joined(self.keyword(raw, "name")).strip()
+
+    def known_hosts(self, inventory: Inventory, limit: str | None) -> Sequence[str]:
+        """Return the play's hosts before the run starts, or nothing if only the run can tell them."""
+        try:
+            return select_names(inventory, comma_joined(self.value(self._play.hosts)), limit=limit)
+        except AuthorError:  # reported or resolved when the play starts
+            return ()
+
+
+def _default_name(task: Task) -> str:
+    """Return the name of an unnamed task: its action, plus the unrendered role name for include_role."""
+    if task.kind is TaskKind.INCLUDE_ROLE:
+        return f"{task.action} : {task.args.get('name', task.args.get('role', ''))}"
+    return task.action
+
+
+def flattened(value: Any) -> list[Any]:
+    """Flatten nested lists; None becomes an empty list."""
+    if isinstance(value, (list, tuple, set)):
+        parts = list[Any](value)  # pyright: ignore[reportUnknownArgumentType]  # values are of any type
+        return [inner for part in parts for inner in flattened(part)]
+    return [] if value is None else [value]
+
+
+def comma_joined(value: object) -> str:
+    """Return a value that may be a list, such as a play's `hosts`, as one text."""
+    return ",".join(map(str, flattened(value)))

@@ -1,0 +1,32 @@
+"""fail: fail the task with a message."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.options import Options
+
+if TYPE_CHECKING:
+    from pyplay.base.source.shapes import Result
+    from pyplay.tasks.actions.base import ActionCall
+
+TRAITS = {"terse_errors": True, "harmless": True, "layer": None, "may_stop": True}
+OPTIONS = {
+    "options": {
+        "msg": {"type": "raw", "default": "Failed as requested from task", "doc": "The failure message."},
+    },
+    "check_mode": "full",
+    "diff": False,
+    "platforms": "all",
+    "returns": {},
+}
+_OPTIONS = Options("fail", OPTIONS)
+
+_DEFAULT_MESSAGE = "Failed as requested from task"
+
+
+async def run(call: ActionCall) -> Result:
+    """Raise ActionFailed with the task's message."""
+    args = _OPTIONS.check(call.args)
+    raise ActionFailed(_DEFAULT_MESSAGE if args["msg"] == "" else args["msg"])

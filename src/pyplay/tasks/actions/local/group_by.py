@@ -1,0 +1,42 @@
+"""group_by: put the host into a group named by a value."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.tasks.actions.base import REQUEST_KEY, ActionFailed
+from pyplay.tasks.actions.local.computed_names import refuse_host_names
+from pyplay.tasks.actions.options import Options, strings
+
+if TYPE_CHECKING:
+    from pyplay.base.source.shapes import Result
+    from pyplay.tasks.actions.base import ActionCall
+
+TRAITS = {"terse_errors": True, "ordered": True, "sets_variables": True, "regroups": True, "loads_variables": True}
+OPTIONS = {
+    "options": {
+        "key": {"type": "str", "required": True, "doc": "Name of the group; spaces become dashes."},
+        "parents": {"type": "list", "elements": "str", "default": ["all"], "doc": "The parent groups."},
+    },
+    "check_mode": "full",
+    "diff": False,
+    "platforms": "all",
+    "returns": {"add_group": "The group.", "parent_groups": "The parent groups."},
+}
+_OPTIONS = Options("group_by", OPTIONS)
+
+
+async def run(call: ActionCall) -> Result:
+    """Return the group and its parents; the controller changes the inventory."""
+    if call.args.get("key") in (None, ""):
+        raise ActionFailed("the 'key' param is required when using group_by")
+    args = _OPTIONS.check(call.args)
+    group = _group_name(str(args["key"]))
+    parents = [_group_name(name) for name in strings(args, "parents") or ["all"]]
+    await refuse_host_names(call, "key", [group], call.host)
+    await refuse_host_names(call, "parents", parents, call.host)
+    return {"changed": True, REQUEST_KEY: "add_group", "add_group": group, "parent_groups": parents}
+
+
+def _group_name(text: str) -> str:
+    return text.replace(" ", "-")

@@ -1,0 +1,39 @@
+"""patch: send the patch file to the host, unless it is already there."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.files import read_content, search
+from pyplay.tasks.actions.normal import module_name
+from pyplay.tasks.actions.options import boolean
+
+if TYPE_CHECKING:
+    from pyplay.base.source.shapes import Result
+    from pyplay.tasks.actions.base import ActionCall
+
+TRAITS = {
+    "collection": "ansible.posix",
+    "makes": ("dest",),
+    "sends_files": True,
+    "touches": {"writes": ("dest",), "reads": ("src",)},
+}
+
+_BLOB_NAME = "patch"
+
+
+async def run(call: ActionCall) -> Result:
+    """Run the patch module with the content of `src`, decrypted if it is a vault file."""
+    name = module_name(call.task)
+    src = call.args.get("src", call.args.get("patchfile"))
+    if src is None or boolean(call.args, "remote_src"):
+        return await call.remote.module(name, call.args, main=True)
+    try:
+        path = search(call, "files", str(src))
+    except ActionFailed as error:
+        raise ActionFailed(error.msg, changed=False) from error
+    content = await call.render(partial(read_content, call, path, decrypt=True))
+    module_args = {**call.args, "_content": _BLOB_NAME}
+    return await call.remote.module(name, module_args, blobs={_BLOB_NAME: content.source}, main=True)

@@ -1,0 +1,262 @@
+"""synchronize: run rsync on the controller or the delegate, with the task's host as rsync's remote side.
+
+rsync reaches the host over SSH, or through a container engine (see `connection.containers`). In this file,
+`login` is a mapping that describes how to reach the host: `host`, and optionally `user`, `port`, `key` and `ssh_args`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import re
+import shlex
+import sys
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import PlaybookError, not_on_cluster
+from pyplay.base.source import inputs
+from pyplay.base.source.text import Trusted
+from pyplay.language.templating.own_variables import read_option
+from pyplay.language.variables.trust import resolve_tracking_data
+from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.files import search
+from pyplay.tasks.actions.normal import module_name
+from pyplay.tasks.actions.options import boolean, text
+from pyplay.transport.connection.kinds import LOGIN_KINDS
+from pyplay.transport.connection.login.names import check_login
+from pyplay.transport.shipping.result import CallResult
+from pyplay.transport.shipping.search import builtin_directory
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Mapping
+
+    from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.actions.base import ActionCall
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+
+TRAITS = {
+    "collection": "ansible.posix",
+    "sends_files": True,
+    "writes_here": True,
+    "touches": {"writes": ("dest",), "reads": ("src",)},
+}
+
+_SUPPORTED_BECOME_METHODS = ("sudo", "doas")
+_PULL = "pull"
+_DAEMON = "rsync://"
+_ENVIRONMENT_VARIABLE = re.compile(r"\$\{?([A-Za-z0-9_]+)")
+
+
+async def run(call: ActionCall) -> Result:
+    """Copy between the controller (or delegate) and the host.
+
+    If the host is the controller itself, or is its own delegate, both paths are on the same machine.
+    """
+    call.args.update({option: _unquoted(call.args.get(option)) for option in ("src", "dest")})
+    if not call.args["src"] or not call.args["dest"]:
+        raise ActionFailed("missing required arguments: src and dest are both needed")
+    if inputs.view().is_remote:
+        raise PlaybookError(
+            [not_on_cluster("in a zone, a plan or an apply, synchronize", call.task.origin, "use copy or unarchive")]
+        )
+    await call.render(_check_paths, call)
+    connection, become = await call.remote.route()
+    name = module_name(call.task)
+    if call.delegate is None:
+        if connection.kind == "local":
+            return await call.remote.module(name, _with_local_paths(call, both=True))
+        args = _with_local_paths(call)
+        if connection.kind in LOGIN_KINDS:
+            return await _run_on_controller(call, _ssh_args(args, connection, become))
+        return await _run_through_engine(call, args, connection, become)
+    if call.delegate == call.host:
+        return await call.remote.module(name, call.args)
+    login = await call.render(_login_from_variables, call)
+    return await call.remote.module(name, _remote_args(call.args, login))
+
+
+async def source_on_controller(call: ActionCall) -> str:
+    """Return the absolute `src`, or "" if it is on another machine."""
+    connection, _ = await call.remote.route()
+    is_here, pushes = connection.kind == "local", call.args.get("mode") != _PULL
+    source = str(_unquoted(call.args.get("src")))
+    if ":" in source.partition("/")[0] or not ((is_here and pushes) if call.delegate else (is_here or pushes)):
+        return ""
+    return _local_path(call, source, exists=call.delegate is None)
+
+
+async def _run_through_engine(
+    call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
+) -> dict[str, Any]:
+    """Make rsync start its remote side in a container, pod or chroot."""
+    from pyplay.transport.connection.containers.connection import command_prefix_for  # noqa: PLC0415  # few hosts are reached that way
+
+    if connection.plugin is not None:
+        raise ActionFailed(f"rsync cannot run over the connection plugin {connection.kind}: use copy or fetch")
+    prefix = command_prefix_for(connection)
+    if prefix.private is not None:
+        raise ActionFailed("synchronize cannot log in to the engine with a token or password: use its configuration")
+    # rsync appends a host name and a shell command. `shift` drops the host name, which the engine does not need.
+    rsh_argv = [*prefix.argv, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
+    module_args = _remote_args_with_become(args, {"host": connection.kind}, become)
+    module_args["rsync_opts"] = [shlex.quote("--rsh=" + shlex.join(rsh_argv)), *(module_args.get("rsync_opts") or ())]
+    return await _run_on_controller(call, module_args, prefix.environment)
+
+
+async def _run_on_controller(
+    call: ActionCall, args: ModuleOptions, environment: Mapping[str, str] | None = None
+) -> dict[str, Any]:
+    """Run the synchronize module as a subprocess on the controller, and return its result.
+
+    Other hosts continue in the meantime, and cancelling the task kills the subprocess. The subprocess has no terminal,
+    so a host cannot show prompts to the user through ssh.
+    """
+    from pyplay.transport.connection.local import LocalConnection  # noqa: PLC0415  # checking a playbook does not need it
+
+    module_args = {**args, "_ansible_check_mode": call.check_mode, "_ansible_diff": call.diff}
+    program = [sys.executable, str(builtin_directory() / "synchronize.py")]
+    options, _ = await call.remote.route()
+    controller = LocalConnection(replace(options, directory=None))
+    try:
+        process = await controller.start(program, environment={**os.environ, **(environment or {})})
+        process.write(json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, default=str).encode())
+        process.write_eof()
+        out, errors, status = await asyncio.gather(
+            _read_all(process.read), _read_all(process.read_error), process.wait()
+        )
+    finally:
+        await controller.close()
+    return await call.remote.accept(CallResult(status, out, errors))
+
+
+async def _read_all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
+    pieces: list[bytes] = []
+    while piece := await read(1 << 16):
+        pieces.append(piece)
+    return b"".join(pieces)
+
+
+def _unquoted(path: Any) -> Any:
+    """Return `path` without the shell quotes around it. ansible.posix 2.1 needs them for a path with spaces."""
+    if isinstance(path, str) and path.startswith(("'", '"')) and path[-1] == path[0]:
+        with suppress(ValueError):  # the quotes do not match, or there are several words
+            (path,) = shlex.split(path)
+    return path
+
+
+def _check_paths(call: ActionCall) -> None:
+    """Raise ActionFailed if a `$NAME` or `rsync://` in `src` or `dest` may have come from a task result or a fact.
+
+    The module expands environment variables in paths. A host that controls a path could therefore read the controller's
+    environment, or send its rsync to another machine.
+    """
+    for option in ("src", "dest"):
+        path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
+        is_written_url = isinstance(raw, Trusted) and raw.startswith(_DAEMON)
+        if path.startswith(_DAEMON) and not is_written_url and resolve_tracking_data(raw, call.templar)[1]:
+            raise ActionFailed(f"{option} is a URL but comes from a result or a fact: {path}. Write {_DAEMON} yourself")
+        names = [name for name in _ENVIRONMENT_VARIABLE.findall(path) if call.delegate or name in os.environ]
+        trusted_names: list[str] = _ENVIRONMENT_VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
+        if names and not set(names) <= set(trusted_names) and resolve_tracking_data(raw, call.templar)[1]:
+            raise ActionFailed(
+                f"{option} contains an environment variable but comes from a result or a fact: {path}. If you meant "
+                "the variable, write lookup('env', 'NAME') instead"
+            )
+
+
+def _with_local_paths(call: ActionCall, *, both: bool = False) -> dict[str, Any]:
+    """Return the arguments with the controller's path resolved: `src` for a push, and `dest` for a pull.
+
+    If `both` is true, both paths are resolved.
+    """
+    args = dict(call.args)
+    pull = args.get("mode") == _PULL
+    for name in ("src", "dest") if both else ("dest",) if pull else ("src",):
+        args[name] = _local_path(call, str(args[name]), exists=name == "src")
+    return args
+
+
+def _local_path(call: ActionCall, path: str, *, exists: bool) -> str:
+    """Resolve a local path.
+
+    If `exists` is true, the path is looked up in the task's search path first. In all other cases it is taken as
+    relative to the playbook. A missing source is left for rsync to report.
+    """
+    path = os.path.expanduser(path)  # noqa: PTH111  # a trailing slash is significant
+    if os.path.isabs(path) or ":" in path.split("/", 1)[0]:  # noqa: PTH117  # a trailing slash is significant
+        return path
+    slash = "/" if path.endswith("/") else ""
+    if exists:
+        try:
+            return search(call, "files", path).rstrip("/") + slash
+        except ActionFailed:
+            pass
+    return os.path.join(call.templar.basedir, path)  # noqa: PTH118  # a trailing slash is significant
+
+
+def _ssh_args(args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
+    """Return the arguments with the host's path made remote, and the SSH options to reach it."""
+    login = {"host": connection.address, "user": connection.user, "port": connection.port}
+    login["key"] = connection.private_key_file
+    if boolean(args, "use_ssh_args"):
+        argument_lines = (connection.ssh_args, connection.ssh_common_args, connection.ssh_extra_args)
+        login["ssh_args"] = " ".join(filter(None, argument_lines))
+    return _remote_args_with_become(args, login, become)
+
+
+def _remote_args_with_become(
+    args: dict[str, Any], login: Mapping[str, Any], become: BecomeOptions | None
+) -> dict[str, Any]:
+    """Like `_remote_args`, but also set `rsync_path` so that the remote rsync runs as the become user."""
+    if become is not None and text(args, "rsync_path") is None:
+        if become.method not in _SUPPORTED_BECOME_METHODS:
+            raise ActionFailed(
+                f"synchronize cannot become {become.user} with {become.method}: put the become command in rsync_path"
+            )
+        args["rsync_path"] = f"{become.method} -n -u {shlex.quote(become.user)} rsync"
+    return _remote_args(args, login)
+
+
+def _remote_args(args: ModuleOptions, login: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the arguments with the host's side written as `user@host:path`, and the port and key filled in."""
+    module_args = dict(args)
+    side = "src" if module_args.get("mode") == _PULL else "dest"
+    module_args[side] = _remote_path(
+        str(module_args[side]), login, with_user=boolean(args, "set_remote_user", default=True)
+    )
+    for option, key in (("dest_port", "port"), ("private_key", "key"), ("ssh_args", "ssh_args")):
+        if module_args.get(option) is None and login.get(key) is not None:
+            module_args[option] = login[key]
+    return module_args
+
+
+def _remote_path(path: str, login: Mapping[str, Any], *, with_user: bool) -> str:
+    """Return `path` in rsync's form `[user@]host:path`.
+
+    The host is added even if `path` already contains a colon, so that an untrusted path cannot select another host.
+    """
+    if path.startswith(_DAEMON):
+        return path
+    host = str(login["host"])
+    host = f"[{host}]" if ":" in host else host
+    user = f"{login['user']}@" if with_user and login.get("user") else ""
+    if ":" in user or "/" in user + host:  # rsync would see another host, or a local path
+        raise ActionFailed(f"rsync cannot log in as {user}{host}: a user cannot contain ':' or '/', nor an address '/'")
+    return f"{user}{host}:{path}"
+
+
+def _login_from_variables(call: ActionCall) -> dict[str, Any]:
+    """Return the `login` with which a delegate reaches the task's host, from that host's variables."""
+    templar = call.templar
+    host = read_option(templar, "ansible_host") or read_option(templar, "ansible_ssh_host") or call.host
+    user = read_option(templar, "ansible_user") or read_option(templar, "ansible_ssh_user")
+    check_login(call.host, str(host), None if user is None else str(user))
+    return {
+        "host": host,
+        "user": user,
+        "port": read_option(templar, "ansible_port") or read_option(templar, "ansible_ssh_port"),
+        "key": read_option(templar, "ansible_private_key_file") or read_option(templar, "ansible_ssh_private_key_file"),
+    }

@@ -1,0 +1,149 @@
+"""template: render a file on the controller and install it on the host."""
+
+from __future__ import annotations
+
+import os
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.source.decoding import BOM
+from pyplay.language.templating.file_variables import RUN_DATE, file_variables
+from pyplay.language.templating.read_hook import report_clock
+from pyplay.language.templating.text_files import HEADER, decode_template
+from pyplay.tasks.actions.base import ActionFailed, ActionRefused
+from pyplay.tasks.actions.copy import put_content
+from pyplay.tasks.actions.files import Content, read_bytes, search, with_mode
+from pyplay.tasks.actions.options import Options, boolean, text
+
+if TYPE_CHECKING:
+    from pyplay.base.source.shapes import Result
+    from pyplay.tasks.actions.base import ActionCall
+
+TRAITS = {
+    "local_file": ("src",),
+    "subdir": "templates",
+    "ahead": "copy",
+    "makes": ("dest",),
+    "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
+    "whole_file": True,
+}
+OPTIONS = {
+    "options": {
+        "src": {
+            "type": "path",
+            "required": True,
+            "doc": "The template, in `templates/` or elsewhere on the task's search path.",
+        },
+        "dest": {
+            "type": "path",
+            "required": True,
+            "doc": "The destination; if it is a directory, the file is named after `src`.",
+        },
+        "backup": {"type": "bool", "default": False, "doc": "Keep a backup of the file before replacing it."},
+        "force": {
+            "type": "bool",
+            "default": True,
+            "doc": "Replace a file that differs; if false, only create missing files.",
+        },
+        "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
+        "follow": {"type": "bool", "default": False, "doc": "If `dest` is a link, replace its target."},
+        "block_start_string": {"type": "str", "default": "{%", "doc": "The opening delimiter of statements."},
+        "block_end_string": {"type": "str", "default": "%}", "doc": "The closing delimiter of statements."},
+        "variable_start_string": {"type": "str", "default": "{{", "doc": "The opening delimiter of expressions."},
+        "variable_end_string": {"type": "str", "default": "}}", "doc": "The closing delimiter of expressions."},
+        "comment_start_string": {"type": "str", "doc": "The opening delimiter of comments."},
+        "comment_end_string": {"type": "str", "doc": "The closing delimiter of comments."},
+        "trim_blocks": {"type": "bool", "default": True, "doc": "Remove the newline after a statement."},
+        "lstrip_blocks": {"type": "bool", "default": False, "doc": "Remove the indentation before a statement."},
+        "newline_sequence": {
+            "type": "str",
+            "default": "\\n",
+            "choices": ["\\n", "\\r", "\\r\\n", "\n", "\r", "\r\n"],
+            "doc": "The line ending of the result.",
+        },
+        "output_encoding": {"type": "str", "default": "utf-8", "doc": "Encoding of the result."},
+    },
+    "also": ["checksum", "decrypt", "directory_mode", "local_follow", "remote_src"],  # accepted, as in Ansible
+    "file_options": True,
+    "check_mode": "full",
+    "diff": True,
+    "resource": {"kind": "path", "identity": ["dest"]},
+    "undo": {"remove": True, "restore": True},
+    "platforms": "posix",
+    "returns": {
+        "dest": "The file that was written.",
+        "checksum": "SHA-1 of the rendered text.",
+        "src": "The template.",
+    },
+}
+_OPTIONS = Options("template", OPTIONS)
+
+_DELIMITERS = (
+    "block_start_string", "block_end_string", "variable_start_string", "variable_end_string",
+    "comment_start_string", "comment_end_string",
+)  # fmt: skip
+_RENDERING_OPTIONS = (*_DELIMITERS, "trim_blocks", "lstrip_blocks", "newline_sequence", "output_encoding")
+_NEWLINES = {"\\n": "\n", "\\r": "\r", "\\r\\n": "\r\n", "\n": "\n", "\r": "\r", "\r\n": "\r\n"}
+
+
+async def run(call: ActionCall) -> Result:
+    """Render `src` for this host and send the result if it differs."""
+    args = call.args
+    if not args.get("src") or not args.get("dest"):
+        raise ActionRefused("src and dest are required")
+    if "state" in args:
+        raise ActionRefused("'state' cannot be specified on a template")
+    _OPTIONS.check(args)
+    try:
+        path = search(call, "templates", str(args["src"]))
+    except ActionRefused as error:  # unlike with copy, `failed_when` may accept a missing source
+        raise ActionFailed(error.msg) from error
+    content = await call.render(render_template, call, path)
+    module_args = with_mode({key: value for key, value in args.items() if key not in _RENDERING_OPTIONS}, path)
+    return await put_content(call, module_args, Content.of(content), name=os.path.basename(path), source=path)  # noqa: PTH119  # a plain string from a user
+
+
+def render_template(call: ActionCall, path: str) -> bytes:
+    """Render the template at `path` with the options in `call.args`, and return the encoded result.
+
+    Raises ActionRefused.
+    """
+    args = call.args
+    data = read_bytes(call, path)
+    content = decode_template(data, path)
+    encoding = text(args, "output_encoding") or "utf-8"
+    src, dest = str(args["src"]), str(args["dest"])
+    if RUN_DATE in content:
+        report_clock()
+    templar = call.templar.with_vars(file_variables(path, src, dest, call.templar.scope, call.settings))
+    newline = _newline(args)
+    output = templar.render_text(
+        content.replace("\r\n", "\n") if newline != "\n" else content,
+        path=path,
+        trim_blocks=boolean(args, "trim_blocks", default=True),
+        lstrip_blocks=boolean(args, "lstrip_blocks"),
+        newline_sequence=newline,
+        **{name: text(args, name) for name in _DELIMITERS},
+    )
+    if newline == "\n" and not _has_markup(content, args):  # ansible-core keeps the line endings of such a file
+        output = content
+    secrets = templar.environment.secrets
+    if secrets and data.decode("utf-8", "replace").strip() in secrets:  # the file is encrypted
+        secrets.add(output, derived=True)
+    try:
+        return output.encode(encoding, "surrogateescape")  # undecodable bytes pass through unchanged
+    except (LookupError, UnicodeEncodeError) as error:
+        raise ActionRefused(f"the template {path} cannot be encoded as {encoding}: {error}") from error
+
+
+def _has_markup(content: str, args: dict[str, Any]) -> bool:
+    starts = {"block_start_string": "{%", "variable_start_string": "{{", "comment_start_string": "{#"}
+    has_header = content.removeprefix(BOM).startswith(HEADER)
+    return has_header or any((text(args, name) or usual) in content for name, usual in starts.items())
+
+
+def _newline(args: dict[str, Any]) -> str:
+    value = str(args.get("newline_sequence") or "\n")
+    sequence = _NEWLINES.get(value)
+    if sequence is None:
+        raise ActionRefused("newline_sequence needs to be one of: \\n, \\r or \\r\\n")
+    return sequence

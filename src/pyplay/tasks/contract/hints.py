@@ -1,0 +1,52 @@
+"""Hints for fixing a failed task. They are shown below the result, and `register` does not store them."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.shapes import Result, ResultView
+
+HINT = "_ansible_hint"
+"""The key of a result that holds its hint."""
+
+REPORTED_ONCE = frozenset({"no-vault-password", "wrong-vault-password"})
+"""Error codes whose fix is the same for every host and value. The fix is shown as a hint, not in each message."""
+
+_PERMISSION_ERROR = (
+    r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
+    r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
+)
+_MESSAGE_KEYS = ("msg", "stderr", "module_stderr")
+
+
+def hint_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
+    """Return `{HINT: help text}` for the first diagnostic whose code is in REPORTED_ONCE.
+
+    Return {} if there is none.
+    """
+    helps = [d.help for d in diagnostics if d.code in REPORTED_ONCE and d.help]
+    return {HINT: helps[0]} if helps else {}
+
+
+def add_become_hint(result: Result, login_user: Callable[[], str | None]) -> None:
+    """If a task failed with a permission error, add a hint to `result` (in place) that suggests `become`.
+
+    Call this only for tasks that ran without become. `login_user` returns the user that the module ran as.
+    """
+    failed = result.get("failed") or result.get("rc") not in (None, 0)
+    if not failed or not _is_denied(result):
+        return
+    user = login_user()
+    if user == "root":
+        return
+    who = f"as '{user}', " if user else ""
+    result[HINT] = f"the task ran {who}without become: if it needs root, add `become: true` (or use -b for all tasks)"
+
+
+def _is_denied(result: ResultView) -> bool:
+    return any(isinstance(text := result.get(key), str) and re.search(_PERMISSION_ERROR, text) for key in _MESSAGE_KEYS)

@@ -1,0 +1,61 @@
+"""The extra information that the engine sends to workers about the uncertain parts of a plan.
+
+A `Round` is the engine's request to run one task on some hosts. While a plan is made, a `PlanRound` is sent instead.
+During an apply, an `OpenEndedRound` is sent for hosts whose plan is *open-ended*. Such a plan has a step that may add
+tasks or variables that could not be predicted.
+"""
+
+from __future__ import annotations
+
+from pyplay.base.dataclass import dataclass
+from pyplay.tasks.contract.messages import Round
+
+MAY_NOT_CHANGE = "_ansible_may_not_change"
+"""A key in the predicted result of a task, present only if the result is partly unknown.
+
+Its value is false if the task is certain to change something.
+"""
+EXPECTS_CHANGE = "_ansible_expects_change"
+"""A key beside MAY_NOT_CHANGE: whether the task reports a change if the host stays as it is now. None if unknown."""
+
+
+@dataclass(frozen=True, slots=True)
+class Uncertainty:
+    """The reason why the real run may not reach a task.
+
+    Attributes:
+        reason: What is unknown, as a noun phrase such as "the result of 'Check version'".
+        decided_by: The task whose result would remove the uncertainty, if the plan were allowed to run it.
+        contingent: Whether the task runs only if an earlier task fails, as in a `rescue` section.
+        condition: The `when` condition that needs the unknown value, as written.
+        expected: Whether the run reaches the task if the host stays as it is now. None if that is unknown, too.
+    """
+
+    reason: str
+    decided_by: str = ""
+    contingent: bool = False
+    condition: str = ""
+    expected: bool | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class PlanRound(Round):
+    """A round that is sent while a plan is made. `guarded` means that a rescue would catch the task's failure."""
+
+    uncertainty: Uncertainty | None = None
+    guarded: bool = False
+
+
+ANY_VARIABLE = "*"
+
+
+@dataclass(frozen=True, slots=True)
+class OpenEndedRound(Round):
+    """A round that is sent during an apply, for a host whose plan is open-ended.
+
+    `unplanned` means that the task is not part of the plan. `variables` names the variables that may differ from the
+    plan. `ANY_VARIABLE` in that set stands for all variables.
+    """
+
+    unplanned: bool = False
+    variables: frozenset[str] = frozenset()

@@ -1,0 +1,1 @@
+"""Reach a host (`connection`), and run modules there (`shipping`)."""

@@ -1,0 +1,47 @@
+"""The values that `ansible_connection` and `become_method` can have."""
+
+from __future__ import annotations
+
+from pyplay.base.source.prefixes import CORE_PREFIXES
+
+
+def _spellings(name: str) -> tuple[str, ...]:
+    return (name, *(prefix + name for prefix in CORE_PREFIXES))
+
+
+PARAMIKO_NAMES = ("paramiko", *_spellings("paramiko_ssh"))
+"""Aliases of ssh that also enable variables of their own, such as `ansible_paramiko_host`."""
+
+KINDS = {
+    **dict.fromkeys((*_spellings("ssh"), "smart", *PARAMIKO_NAMES, "ansible.netcommon.libssh"), "ssh"),
+    "openssh": "openssh",
+    **dict.fromkeys(_spellings("local"), "local"),
+}
+"""The kind of connection that each name means.
+
+Any other name is a container tool (see `engines`), a plugin or unknown.
+"""
+
+SSH_KINDS, OPENSSH_KINDS, LOCAL_KINDS = (
+    frozenset(name for name in KINDS if KINDS[name] == kind) for kind in ("ssh", "openssh", "local")
+)
+LOGIN_KINDS = SSH_KINDS | OPENSSH_KINDS
+"""The connections over SSH. With these, the user's login shell starts each program on the host."""
+
+DEVICE_KINDS = {
+    spelling: name
+    for name in ("network_cli", "netconf", "httpapi")
+    for spelling in (*_spellings(name), f"ansible.netcommon.{name}")
+}
+"""The connections to network devices, each with its short name."""
+DEVICE_ACTIONS = ("", "gather_facts")
+"""The built-in names of the actions that reach a device, with "" for all third-party ones. Others run locally."""
+
+WINDOWS_KINDS = ("winrm", "psrp")
+NETWORK_KINDS = ("grpc", "persistent")
+REFUSED_KINDS = WINDOWS_KINDS + NETWORK_KINDS
+"""Ansible's connections that pyplay does not support."""
+
+BECOME_METHODS = ("sudo", "su", "doas")
+REFUSED_METHODS = ("runas",)
+"""Ansible's become methods that pyplay does not support. They are for Windows."""

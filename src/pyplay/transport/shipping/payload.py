@@ -1,0 +1,100 @@
+"""Build the payload that turns a newly started Python on a host into a Runner, the process that runs modules.
+
+The payload contains the Runner's files from `pyplay.remote`, marshalled and compressed. On the host, `remote.bootstrap`
+reads it from standard input and executes `remote.sources`, which imports the rest.
+"""
+
+from __future__ import annotations
+
+import marshal
+import re
+import zlib
+from functools import cache
+from hashlib import sha256
+from typing import Any
+
+from pyplay.transport.shipping.bytecode import code_of
+from pyplay.transport.shipping.bytecode_cache import cached
+from pyplay.transport.shipping.parts import REMOTE_DIRECTORY, Part
+from pyplay.transport.shipping.prepared import FORMAT, LEVEL, strip_docs
+
+INIT = "/__init__.py"
+EMPTY_PACKAGES = ("pyplay" + INIT, "pyplay/remote" + INIT)  # their contents are only for the controller
+PARTS = (
+    "module_utils/__init__.py",
+    "module_utils/json_text.py",
+    "module_utils/scratch.py",
+    "watchdog.py",
+    "terminal.py",
+    "child.py",
+    "shared_child.py",
+    "runner.py",
+)
+CALL_PARTS = ("preload.py",)  # sent with the first call, so that the payload fits one TCP window
+LOGIN_PARTS = ("login.py",)  # likewise, to a Runner that stays
+LIBRARY_PARTS = ("libraries.py",)  # sent with the first module that imports a library which the Runner can keep
+JOB_PARTS = ("module_utils/boot.py", "async_job.py")  # sent with the first async job
+ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
+_INDENT = re.compile(rb"^(?:    )+")
+_OPTIONAL_SPACE = re.compile(rb"(?<=[,:=+<>-]) | (?=[=+<>!-])")
+OLD_MARSHAL = 4  # the marshal format that Python 3.6 can read
+
+
+@cache
+def runner_payload(*, compiled: bool = False) -> bytes:
+    """Return the payload: its length as eight hexadecimal digits, followed by the compressed Runner.
+
+    If `compiled` is true, the payload contains bytecode, provided that the bytecode can be cached. The host's Python
+    must then use the same bytecode format.
+    """
+    entry_path = REMOTE_DIRECTORY / "sources.py"
+    sources = {f"pyplay/remote/{path}": (REMOTE_DIRECTORY / path).read_bytes() for path in PARTS}
+    entry_source = entry_path.read_bytes()
+    digest = sha256(b"\0".join((entry_source, *sources.values()))).hexdigest()
+    payloads = cached(
+        entry_path,
+        f"{FORMAT} {digest}",
+        lambda: (_source_payload(entry_source, sources), _bytecode_payload(entry_source, sources)),
+    )
+    return payloads[compiled] if payloads else _source_payload(entry_source, sources)
+
+
+@cache
+def later_parts(files: tuple[str, ...]) -> tuple[Part, ...]:
+    """Return parts of the Runner that follow its payload."""
+    paths = {f"pyplay/remote/{path}": str(REMOTE_DIRECTORY / path) for path in files}
+    return tuple(Part.of_builtin(path[:-3].replace("/", "."), path, file) for path, file in paths.items())
+
+
+def compact(source: bytes) -> bytes:
+    """Return one of the Runner's files without docs and optional spaces, so that the payload fits one TCP window."""
+    lines = strip_docs(source).split(b"\n")
+    return b"\n".join(
+        line if b'"' in line or b"'" in line else _OPTIONAL_SPACE.sub(b"", line)
+        for line in (_INDENT.sub(lambda indent: b"\t" * (len(indent[0]) // 4), line) for line in lines)
+    )
+
+
+def _source_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
+    parts = {path: (compact(source), False) for path, source in sources.items()}
+    return _pack(marshal.dumps((compact(entry_source), _table(sources, parts)), OLD_MARSHAL), 9)
+
+
+def _bytecode_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
+    parts = {path: (marshal.dumps(code_of(strip_docs(source), path)), True) for path, source in sources.items()}
+    return _pack(marshal.dumps((code_of(strip_docs(entry_source), ENTRY_FILENAME), _table(sources, parts))), LEVEL)
+
+
+def _table(sources: dict[str, bytes], parts: dict[str, tuple[bytes, bool]]) -> dict[str, Any]:
+    """Return the `PARTS` table for `remote.sources`. `parts` maps each path to (data, whether the data is bytecode)."""
+    table: dict[str, Any] = {}
+    for path, data in {**dict.fromkeys(EMPTY_PACKAGES, (b"", False)), **parts}.items():
+        package = path.endswith(INIT)
+        name = path.removesuffix(INIT if package else ".py").replace("/", ".")
+        table[name] = (sha256(sources.get(path, b"")).hexdigest()[:32], path, package, *data)
+    return table
+
+
+def _pack(data: bytes, level: int) -> bytes:
+    packed = zlib.compress(data, level)
+    return b"%08x" % len(packed) + packed

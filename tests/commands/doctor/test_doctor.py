@@ -1,0 +1,169 @@
+"""`pyplay doctor`."""
+
+from pathlib import Path
+
+import pytest
+
+from pyplay.commands.doctor.differences import DIFFERENCES
+
+COLLECTION = "collections/ansible_collections/acme/tools/plugins"
+
+
+def section(done, title):
+    return done.out.partition(f"{title}\n")[2].partition("\n\n")[0]
+
+
+def test_a_sound_project_passes_and_nothing_runs(pyplay):
+    tasks = "[{command: touch ran}, {debug: {msg: \"{{ lookup('pipe', 'touch ran') }}\"}}]"
+    pyplay.write({"site.yml": f"- {{hosts: all, connection: local, tasks: {tasks}}}"})
+    done = pyplay("doctor", "-i", "one,", "site.yml", ANSIBLE_NOCOWS="1")
+    assert (done.code, done.err, (pyplay.root / "ran").exists()) == (0, "", False)
+    assert "ANSIBLE_NOCOWS" in section(done, "Settings without effect")
+
+
+def test_what_is_missing_or_unsupported(pyplay):
+    pyplay.write(
+        {
+            "hosts": "linux\nwin ansible_connection=winrm\n",
+            f"{COLLECTION}/plugin_utils/client.py": "try:\n import needed_lib, optional_lib\nexcept ImportError:\n pass\n",
+            f"{COLLECTION}/lookup/ask.py": 'DOCUMENTATION = """\nrequirements:\n  - needed_lib >= 1\n"""\nfrom ..plugin_utils import client\n',
+            f"{COLLECTION}/modules/cloud.py": "import cloud_lib\n",
+            f"{COLLECTION}/modules/remote.py": "import host_lib\n",
+            "filter_plugins/own.py": "import filter_lib\nclass FilterModule:\n def filters(self): return {'own': str}\n",
+            "templates/t.j2": "{{ 1 | own }} {{ 1 | ansible.utils.ipaddr }}",
+            "setup-BSD.yml": "- community.general.portinstall: name=x\n",
+            "site.yml": """
+                - hosts: all
+                  tasks:
+                    - debug: {msg: "{{ lookup('acme.tools.ask') }}"}
+                    - acme.tools.cloud:
+                      delegate_to: localhost
+                    - acme.tools.remote:
+                    - template: {src: t.j2, dest: /t}
+                    - include_tasks: "setup-{{ ansible_os_family }}.yml"
+                    - include_role: {name: "{{ which }}"}
+                """,
+        }
+    )
+    done = pyplay("doctor", "-i", "hosts", "site.yml")
+    blockers = section(done, "In the way")
+    assert done.code == 1
+    for text in (
+        "'winrm' is not supported",
+        "host win",
+        "needs needed_lib,",
+        "needs cloud_lib",
+        "needs filter_lib",
+        "ipaddr",
+    ):
+        assert text in blockers, done.out
+    assert "portinstall" in section(done, "In the way only if a run gets there")
+    assert "site.yml:10" in section(done, "Not checked")
+    collections, libraries = section(done, "To install what is missing").splitlines()
+    assert collections == "  pyplay install ansible.utils community.general"
+    assert libraries.endswith(" cloud_lib filter_lib needed_lib")
+    assert "winrm" not in pyplay("doctor", "-i", "hosts", "-l", "linux", "site.yml").out
+
+
+def test_an_unreadable_inventory_or_playbook_stands_in_the_way(pyplay):
+    pyplay.write({"hosts": "[x\n"})
+    done = pyplay("doctor", "-i", "hosts", "nope.yml")
+    assert done.code == 1
+    assert all(
+        text in section(done, "In the way") for text in ("cannot be read as an inventory", "nope.yml was not found")
+    )
+
+
+def test_each_difference_is_found(pyplay):
+    pyplay.write(
+        {
+            "more.yml": "- {ping: , run_once: '{{ once }}', any_errors_fatal: true}",
+            "site.yml": """
+                - hosts: all
+                  vars_prompt: [{name: asked}]
+                  tasks:
+                    - {raw: id, delegate_to: bastion, notify: "h {{ item }}", loop: "[1]"}
+                    - git: {repo: a, dest: "{{ a | union(b) }}"}
+                    - git: {repo: a, dest: "{{ a | union(b) | sort }}", force: true}
+                    - block: [include_tasks: more.yml]
+                      rescue: [ping: ]
+                    - mount: {path: swap, src: /swap, fstype: swap, state: present}
+                  handlers: [{name: h, include_tasks: guarded.yml}]
+                """,
+            "guarded.yml": "- {block: [ping: ], rescue: [ping: ]}",
+        }
+    )
+    done = pyplay("doctor", "-i", "a,b,c,d,e,f", "site.yml", ANSIBLE_SKIP_TAGS="always")
+    found = section(done, "can change a host")
+    assert [name for name, text in DIFFERENCES.items() if text not in found] == [], done.out
+    assert "site.yml:7" not in found
+
+
+def test_the_guide_has_no_difference_that_the_doctor_forgets():
+    guide = (Path(__file__).parents[3] / "docs/guides/coming-from-ansible.md").read_text()
+    table = guide.partition("## Differences that can change a host")[2].partition("\n##")[0]
+    unseen = (
+        "the network fails",
+        "a role's templated",
+        "a fact has the name",
+        "a broken inventory source",
+        "a task's",
+        "a `become_user`",
+    )
+    rows = [line for line in table.splitlines() if line.startswith("| ")][1:]
+    assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(DIFFERENCES)
+
+
+def test_files_that_only_a_run_can_name(pyplay):
+    tasks = "[{include_tasks: '{{ family }}.yml'}, {template: {src: '{{ item }}', dest: /t}, loop: [t.j2]}]"
+    pyplay.write(
+        {
+            "site.yml": f"- {{hosts: all, tasks: {tasks}}}",
+            "Debian.yml": "- {raw: id, delegate_to: bastion}",
+            "t.j2": "{{ 1 | nope }}",
+        }
+    )
+    pyplay.write({"ansible.cfg": "[defaults]\nforkz = 3"})
+    done = pyplay("doctor", "-i", "one,", "site.yml")
+    assert section(done, "only if a run gets there") == "  - the filter plugin 'nope' was not found\n      t.j2"
+    assert ("Debian.yml:1" in done.out, "no setting 'forkz'" in done.out) == (True, True)
+
+
+def test_a_built_in_action_is_not_a_collections_module_of_that_name(pyplay):
+    pyplay.write({f"{COLLECTION}/modules/package.py": "import vendor_lib\n"})
+    pyplay.write({"site.yml": "- {hosts: localhost, tasks: [package: name=tree, ansible.builtin.package: name=tree]}"})
+    done = pyplay("doctor", "site.yml")
+    assert (done.code, "vendor_lib" in done.out) == (0, False), done.out
+
+
+@pytest.mark.parametrize(
+    "play",
+    [
+        "{hosts: nobody, tasks: [copy: {dest: /x, sauce: y}]}",
+        "{hosts: all, serial: '{{ nope }}'}",
+        "{hosts: all, tasks: [{ping: , become_user: '{{ a | nope }}'}]}",
+    ],
+)
+def test_what_syntax_check_refuses_stands_in_the_way(pyplay, play):
+    pyplay.write({"site.yml": f"- {play}"})
+    assert pyplay("--syntax-check", "-i", "one,", "site.yml").code == 4
+    assert pyplay("doctor", "-i", "one,", "site.yml").code == 1
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["{{ role_path }}/tasks/on-a.yml", "{{ role_path }}/tasks/on-{{ os }}.yml", "{{ playbook_dir ~ '/on-a.yml' }}"],
+)
+def test_includes_are_followed_below_the_role_and_the_playbook(pyplay, name):
+    unsafe = "{{ lookup('pipe', 'touch ' ~ playbook_dir ~ '/ran') }}"
+    pyplay.write(dict.fromkeys(["on-a.yml", "roles/r/tasks/on-a.yml"], "- no.such.thing:"))
+    pyplay.write({"roles/r/tasks/main.yml": f'- include_tasks: "{name}"\n- include_tasks: "{unsafe}"'})
+    pyplay.write({"site.yml": "- {hosts: all, roles: [r]}"})
+    assert "pyplay install no.such" in pyplay("doctor", "-i", "one,", "site.yml").out
+    assert not (pyplay.root / "ran").exists()
+
+
+def test_a_check_of_the_version_leads_to_the_setting(pyplay):
+    pyplay.write({"site.yml": "- {hosts: all, tasks: [assert: {that: ansible_version.minor < 20}]}"})
+    assert "compatible_version" in section(pyplay("doctor", "-i", "one,", "site.yml"), "Warnings")
+    assert not section(pyplay("doctor", "-i", "one,", "site.yml", PYPLAY_COMPATIBLE_VERSION="2.19.0"), "Warnings")
