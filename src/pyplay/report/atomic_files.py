@@ -25,7 +25,7 @@ def write_atomically(path: str | os.PathLike[str], lines: Iterable[str], *, is_p
     old = os.stat(target) if os.path.exists(target) and not is_private else None  # noqa: PTH110, PTH116
     try:
         descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600 if old or is_private else 0o666)
-        with open(descriptor, "w", encoding="utf-8", errors="backslashreplace") as stream:
+        with os.fdopen(descriptor, "w", encoding="utf-8", errors="backslashreplace") as stream:
             if old:
                 with suppress(OSError):  # only root can give a file away, and some file systems have no modes
                     os.fchmod(descriptor, old.st_mode & 0o777)
