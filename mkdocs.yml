@@ -89,7 +89,7 @@ nav:
       - internals/architecture.md
       - internals/code-paths.md
       - internals/glossary.md
-      - internals/engine.md
+      - internals/scheduler.md
       - internals/workers.md
       - internals/runner.md
       - internals/templating.md

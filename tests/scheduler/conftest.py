@@ -1,4 +1,4 @@
-"""Scripted hosts for the engine's tests: plays are built in Python, a function gives results, events are recorded."""
+"""Scripted hosts for the scheduler's tests: plays are built in Python, a function gives results, events are recorded."""
 
 from __future__ import annotations
 
@@ -350,7 +350,7 @@ class ScriptedLoader:
 
 @dataclass
 class Stage:
-    """Everything a test of the engine needs around one batch."""
+    """Everything a test of the scheduler needs around one batch."""
 
     tmp: Any
     build: PlayBuilder = field(default_factory=PlayBuilder)

@@ -1,11 +1,12 @@
-"""What each command does, from its request to its exit code. `cli` and `api` build a request, and call a flow.
+"""What each command does, from its request to its exit code. `cli` and `api` build the request.
 
     pyplay site.yml              plain_run.run
     pyplay plan, pyplay apply    plan_and_apply.plan, plan_and_apply.apply
     pyplay resume                resumed_run.resume
     pyplay drift                 drift.masked_drift
+    doc, doctor, explain, pull   the sub-packages of those names; `repl` is `pyplay console`
 
-A flow opens the project, loads the playbooks, and chooses which parts of `planning` and `resume` take part in the run.
+Each opens the project, loads the playbooks, and chooses which parts of `planning` and `run.resume` take part.
 It imports them only when it needs them, so a plain run does not pay for plans or the ledger.
 
 `pyplay destroy` and `pyplay undo` work from the ledger instead of a playbook's tasks: see `planning.remove.reverting`.

@@ -110,7 +110,7 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
         replay = Replay(project, playbooks, context, checkpoint, choices)
         file.claim()
         with concluding(replay, console, handlers_of_applies(project), checkpoint):
-            yield replay.engine_context()
+            yield replay.scheduler_context()
 
     console.remark(f"Resuming run {file.run_id} of {', '.join(project.request.playbooks)}")
     words, hosts = ("resume", file.run_id), _stopped_in(file, rehearsal)
@@ -143,7 +143,7 @@ def _rehearse(earlier: Project, checkpoint: Checkpoint, choices: Choices) -> Reh
     def rehearsing(context: RunContext) -> Generator[RunContext]:
         rehearsal = Rehearsal(project, playbooks, context, checkpoint, choices)
         rehearsals.append(rehearsal)
-        yield rehearsal.engine_context()
+        yield rehearsal.scheduler_context()
 
     try:
         run_playbooks(project, console, playbooks, mode=plain_mode, needs_addresses=False, tracking=rehearsing)

@@ -120,7 +120,7 @@ class Console:
         return [on_terminal, replace(factory, output=log_only).make(name)]
 
     def _view(self) -> Reporter:
-        """Return the reporter that acts when the engine waits. It flushes the output, and draws the live view."""
+        """Return the reporter that acts when the scheduler waits. It flushes the output, and draws the live view."""
         if self.screen is None:
             from pyplay.report.output import Flusher  # noqa: PLC0415  # listings have nothing to report
 

@@ -78,7 +78,7 @@ class Project:
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self.warned: set[tuple[str, str]] = set(earlier.warned if earlier else ())
         self.database_waits: dict[str, float] = {}  # see `patience`
-        self.playbooks: Sequence[tuple[str, Sequence[Play]]] = ()  # set by the flow that is to run them
+        self.playbooks: Sequence[tuple[str, Sequence[Play]]] = ()  # set by the command that is to run them
         self._early_warnings = [*self.settings.warnings, *caller.warnings]
         self._on_warning: Callable[[Diagnostic], None] = self._early_warnings.append
         self.vault: VaultSecrets = earlier.vault if earlier else vault_secrets(request, self.settings, self.warn)

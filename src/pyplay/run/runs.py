@@ -1,4 +1,4 @@
-"""Run a project's playbooks: start the workers, connect them to the engine, and run the engine.
+"""Run a project's playbooks: start the workers, connect them to the scheduler, and run the scheduler.
 
 Every kind of run goes through `run_playbooks`: playbooks, ad-hoc commands, plans, applies, and the module calls of
 `planning.calls.direct_calls`. The workers are forked by the *zygote*, a process that imports the workers' code
@@ -56,9 +56,9 @@ def run_playbooks(
 
     - `early_zygote` is the zygote that `cli.main` forked at start-up, if any.
     - `mode` says how the workers run tasks. `WorkerInputs` explains it and `needs_addresses`.
-    - `observer` receives the engine's results.
-    - `observing` surrounds the engine's run. It gets `observer`, and yields the observer to use in its place.
-    - `tracking` does the same with the engine's whole context, inside `observing`.
+    - `observer` receives the scheduler's results.
+    - `observing` surrounds the scheduler's run. It gets `observer`, and yields the observer to use in its place.
+    - `tracking` does the same with the scheduler's whole context, inside `observing`.
     """
     _check_settings(project)
     if project.vars_plugins is not None:
@@ -132,9 +132,9 @@ def _run_plays(
     observing: Observing,
     tracking: Tracking,
 ) -> int:
-    """Check the plays, run them in the engine, and return the exit code.
+    """Check the plays, run them in the scheduler, and return the exit code.
 
-    The engine is imported only here, so that this import runs in parallel with the zygote's import of the workers'
+    The scheduler is imported only here, so that this import runs in parallel with the zygote's import of the workers'
     code.
     """
     from pyplay.language.templating.watch import RenderWatch  # noqa: PLC0415

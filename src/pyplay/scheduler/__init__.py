@@ -1,1 +1,1 @@
-"""The engine decides which host runs which task next, and applies the results. It runs in the controller."""
+"""The scheduler decides which host runs which task next, and applies the results. It runs in the controller."""

@@ -1,6 +1,6 @@
-"""Create the engine's events, each with a timestamp and the run, play and task that it belongs to.
+"""Create the scheduler's events, each with a timestamp and the run, play and task that it belongs to.
 
-The engine calls `Announcer` as `context.reporter`. Values that `no_log` hides are removed here, before any reporter
+The scheduler calls `Announcer` as `context.reporter`. Values that `no_log` hides are removed here, before any reporter
 receives them.
 """
 

@@ -1,6 +1,6 @@
-"""`RunContext`, which holds the components of a run, and the interfaces that the engine needs from them.
+"""`RunContext`, which holds the components of a run, and the interfaces that the scheduler needs from them.
 
-`run.runs` creates one context per run, and every part of the engine receives it as an argument.
+`run.runs` creates one context per run, and every part of the scheduler receives it as an argument.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 
 class TemplarSource(Protocol):
-    """The part of the variable manager that the engine uses to render templates."""
+    """The part of the variable manager that the scheduler uses to render templates."""
 
     def templar(self, host: str | None, play: Play, task: Task | None = None, *, connected: bool = True) -> Templar:
         """Return a templar with the variables of `host`, `play` and `task`.
@@ -45,7 +45,7 @@ class TemplarSource(Protocol):
 
 
 class Observer:
-    """Hooks that the engine calls during a run. `planning` overrides them to make or apply a plan.
+    """Hooks that the scheduler calls during a run. `planning` overrides them to make or apply a plan.
 
     The default implementations do nothing, and do not affect the run.
     """
@@ -144,7 +144,7 @@ class Observer:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunContext:
-    """The context shared by all parts of the engine. `failed_hosts` and `stats` accumulate during the run.
+    """The context shared by all parts of the scheduler. `failed_hosts` and `stats` accumulate during the run.
 
     Attributes:
         pool: Runs the tasks.

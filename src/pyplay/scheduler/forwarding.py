@@ -1,6 +1,6 @@
 """The base of observers that wrap another one.
 
-The engine has one observer, but a run may need several: an apply counts its changes, keeps its pending handlers and
+The scheduler has one observer, but a run may need several: an apply counts its changes, keeps its pending handlers and
 writes the ledger. They form a chain, in which each overrides a few hooks and passes the others on.
 """
 

@@ -1,4 +1,4 @@
-"""Run meta tasks (`flush_handlers`, `end_play` …), which control the engine itself.
+"""Run meta tasks (`flush_handlers`, `end_play` …), which control the scheduler itself.
 
 They never reach a worker. Their `when` conditions are evaluated in the controller, with the latest variables.
 """

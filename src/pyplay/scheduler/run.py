@@ -1,4 +1,4 @@
-"""The engine's entry point: run the plays one after another, report the recap and return the exit code."""
+"""The scheduler's entry point: run the plays one after another, report the recap and return the exit code."""
 
 from __future__ import annotations
 

@@ -39,7 +39,7 @@ class RunMode:
         return read_plainly(call, compute)
 
     def begin(self, work: Round) -> None:
-        """Called with each request from the engine, before its task runs."""
+        """Called with each request from the scheduler, before its task runs."""
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
         """Return the run of `task` on `host`. The worker may discard it unfinished and request another."""

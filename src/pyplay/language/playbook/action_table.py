@@ -1,4 +1,4 @@
-"""The action table: the traits of each action that the parser, the engine, workers and reporters rely on.
+"""The action table: the traits of each action that the parser, the scheduler, workers and reporters rely on.
 
 Code that treats some actions specially calls `traits_of(action)` and reads a column, instead of comparing names. The
 column defaults are conservative. They also apply to modules from users and collections, which have no row.
@@ -62,7 +62,7 @@ class ActionTraits:
         collection: The collection that the action belongs to.
         file: The file in `pyplay.tasks.actions` whose `run` function is the controller side. If this is empty, the
             module is simply sent to the host.
-        statement: The parser or the engine executes the action itself, so its name cannot be a template.
+        statement: The parser or the scheduler executes the action itself, so its name cannot be a template.
         text: How a string argument is parsed: as key=value pairs, as free text, or as a command line.
         bare: The action is commonly written without any argument, like `ping:`.
         local_file: The options that may name a file on the controller.

@@ -1,4 +1,4 @@
-"""Flatten a parsed play into the list of blocks that the engine runs.
+"""Flatten a parsed play into the list of blocks that the scheduler runs.
 
 The order is pre_tasks, roles, tasks, post_tasks. Handlers are flushed three times: after pre_tasks, after tasks, and
 after post_tasks.

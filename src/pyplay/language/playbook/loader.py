@@ -1,7 +1,7 @@
 """The package's entry point: load playbooks and dynamic includes as plays, blocks and tasks.
 
-The controller creates one `PlaybookLoader` per run. It loads the playbooks before the run starts, and the engine calls
-it again whenever hosts reach an include_tasks or include_role.
+The controller creates one `PlaybookLoader` per run. It loads the playbooks before the run starts, and the scheduler
+calls it again whenever hosts reach an include_tasks or include_role.
 """
 
 from __future__ import annotations

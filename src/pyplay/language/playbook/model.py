@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 
 class TaskKind(StrEnum):
-    """How the engine handles a task."""
+    """How the scheduler handles a task."""
 
     TASK = "task"
     HANDLER = "handler"

@@ -228,7 +228,7 @@ class Store:
             return without_prefix
 
     def play_value(self, name: str, default: Any = None) -> Any:
-        """Return a play value that the engine published (`ansible_play_hosts` …)."""
+        """Return a play value that the scheduler published (`ansible_play_hosts` …)."""
         return self.layer("play", "").get(name, default)
 
     def _load_cached(self, cache: Cache, host: str) -> None:

@@ -66,7 +66,7 @@ class ApplyProgress(PendingNotifications):
 
     @contextmanager
     def tracking(self, context: RunContext) -> Generator[RunContext]:
-        """After the engine's run, record the hosts that it has left unfinished."""
+        """After the scheduler's run, record the hosts that it has left unfinished."""
         yield context
         if self._history is not None:
             self._history.concluded(unfinished_hosts(self, context))

@@ -1,8 +1,8 @@
 """Run the actions of `action_trigger`: tasks that run before or after a resource is created, updated or removed.
 
 Unlike a handler, an action runs at once, inside its task's loop item, and can run before the change. So the worker runs
-it, and the engine never sees it as a task. The actions for a later prune or destroy are rendered in advance and stored
-in the ledger, because their task may be deleted by then.
+it, and the scheduler never sees it as a task. The actions for a later prune or destroy are rendered in advance and
+stored in the ledger, because their task may be deleted by then.
 """
 
 from __future__ import annotations
@@ -105,7 +105,7 @@ def _render_choices(templar: Templar, raw: Any, choices: tuple[str, ...]) -> lis
 
 
 def _drop(_: object) -> None:
-    """Discard the result of an action's loop item, because the engine does not know the action as a task."""
+    """Discard the result of an action's loop item, because the scheduler does not know the action as a task."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -54,7 +54,7 @@ class _Provisional(Exception):  # noqa: N818  # no error
 
 
 @contextmanager
-def planned_in_engine(environment: TemplateEnvironment, journal: ForecastLog) -> Generator[None]:
+def planned_in_scheduler(environment: TemplateEnvironment, journal: ForecastLog) -> Generator[None]:
     """Make the controller's own reads, as for `hosts` and `vars_files`, heed `journal` during the block."""
 
     def read(call: Call, compute: Callable[[], Any]) -> Any:

@@ -1,8 +1,8 @@
 """Make a plan by running the playbooks in planning mode.
 
-The ordinary engine runs them, so includes, loops and handlers behave as they will in the apply. The workers only probe
-each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger, the
-plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
+The ordinary scheduler runs them, so includes, loops and handlers behave as they will in the apply. The workers only
+probe each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger,
+the plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
 
 The *ledger* is the database of applied resources, like Terraform's state. A *stack* is one playbook's share of it, and
 a *scope* is the machine or server on which a resource lives.
@@ -26,7 +26,7 @@ from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.forecast_log import ForecastLog
-from pyplay.planning.predict.lookups import planned_in_engine
+from pyplay.planning.predict.lookups import planned_in_scheduler
 from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.read_only_tasks import declaration_warnings
@@ -89,7 +89,7 @@ def _run_planning(
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
         closing(ForecastLog(file.name)) as journal,
-        planned_in_engine(project.environment, journal),
+        planned_in_scheduler(project.environment, journal),
     ):
         exit_code = run_playbooks(
             project,

@@ -3,8 +3,8 @@
 Tasks are *probed*: they run in check mode and report the resources that they would change. The values that they
 register may be `Unknown` until the plan is applied.
 
-The engine sends each task in a *round*, a request to run it on some hosts. The round's `uncertainty` says why the real
-run may not get that far, as for a handler whose notifying task only may change. The *journal* holds the predicted
+The scheduler sends each task in a *round*, a request to run it on some hosts. The round's `uncertainty` says why the
+real run may not get that far, as for a handler whose notifying task only may change. The *journal* holds the predicted
 effects of the tasks so far, and the *ledger* what earlier runs have made, like Terraform's state.
 
 What is not certain may still be *expected*: it happens if the host stays as it is now. A `copy` after a command is
@@ -85,7 +85,7 @@ class PlanMode(RunMode):
         return planned_result(call, compute, ControllerFiles(self._journal))
 
     def begin(self, work: Round) -> None:
-        """Remember the engine's uncertainties about the hosts in `work`, and read the other workers' predictions."""
+        """Remember the scheduler's uncertainties about the hosts in `work`, and read the other workers' predictions."""
         self._journal.refresh()
         if isinstance(work, PlanRound):
             self._rounds.update(dict.fromkeys(work.hosts, work))
@@ -221,7 +221,7 @@ class _PlannedTask(TaskHooks):
         )
 
     def _for_controller(self, finished: TaskResult) -> TaskResult:
-        """Return the task's result as it is sent to the engine."""
+        """Return the task's result as it is sent to the scheduler."""
         if any(PREDICTED_RESULT_KEY in ended.result for ended in self._run.outcomes):
             return self._with_prediction(finished)
         task, result = self._run.task, finished.result
@@ -231,7 +231,7 @@ class _PlannedTask(TaskHooks):
         return replace(finished, result={key: result[key] for key in _SUMMARY_KEYS if key in result})
 
     def _with_prediction(self, finished: TaskResult) -> TaskResult:
-        """Split a partly unknown result: `register` gets the prediction, and the engine a result without unknowns."""
+        """Split a partly unknown result: `register` gets the prediction, and the scheduler one without unknowns."""
         result = finished.result
         if PREDICTED_RESULT_KEY in result:
             predicted = result[PREDICTED_RESULT_KEY]
@@ -241,7 +241,7 @@ class _PlannedTask(TaskHooks):
         if self._failure_vars:  # ansible_failed_task and ansible_failed_result stay set after the rescue
             register_vars = self._failure_vars | (register_vars or {})
 
-        # Two extra keys tell the engine whether the task's handlers are certain to run, and whether they are expected.
+        # Two extra keys tell the scheduler whether the task's handlers are certain to run, and if they are expected.
         plain = {**outcome.without_internal_keys(result), MAY_NOT_CHANGE: predicted["changed"] is not True}
         expected_result = expected_value(predicted)  # if the host stays as it is now
         changed = expected_value(expected_result["changed"])

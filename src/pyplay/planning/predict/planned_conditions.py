@@ -53,7 +53,7 @@ class PlannedConditions(Conditions):
             verdict = evaluate_conditions(templar, conditions, keyword)
             if isinstance(verdict, Unknown):
                 key = keyword.removesuffix("_when")  # "changed" or "failed"
-                # Later tasks see the result with this one key unknown. The engine needs a plain boolean.
+                # Later tasks see the result with this one key unknown. The scheduler needs a plain boolean.
                 members = {**outcome.without_internal_keys(result), key: verdict}
                 result[PREDICTED_RESULT_KEY] = verdict.derived(members=members)
                 result[key] = key == "changed"

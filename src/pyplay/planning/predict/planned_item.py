@@ -7,8 +7,9 @@ brings that about from anywhere: it raises an error, which `_decide` catches.
 The item takes the path of an ordinary run, which three methods intercept, from the outside in: `_decide` wraps the
 whole item with its `when`, `_attempt_once` replaces the `until` loop, and `_act` replaces the action.
 
-They return a plain result for the engine, in which "may change" counts as changed, so that handlers are planned. If the
-real result is not fully known, the key `PREDICTED_RESULT_KEY` holds the `Unknown` that later tasks see in its place.
+They return a plain result for the scheduler, in which "may change" counts as changed, so that handlers are planned. If
+the real result is not fully known, the key `PREDICTED_RESULT_KEY` holds the `Unknown` that later tasks see in its
+place.
 
 The *forecast* holds what earlier tasks will change. A step is *settled* if none of that affects what its probe saw.
 """
@@ -183,7 +184,7 @@ class PlannedItem:
         if call is not None and (unknown := self._unknown_of_include(call)) is not None:
             self._item.outcome.include = None
             unknown.refuse()
-        if self._conditions.uncertainty is not None:  # the engine then marks the included tasks as undecided
+        if self._conditions.uncertainty is not None:  # the scheduler then marks the included tasks as undecided
             self._draft.step = undecided_step(self._draft, self._lifecycle, self._conditions.uncertainty, harmless=True)
 
     def _unknown_of_include(self, call: IncludeCall) -> Unknown | None:

@@ -1,7 +1,7 @@
 """The controller's side of planning: collect the steps that the workers return, and tell them which tasks may not run.
 
 A worker sees one task at a time. It cannot know that the task is in a `rescue` section, or is a handler whose
-notification depends on a command's result. The planner observes the engine, tracks that for each host (see
+notification depends on a command's result. The planner observes the scheduler, tracks that for each host (see
 `uncertainty`), and sends it along with the task.
 
 It also makes the steps of what the controller evaluates itself, such as a `meta` task with an unknown condition.

@@ -1,7 +1,8 @@
 """The data that workers send to the controller along with a task's result, in a plan, an apply or a recorded run.
 
-The engine knows nothing of plans or the ledger. It only carries `TaskResult.attachments` from the worker to the run's
-observer. This module defines what is in there: the plan's steps, the updates for the ledger, and what the task read.
+The scheduler knows nothing of plans or the ledger. It only carries `TaskResult.attachments` from the worker to the
+run's observer. This module defines what is in there: the plan's steps, the updates for the ledger, and what the task
+read.
 """
 
 from __future__ import annotations

@@ -178,7 +178,7 @@ class LedgerRecorder(MachineTracker):
         if notes.intent_scopes:
             self._note_ended(result, notes)
         if result.notify and not result.failed and notes.intent_scopes:
-            return  # the engine has yet to notify the handlers, and until then only the intents record them
+            return  # the scheduler has yet to notify the handlers, and until then only the intents record them
         if (
             len(self._pending_reports) >= _MAX_PENDING_REPORTS
             or time.monotonic() - self._last_write > _MAX_WRITE_DELAY
@@ -313,6 +313,6 @@ class _CombinedObserver(ForwardingObserver):
             self._tracker.interrupted(stopped)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """The engine is about to send `task`, so write what the earlier ones have reported."""
+        """The scheduler is about to send `task`, so write what the earlier ones have reported."""
         self._tracker.flush()
         return self._observer.rounds(iterator, task, rounds)

@@ -54,9 +54,9 @@ if TYPE_CHECKING:
 class Recording:
     """The ledger's record of one run.
 
-    `run` is the run's name, and `stack` the ledger's name for its playbook. `recorder` observes the engine and records
-    the results. `basis` says from which project, checkout and inventory sources a plan was made. Those are recorded
-    instead of the current ones, since a saved plan may be applied in another directory.
+    `run` is the run's name, and `stack` the ledger's name for its playbook. `recorder` observes the scheduler and
+    records the results. `basis` says from which project, checkout and inventory sources a plan was made. Those are
+    recorded instead of the current ones, since a saved plan may be applied in another directory.
     """
 
     def __init__(

@@ -57,7 +57,7 @@ class _Job:
 
 
 class RunView(Reporter):
-    """Draws the view on `screen` whenever the engine is about to wait.
+    """Draws the view on `screen` whenever the scheduler is about to wait.
 
     If `brief` is true, the view is one line that names the pending hosts. `mask` removes secrets from host names.
     """

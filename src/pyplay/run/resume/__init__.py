@@ -9,7 +9,7 @@ that was sent and not answered is *in doubt*.
 The `progress_log` writes each task into the run's log before it is sent, and each result when it has come. Unless the
 run is killed, `stops` adds a conclusion. `recovery` makes the checkpoint from that log.
 
-To resume, the engine runs the playbooks from the start, while `replay` answers with the steps' results instead of
+To resume, the scheduler runs the playbooks from the start, while `replay` answers with the steps' results instead of
 running their tasks. Includes, blocks, batches, variables and notifications thus rebuild themselves.
 
 That is safe only while the project and the hosts are what they were. So a `rehearsal` first replays without any host,

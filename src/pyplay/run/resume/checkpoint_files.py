@@ -95,6 +95,6 @@ def _keyed_digest(text: str) -> str:
 
 
 def _digest(text: str) -> str:
-    from pyplay.run.resume.pending_handlers import name_digest  # noqa: PLC0415  # it imports the engine
+    from pyplay.run.resume.pending_handlers import name_digest  # noqa: PLC0415  # it imports the scheduler
 
     return name_digest(text)

@@ -1,8 +1,8 @@
 """Track how far the replay of a checkpoint has brought one host.
 
 The checkpoint has the host's finished tasks (its *steps*), and the tasks at which it stopped (its *places*). For each
-task that the engine comes to, the cursor says whether a step answers it or the host has to run it. Steps are found by
-their task's address, not by position, because the user may have edited the playbook.
+task that the scheduler comes to, the cursor says whether a step answers it or the host has to run it. Steps are found
+by their task's address, not by position, because the user may have edited the playbook.
 
 The hard case is a host that stopped inside a looped include, whose list the user has then corrected. `Cursor.revise`
 keeps the steps of the items that are still there, and drops the others.

@@ -1,7 +1,7 @@
 """The journal: what each host of a plain run has done so far. `progress_log` writes it down.
 
-The journal observes the engine. It adds an entry (`SentTask`) when a task is sent, and completes it with the result. An
-entry without a result is thus a task that may or may not have run.
+The journal observes the scheduler. It adds an entry (`SentTask`) when a task is sent, and completes it with the result.
+An entry without a result is thus a task that may or may not have run.
 
 Every plain run pays for this, and most never stop. So the journal computes no fingerprints, and keeps a whole result
 only if later tasks may read it, as after `register`.

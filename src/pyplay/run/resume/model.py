@@ -2,7 +2,7 @@
 
 `codec` stores these records by the names of their fields. A new field needs a default, which is what older files mean.
 
-It holds no position of the engine. For each host it has the finished tasks with their results (`Step`), from which a
+It holds no position of the scheduler. For each host it has the finished tasks with their results (`Step`), from which a
 replay finds the position again, and for an unfinished host how it stopped (`Stop`).
 """
 

@@ -44,7 +44,7 @@ _MAX_PLAIN_BYTES = 64 * 1024  # a longer line is compressed
 
 
 class ProgressLog(ProgressListener, Reporter):
-    """Follows `journal`. As a reporter, it learns when the engine is about to wait, and writes what has happened.
+    """Follows `journal`. As a reporter, it learns when the scheduler is about to wait, and writes what has happened.
 
     Writing begins with the first task that contacts a host, since until then a new run is as good as a resumed one.
     A run that has `resumed` a checkpoint begins at once, because its log is now the only copy of that.

@@ -1,7 +1,7 @@
 """Keep replayed results out of the output and the recap, which show only what a resumed run really does.
 
-The engine cannot tell a replayed result from a real one. So `replay` gives it these in place of its announcer and its
-statistics.
+The scheduler cannot tell a replayed result from a real one. So `replay` gives it these in place of its announcer and
+its statistics.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Replay a checkpoint without any host, to find out whether the run can go on and what the user has to decide.
 
 A real replay would find an edited or missing task only on its way, when other hosts may already be running. So the
-playbooks first go through the engine once with every unfinished task skipped. That finds three kinds of thing:
+playbooks first go through the scheduler once with every unfinished task skipped. That finds three kinds of thing:
 
 - Errors, such as that the task at which a host stopped is gone.
 - Questions, such as a finished task that was edited, or a command that was sent and never answered.

@@ -1,11 +1,11 @@
-"""Answer the engine with a checkpoint's results, until each host has reached the place where it stopped.
+"""Answer the scheduler with a checkpoint's results, until each host has reached the place where it stopped.
 
 A host is *live* from then on, and really runs its tasks. A host that had finished never becomes live, unless `--from`
 sends it back. A host that `--limit` leaves out is *held*: it replays its steps, and leaves the run at its place.
 
-The engine starts at the first task, as in any run. `Replay.rounds` takes each task that a host has finished out of what
-is sent to the workers, and `_AnsweringPool` returns its stored result instead. The engine thus rebuilds its variables,
-includes and notifications itself, and none of its state has to be stored.
+The scheduler starts at the first task, as in any run. `Replay.rounds` takes each task that a host has finished out of
+what is sent to the workers, and `_AnsweringPool` returns its stored result instead. The scheduler thus rebuilds its
+variables, includes and notifications itself, and none of its state has to be stored.
 """
 
 from __future__ import annotations
@@ -122,8 +122,8 @@ class Replay(ProgressJournal):
         self._stats = QuietStats(context.stats)
         self.context = replace(context, reporter=self._reporter)
 
-    def engine_context(self) -> RunContext:
-        """Return the context in which the engine replays the checkpoint, and neither shows nor counts that."""
+    def scheduler_context(self) -> RunContext:
+        """Return the context in which the scheduler replays the checkpoint, and neither shows nor counts that."""
         return replace(self.context, observer=self, pool=self._pool, stats=self._stats)
 
     def waiting_hosts(self) -> set[str]:

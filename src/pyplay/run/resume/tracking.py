@@ -1,6 +1,6 @@
 """Keep a journal around a plain run, and leave a checkpoint if the run stops.
 
-This is where a run enters the package: `commands.plain_run` wraps the engine in `tracked`. The log is concluded in a
+This is where a run enters the package: `commands.plain_run` wraps the scheduler in `tracked`. The log is concluded in a
 `finally`, so that Ctrl-C and errors in the playbook leave a checkpoint, as a failed task does.
 """
 
@@ -34,7 +34,7 @@ def tracked(
     context: RunContext,
 ) -> Generator[RunContext]:
     """Yield the context for a run that starts at the beginning."""
-    from pyplay.run.resume.journal import ProgressJournal  # noqa: PLC0415  # it imports the engine, which `runs` loads late
+    from pyplay.run.resume.journal import ProgressJournal  # noqa: PLC0415  # it imports the scheduler, which `runs` loads late
 
     journal = ProgressJournal(project, playbooks, context)
     with concluding(journal, console, applies):
@@ -48,7 +48,7 @@ def concluding(
     """Log the progress during the block. Then keep the log, or delete the checkpoints that a success makes obsolete."""
     journal.attach(console.history() if console.history else None, applies)
     if not (journal.is_dry or journal.project.caller.core_form):
-        from pyplay.run.resume.progress_log import ProgressLog  # noqa: PLC0415  # it imports the engine
+        from pyplay.run.resume.progress_log import ProgressLog  # noqa: PLC0415  # it imports the scheduler
 
         journal.log = log = ProgressLog(journal, resumed, writes_ahead=not is_root_in_users_home())
         console.reporter.add(log)

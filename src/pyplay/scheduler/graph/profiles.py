@@ -36,7 +36,7 @@ _keywords = attrgetter(*(
 _CONDITION_FIELDS = [row.field for row in TASK_FIELDS if row.takes is Takes.CONDITIONS]
 # If several conditions read a variable, the edge is reported at the first one in this order.
 _conditions = attrgetter(*dict.fromkeys(("when", "until", *_CONDITION_FIELDS)))
-_ENGINE_VARIABLES = (
+_SCHEDULER_VARIABLES = (
     "hostvars", "ansible_play_hosts", "ansible_play_batch", "play_hosts",
     "ansible_failed_task", "ansible_failed_result",
 )  # fmt: skip
@@ -81,7 +81,7 @@ class Profiles(dict[Task, Profile]):
 
     def __missing__(self, task: Task) -> Profile:
         reads, sets = self._reads(task), names_set_by(task)
-        fence = fence_of(task) or next((f"it reads {name}" for name in _ENGINE_VARIABLES if name in reads.names), "")
+        fence = fence_of(task) or next((f"it reads {name}" for name in _SCHEDULER_VARIABLES if name in reads.names), "")
         if not fence and self.steers(task):
             fence = "it sets a variable used by the connection or by vars_files"
         self.changing.update(sets)

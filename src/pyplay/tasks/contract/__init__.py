@@ -1,1 +1,1 @@
-"""The interface between the engine and the workers: the messages that they exchange, and the `Executor` protocol."""
+"""The interface between the scheduler and the workers: the messages that they exchange, and the `Executor` protocol."""

@@ -239,7 +239,7 @@ class Prompt(Event):
 class Warned(Event):
     """A warning or deprecation.
 
-    `subject` identifies the current task. It is empty if the warning came from outside the engine.
+    `subject` identifies the current task. It is empty if the warning came from outside the scheduler.
     """
 
     diagnostic: Diagnostic

@@ -1,4 +1,4 @@
-"""The protocol through which the engine runs tasks. The forked pool implements it, and tests supply their own."""
+"""The protocol through which the scheduler runs tasks. The forked pool implements it, and tests supply their own."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ StopState = Literal["cancelled", "still running", "may still be running", "finis
 
 @dataclass(frozen=True, slots=True)
 class StoppedTask:
-    """What became of a task whose result the engine had not received when the run was interrupted.
+    """What became of a task whose result the scheduler had not received when the run was interrupted.
 
     `changed` says whether the task, or one of its loop items, is known to have changed something.
 
@@ -71,7 +71,7 @@ class StoppedTask:
 
 
 class Executor(Protocol):
-    """Runs tasks for the engine and returns their results. All methods are synchronous and called from one thread.
+    """Runs tasks for the scheduler and returns their results. All methods are synchronous and called from one thread.
 
     A *round* is one task for a set of hosts. Each host of a dispatched round gets exactly one final answer: a
     TaskResult, or an entry in a WorkerLost. Any number of other answers may come
@@ -86,7 +86,7 @@ class Executor(Protocol):
         ...
 
     def dispatch(self, work: Round) -> None:
-        """Start one task on the round's hosts concurrently, without waiting. The engine limits hosts in flight."""
+        """Start one task on the round's hosts concurrently, without waiting. The scheduler limits hosts in flight."""
         ...
 
     @property

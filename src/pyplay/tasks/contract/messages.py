@@ -1,7 +1,7 @@
-"""The messages that the engine and the workers exchange. All are plain, serialisable data.
+"""The messages that the scheduler and the workers exchange. All are plain, serialisable data.
 
-The engine sends a `Round` to make some hosts run a task. A worker answers with an `ItemResult` for each finished loop
-item, and then one `TaskResult` per host.
+The scheduler sends a `Round` to make some hosts run a task. A worker answers with an `ItemResult` for each finished
+loop item, and then one `TaskResult` per host.
 
 Checkpoints store results by the names of their fields. A field keeps its name, and a new one has a default.
 """
@@ -147,7 +147,7 @@ class TaskResult:
             unknown or private.
         in_doubt: Whether the task was sent to the host, and its answer has not come. In a loop, this is about the items
             that have no `ItemResult`.
-        rescued: Whether a `rescue` handles the failure. The engine sets it.
+        rescued: Whether a `rescue` handles the failure. The scheduler sets it.
         uncommitted: By session with a network device, whether the task has left something there that ends with the
             session, such as a lock. False means that nothing of earlier tasks is left either.
     """
@@ -190,7 +190,7 @@ class TaskResult:
     uncommitted: dict[str, bool] | None = None
 
     def without_requests(self) -> TaskResult:
-        """Return a copy without the values that only the engine acts on."""
+        """Return a copy without the values that only the scheduler acts on."""
         return replace(
             self, store={}, register_vars=None, includes=(), add_hosts=(), add_groups=(), stats=(), attachments=None
         )

@@ -1,6 +1,6 @@
-"""The extra information that the engine sends to workers about the uncertain parts of a plan.
+"""The extra information that the scheduler sends to workers about the uncertain parts of a plan.
 
-A `Round` is the engine's request to run one task on some hosts. While a plan is made, a `PlanRound` is sent instead.
+A `Round` is the scheduler's request to run one task on some hosts. While a plan is made, a `PlanRound` is sent instead.
 During an apply, an `OpenEndedRound` is sent for hosts whose plan is *open-ended*. Such a plan has a step that may add
 tasks or variables that could not be predicted.
 """

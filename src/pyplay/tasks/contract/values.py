@@ -1,4 +1,4 @@
-"""Convert rendered keyword values, and turn playbook errors into task results. Engine and workers both use these."""
+"""Convert rendered keyword values, and turn playbook errors into task results. Scheduler and workers both use these."""
 
 from __future__ import annotations
 
