@@ -8,6 +8,7 @@ import shutil
 import signal
 import tempfile
 from collections import Counter
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -52,6 +53,11 @@ def pytest_collection():
         gc.enable()
 
 
+@cache
+def _mentions(path: Path, text: str) -> bool:
+    return text in path.read_text()
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Carry out the markers and `--passed`. Without `sample`, all but every eighth parity case of a file are slow."""
@@ -69,6 +75,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             if counts[item.path, item.originalname] % sweep.args[0]:
                 item.add_marker(pytest.mark.long)
             counts[item.path, item.originalname] += 1
+        for name in ("lab", "parity"):
+            if item.get_closest_marker(name) and not _mentions(item.path, f"mark.{name}"):
+                raise pytest.UsageError(f"{item.path} must name `pytest.mark.{name}` itself, or make would not run it")
         if item.get_closest_marker("slow"):
             item.add_marker(pytest.mark.timeout(SLOW_SECONDS))
         if missing := [name for mark in item.iter_markers("needs") for name in mark.args if not shutil.which(name)]:

@@ -83,7 +83,6 @@ def test_no_callback_damages_the_run(pyplay) -> None:
     misdeeds = {
         "raises": "1 / 0",
         "exits": "sys.exit(3)",
-        "hangs": "__import__('signal').pause()",
         "moves": "os.chdir('/')",
         "forks": "(child := os.fork()) and os.waitpid(child, 0)",
         "mutates": "result._result['msg'].clear()",
@@ -103,17 +102,22 @@ def test_no_callback_damages_the_run(pyplay) -> None:
     )
     done = pyplay.play(
         "- {debug: {msg: [YQ==]}, register: r}\n- debug: {msg: \"{{ r.msg | map('b64decode') | map('b64encode') }}\"}",
-        PYPLAY_PLUGIN_TIMEOUT="2",
     )
     assert (done.code, done.out.count("PLAY RECAP"), done.out.count(f"saw ['YQ=='] {pyplay.root}")) == (0, 1, 2)
     for text in (
         "'raises' failed in v2_runner_on_ok: ZeroDivisionError",
         "exit(3)",
-        "'hangs' was stopped after 2 s",
         "'broken' cannot be loaded",
     ):
         assert sum(text in line for line in done.err.splitlines() if line.startswith("warning")) == 1
     assert "broken.py:2" in done.err
+
+
+@pytest.mark.long
+def test_a_callback_that_hangs_is_stopped(pyplay) -> None:
+    pyplay.write({"callback_plugins/hangs.py": callback("def v2_runner_on_ok(self, _): __import__('signal').pause()")})
+    done = pyplay.play("- debug:\n- debug:", PYPLAY_PLUGIN_TIMEOUT="2")
+    assert (done.code, done.out.count("PLAY RECAP"), done.err.count("'hangs' was stopped after 2 s")) == (0, 1, 1)
 
 
 def test_libraries_of_plugins_get_our_ansible_package(pyplay) -> None:

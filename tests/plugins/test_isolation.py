@@ -32,8 +32,8 @@ FATAL = {
     "closes all files": ("os.closerange(0, 999)", "probe"),
     "crashes": ("resource.setrlimit(resource.RLIMIT_CORE, (0, 0)); ctypes.string_at(0)", "Segmentation fault"),
     "is killed": ("os.kill(os.getpid(), 9)", "Killed"),
-    "hangs": ("time.sleep(99)", "2 s"),
-    "hangs in C code": ("signal.pthread_sigmask(signal.SIG_BLOCK, [14]); re.match('(a*)*b', 'a' * 99)", "2 s"),
+    "hangs": ("time.sleep(99)", "10 s"),
+    "hangs in C code": ("signal.pthread_sigmask(signal.SIG_BLOCK, [14]); re.match('(a*)*b', 'a' * 99)", "10 s"),
 }
 HEAD = """
 import base64, ctypes, json, os, re, resource, signal, sys, threading, time
@@ -104,9 +104,9 @@ def run(pyplay: CommandLine, kind: str, deed: str):
     hangs = "sleep(99)" in deed or "'a' * 99" in deed
     pyplay.write({
         f"{kind}_plugins/probe.py": HEAD.format(module=module, deed=deed, per_host=kind in PER_HOST) + dedent(body),
-        "site.yml": PLAYBOOK % {"use": use, "seconds": 2 * hangs},
+        "site.yml": PLAYBOOK % {"use": use, "seconds": 10 * hangs},
     })  # fmt: skip
-    environ = {"ANSIBLE_STDOUT_CALLBACK": "json", "PYPLAY_PLUGIN_TIMEOUT": "2" if hangs or "Thread" in deed else "60"}
+    environ = {"ANSIBLE_STDOUT_CALLBACK": "json", "PYPLAY_PLUGIN_TIMEOUT": "10" if hangs or "Thread" in deed else "60"}
     environ |= {"ANSIBLE_CACHE_PLUGIN": "probe"} if kind == "cache" else {}
     one_worker = "import os, runpy; os.umask(0o22); os.sched_setaffinity(0, [min(os.sched_getaffinity(0))]); "
     command = [sys.executable, "-c", one_worker + "runpy.run_module('pyplay', run_name='__main__')"]

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from hosts import PYTHONS, builder, drive, local_options, until, write_module
+from waiting import skip
 
 import pyplay.remote
 from pyplay.base.diagnostics.errors import RunnerEnded
@@ -222,11 +223,12 @@ def test_a_hanging_call_blocks_no_other_and_can_be_ended(tmp_path: Path) -> None
         module = probe(tmp_path)
         async with client_of() as client:
             first = await ask(client, module)
-            hanging = asyncio.create_task(ask(client, module, hang, timeout=1.5))
+            hanging = asyncio.create_task(ask(client, module, hang, timeout=50))
             assert await until(started.exists)
             started.unlink()
             others = await asyncio.gather(*(ask(client, module) for _ in range(3)))
             assert first["pid"] not in {other["pid"] for other in others}
+            await skip(50)
             with pytest.raises(TimeoutError):
                 await hanging
             assert await until(lambda: not Path(f"/proc/{first['pid']}").exists())
@@ -235,7 +237,7 @@ def test_a_hanging_call_blocks_no_other_and_can_be_ended(tmp_path: Path) -> None
             stubborn.cancel()
             assert (await ask(client, module))["main"]
 
-    drive(go())
+    drive(go(), 120)
 
 
 def test_a_shared_child_that_was_killed_while_it_waited_is_replaced(tmp_path: Path) -> None:

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from embedded_hosts import USER, EmbeddedHost, Fleet, HostRules
+from waiting import SkippingLoop
 
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.local import LocalConnection
@@ -47,7 +48,8 @@ OLDEST_AND_NEWEST = PYTHONS[:: max(1, len(PYTHONS) - 1)]
 
 def drive(coroutine: Coroutine[object, object, object], seconds: float = 60) -> object:
     """Run a test's coroutine to its end, in a loop of its own."""
-    return asyncio.run(asyncio.wait_for(coroutine, seconds))
+    with asyncio.Runner(loop_factory=SkippingLoop) as runner:
+        return runner.run(asyncio.wait_for(coroutine, seconds))
 
 
 def ssh_options(fleet: Fleet, host: EmbeddedHost, **changes: object) -> ConnectionOptions:

@@ -34,6 +34,21 @@ def wait_for_age(path: Path, nanoseconds: int) -> None:
     assert wait_until(lambda: time.time_ns() - path.stat().st_ctime_ns > nanoseconds)
 
 
+class SkippingLoop(asyncio.SelectorEventLoop):
+    """An event loop with real sockets, whose clock a test can put forward."""
+
+    skipped = 0.0
+
+    def time(self) -> float:
+        return super().time() + self.skipped
+
+
+async def skip(seconds: float) -> None:
+    """Let that time pass at once, in `hosts.drive`. A test sets a long deadline, and skips it when all is ready."""
+    asyncio.get_running_loop().skipped += seconds
+    await asyncio.sleep(0.001)
+
+
 class _SkippingSelector(selectors.DefaultSelector):
     """Adds up timeouts instead of waiting for them."""
 

@@ -137,14 +137,14 @@ def test_an_action_on_destroy_stays_data_forges_no_line_and_has_a_time_limit(sit
     assert site("site.yml -l demo1", PYPLAY_LEDGER="always").code == 0
     lie = """
     if result.get("ping") == "hang":
-        threading.Event().wait(20)
+        threading.Event().wait(60)
     elif "ping" in result:
         result.update(failed=True, msg="\\x1b[2J\\nFORGED")
     """
     site.lie(lie, "import threading")
-    done = site("destroy site.yml -l demo1 --auto-approve", ANSIBLE_TASK_TIMEOUT="3")
+    done = site("destroy site.yml -l demo1 --auto-approve", ANSIBLE_TASK_TIMEOUT="10")
     shown = done.out + done.err
-    assert "Timed out after 3" in shown
+    assert "Timed out after 10" in shown
     assert "FORGED" in shown
     assert not any(odd in shown for odd in ("\x1b", "\nFORGED"))
     assert site.heard("touch pwned")

@@ -91,7 +91,7 @@ def test_a_message_does_not_put_a_task_in_doubt(site):
 @pytest.mark.long
 @pytest.mark.parametrize("action", ["shell", "raw"])
 def test_a_task_that_timed_out_is_in_doubt(site, action):
-    wait = {"name": "wait", action: f"touch waiting; {shell_wait(site.root / 'go')}", "timeout": 2}
+    wait = {"name": "wait", action: f"touch waiting; {shell_wait(site.root / 'go')}", "timeout": 8}
     site.stop(play(gate("connect"), wait), broken="", words=("-l", "a"))
     (site.root / "go").touch()
     assert "the outcome of 'wait' is unknown" in site.refusal()

@@ -128,12 +128,12 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
         pytest.param(f"{RS}echo \"sudo-rs: I'm sorry joe. I'm afraid I can't do that\" >&2; exit 1\n", "x", "does not allow it: sudo-rs: I'm sorry", id="sudo-rs, not allowed"),
         pytest.param("echo 'sudo-rs: interactive authentication is required' >&2; exit 1\n", None, "Missing sudo password", id="sudo-rs, -n"),
         pytest.param("echo \"sudo-rs: user 'nobody2' not found\" >&2; exit 1\n", None, "the user does not exist on the host", id="sudo-rs, user"),
-        pytest.param("echo 'thinking' >&2; sleep 30\n", None, "no answer within 1 s; last output: 'thinking'", id="silence"),
+        pytest.param("echo 'thinking' >&2; sleep 30\n", None, "no answer within 5 s; last output: 'thinking'", id="silence"),
     ],
 )  # fmt: skip
 def test_become_is_refused(tmp_path: Path, body: str, password: str | None, reason: str) -> None:
     with pytest.raises(BecomeError, match=reason) as caught:
-        become(BecomeOptions(exe=sudo(tmp_path, body), password=password), seconds=1 if "thinking" in body else 30)
+        become(BecomeOptions(exe=sudo(tmp_path, body), password=password), seconds=5 if "thinking" in body else 30)
     assert (caught.value.method, caught.value.user) == ("sudo", "root")
 
 
@@ -155,7 +155,7 @@ def test_an_echo_of_the_command_does_not_count_as_success(tmp_path: Path, tail: 
 def test_endless_output_from_a_host_does_not_fill_memory(tmp_path: Path) -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with pytest.raises(BecomeError, match="it wrote more than 1048576 bytes before the command started"):
-        become(BecomeOptions(exe=sudo(tmp_path, "exec yes\n")), seconds=2)
+        become(BecomeOptions(exe=sudo(tmp_path, "exec yes\n")), seconds=30)
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import socket
 from typing import TYPE_CHECKING, Any
 
@@ -10,6 +9,7 @@ import asyncssh
 import pytest
 from embedded_hosts import EmbeddedHost
 from hosts import drive, embedded, ssh_options, ssh_transport
+from waiting import skip
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.transport.connection.base import ConnectionOptions
@@ -21,13 +21,13 @@ if TYPE_CHECKING:
 
 
 class SlowServer(asyncssh.SSHServer):
-    """Takes 0.4 s to accept a key, like a server that queries a directory."""
+    """Takes 15 s to accept a key, like a server that queries a directory."""
 
     def public_key_auth_supported(self) -> bool:
         return True
 
     async def validate_public_key(self, *_: Any) -> bool:
-        await asyncio.sleep(0.4)  # the delay is what is tested; real sockets cannot use simulated time
+        await skip(15)
         return True
 
 
@@ -38,7 +38,7 @@ class SlowHost(EmbeddedHost):
 def test_authentication_may_take_longer_than_the_connect_timeout(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path, host_class=SlowHost) as (fleet, connector):
-            assert (await connector.open(ssh_options(fleet, fleet.hosts[0], timeout=0.3))).alive
+            assert (await connector.open(ssh_options(fleet, fleet.hosts[0], timeout=10))).alive
 
     drive(go())
 
@@ -46,9 +46,9 @@ def test_authentication_may_take_longer_than_the_connect_timeout(tmp_path: Path)
 def test_authentication_has_a_time_limit(tmp_path: Path) -> None:
 
     async def go() -> None:
-        async with embedded(tmp_path, host_class=SlowHost) as (fleet, _), ssh_transport(login_timeout=0.2) as transport:
-            with pytest.raises(HostUnreachable, match=r"port \d+: the login did not finish within 0.2 s") as caught:
-                await transport.connect(ssh_options(fleet, fleet.hosts[0], timeout=0.1))
+        async with embedded(tmp_path, host_class=SlowHost) as (fleet, _), ssh_transport(login_timeout=12) as transport:
+            with pytest.raises(HostUnreachable, match=r"port \d+: the login did not finish within 12 s") as caught:
+                await transport.connect(ssh_options(fleet, fleet.hosts[0], timeout=10))
             assert isinstance(caught.value.__cause__, SlowLogin)
 
     drive(go())
