@@ -17,11 +17,13 @@ PURE_TESTS = $(addprefix tests/,base scheduler language/inventory language/playb
 TIER = and not slow
 PLAIN = not lab and not parity and not tools and not selinux and not benchmarks $(TIER)
 SHORT = $(PLAIN) and not long
+# Collecting all tests takes half a minute, so name the files that use a marker. tests/conftest.py checks that none is missed.
+marked = $(shell grep -rlw --include='test_*.py' 'mark.$(1)' tests | sort)
 PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-short test-long test-parity test-modules test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -38,16 +40,17 @@ quick: $(VENV)/.installed-dev
 pure: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(SHORT)' $(PURE_TESTS)
 
-lint: $(VENV)/.installed-dev
+lint: lint-types lint-rest
+
+lint-types: $(VENV)/.installed-dev
+	$(BIN)/pyright --pythonpath $(BIN)/python
+
+lint-rest: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
-	$(BIN)/pyright --pythonpath $(BIN)/python
 	$(BIN)/python .ci/pyright-hosts
 
 test: $(VENV)/.installed-dev
-	@$(MAKE) --no-print-directory -j2 lint test-short
-
-test-short: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(SHORT)' $(PARALLEL)
 
 # All tests that need one machine and no ansible-core: those of `make test`, and the long ones.
@@ -55,7 +58,7 @@ test-long: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(PLAIN)' $(PARALLEL)
 
 test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -q -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL) $(call marked,parity)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
 test-modules: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
@@ -69,7 +72,7 @@ test-collections: $(VENV)/.installed-dev
 
 # One test at a time, since some cut off or kill hosts that others need.
 test-hosts: $(VENV)/.installed-dev
-	LAB_DIR=$(LAB_DIR) FLEET=$(if $(TIER),,60) lab/with-hosts $(PYTEST) -m 'lab $(TIER)'
+	LAB_DIR=$(LAB_DIR) FLEET=$(if $(TIER),,60) lab/with-hosts $(PYTEST) -q -m 'lab $(TIER)' $(call marked,lab)
 
 test-selinux: $(VENV)/.installed-dev
 	LAB_DIR=$(LAB_DIR) $(PYTEST) -m selinux tests/system
@@ -78,7 +81,7 @@ test-benchmarks: $(VENV)/.installed-dev
 	LAB_DIR=$(LAB_DIR) FLEET=2 lab/with-hosts $(PYTEST) tests/test_benchmarks.py
 
 test-tools: $(VENV)/.installed-dev $(TOOLS)/.installed
-	PYPLAY_TOOLS="$(CURDIR)/$(TOOLS)/bin" $(PYTEST) -q tests/tools
+	PYPLAY_TOOLS="$(abspath $(TOOLS))/bin" $(PYTEST) -q tests/tools
 
 # Pins what is not pinned yet. UPGRADE=--upgrade moves all pins to the newest releases. It needs uv.
 LOCK = uv pip compile --quiet --universal --python-version 3.11 --no-annotate --custom-compile-command 'make constraints' $(UPGRADE)
@@ -138,9 +141,10 @@ $(VENV)/.installed: $(VENV)/.created pyproject.toml constraints.txt
 	$(INSTALL) -e .
 	touch $@
 
-$(VENV)/.installed-dev: $(VENV)/.created pyproject.toml constraints.txt
-	$(INSTALL) -e '.[dev]'
-	touch $@ $(VENV)/.installed
+# Tests import little of these libraries, and compiling them all takes longer than the rest of the install.
+$(VENV)/.installed-dev: $(VENV)/.installed
+	$(INSTALL) --no-compile -e '.[dev]'
+	touch $@
 
 # What published plugins import. Only slow tests run them.
 $(VENV)/.installed-all: $(VENV)/.installed-dev

@@ -13,6 +13,11 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  stages:
+    uses: ./.github/workflows/debian.yml
+    with:
+      parts: '["lint", "bare", "long", "parity", "hosts", "tools", "docs", "pythons"]'
+
   linux:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -29,7 +34,7 @@ jobs:
       - name: Allow the namespaces that some tests use
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: make demo
-      - run: make lint test-long
+      - run: make test-long
 
   # Many tests drive Linux's own programs, so macOS runs the demo and the pure tests.
   macos:
@@ -47,15 +52,3 @@ jobs:
           allow-prereleases: true
       - run: make demo
       - run: make pure
-
-  parity:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-python@v6
-        with:
-          python-version: "3.13"
-      - run: make test-parity
-      - run: make test-tools
-      - run: make docs
