@@ -21,13 +21,16 @@ if TYPE_CHECKING:
 
 
 class SlowServer(asyncssh.SSHServer):
-    """Takes 15 s to accept a key, like a server that queries a directory."""
+    """Takes 12 s to accept a key, like a server that queries a directory."""
+
+    delay = 12
 
     def public_key_auth_supported(self) -> bool:
         return True
 
     async def validate_public_key(self, *_: Any) -> bool:
-        await skip(15)
+        await skip(self.delay)
+        self.delay = 0  # a key is checked twice
         return True
 
 
@@ -38,7 +41,7 @@ class SlowHost(EmbeddedHost):
 def test_authentication_may_take_longer_than_the_connect_timeout(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path, host_class=SlowHost) as (fleet, connector):
-            assert (await connector.open(ssh_options(fleet, fleet.hosts[0], timeout=10))).alive
+            assert (await connector.open(ssh_options(fleet, fleet.hosts[0], timeout=8))).alive
 
     drive(go())
 
@@ -46,9 +49,9 @@ def test_authentication_may_take_longer_than_the_connect_timeout(tmp_path: Path)
 def test_authentication_has_a_time_limit(tmp_path: Path) -> None:
 
     async def go() -> None:
-        async with embedded(tmp_path, host_class=SlowHost) as (fleet, _), ssh_transport(login_timeout=12) as transport:
-            with pytest.raises(HostUnreachable, match=r"port \d+: the login did not finish within 12 s") as caught:
-                await transport.connect(ssh_options(fleet, fleet.hosts[0], timeout=10))
+        async with embedded(tmp_path, host_class=SlowHost) as (fleet, _), ssh_transport(login_timeout=10) as transport:
+            with pytest.raises(HostUnreachable, match=r"port \d+: the login did not finish within 10 s") as caught:
+                await transport.connect(ssh_options(fleet, fleet.hosts[0], timeout=8))
             assert isinstance(caught.value.__cause__, SlowLogin)
 
     drive(go())
