@@ -172,7 +172,7 @@ $(TOOLS)/.installed: tests/tools/requirements.txt
 $(ORACLE)/.installed:
 	$(ORACLE_PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 13) and "ansible-core needs Python 3.13 or newer: make ORACLE_PYTHON=/path/to/python3.13")'
 	$(ORACLE_PYTHON) -m venv $(ORACLE)
-	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko ncclient jxmlease xmltodict redis python-memcached
+	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko ncclient jxmlease xmltodict redis python-memcached pywinrm
 	touch $@
 
 $(VENV)/.collections: $(VENV)/.created

@@ -31,6 +31,7 @@ nav:
           - guides/console.md
           - guides/pull.md
           - guides/resume.md
+          - guides/mixed-fleet.md
           - guides/network.md
       - Review changes:
           - guides/plan.md
@@ -65,6 +66,7 @@ nav:
       - reference/connections.md
       - reference/ssh-options.md
       - reference/tested-hosts.md
+      - reference/hand-over.md
       - reference/network.md
       - reference/cluster.md
       - reference/plugins.md

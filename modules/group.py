@@ -38,7 +38,7 @@ OPTIONS = {
         "options": ["name", "local"],
         "same": ["gid"],
     },
-    "platforms": "posix",
+    "platforms": "linux, freebsd",
     "returns": {
         "gid": "The group's id.",
         "name": "The group's name.",

@@ -115,7 +115,7 @@ ROOMS = {
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "commands": ("doc", "doctor", "explain", "pull", "repl"),
     "run": ("resume", "checks", "history"),
-    "tasks": ("lookahead", "hosts", "contract", "actions"),
+    "tasks": ("ansible_core", "lookahead", "hosts", "contract", "actions"),
     "transport": ("shipping", "connection"),
     "transport.connection": ("ssh", "openssh", "login", "containers", "become"),
     "language": ("variables", "templating", "playbook", "inventory", "collections"),

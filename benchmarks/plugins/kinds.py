@@ -17,12 +17,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from benchmarks.plugins.verdicts import CORE_FAILS, DIFFERS, SAME, verdict
+from pyplay.language.collections.refusals import unsupported_reason
 
 from pyplay.base.config.options import RunOptions
 from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.language.collections.finder import Collections
-from pyplay.language.collections.refusals import unsupported_reason
 from pyplay.language.inventory.model import Inventory
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.plugins.adapters.user_plugins import UserPlugins

@@ -93,15 +93,28 @@ def command_lines(case: Path) -> list[list[str]]:
     return [line.split() for line in listed.read_text().splitlines()] if listed.exists() else [[]]
 
 
-@pytest.mark.parametrize("case", sorted(p for p in CASES.iterdir() if p.is_dir()), ids=lambda p: p.name)
+EACH_CASE = pytest.mark.parametrize("case", sorted(p for p in CASES.iterdir() if p.is_dir()), ids=lambda p: p.name)
+
+
+@EACH_CASE
 def test_pyplay_does_what_ansible_core_does(case: Path, tmp_path: Path) -> None:
+    compare(case, tmp_path)
+
+
+@pytest.mark.sample(12)
+@EACH_CASE
+def test_a_run_whose_tasks_are_all_handed_over_does_the_same(case: Path, tmp_path: Path) -> None:
+    compare(case, tmp_path, "-e", f"pyplay_ansible={ORACLE}/ansible-playbook")
+
+
+def compare(case: Path, tmp_path: Path, *ours_only: str) -> None:
     theirs, ours = tmp_path / "core", tmp_path / "pyplay"
     prepare(case, theirs)
     prepare(case, ours)
     ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
     for arguments in command_lines(case):
         expected = run([f"{ORACLE}/ansible-playbook"], theirs, arguments)
-        actual = run([sys.executable, "-m", "pyplay"], ours, arguments)
+        actual = run([sys.executable, "-m", "pyplay", *ours_only], ours, arguments)
         assert expected.tasks or any(word.startswith("--list") for word in arguments), "the case runs nothing"
         rename = lambda tasks: [(n, eval(repr(e).replace(str(theirs), "@").replace(str(ours), "@"))) for n, e in tasks]  # noqa: E731
         found, wanted = without(rename(actual.tasks), ignored), without(rename(expected.tasks), ignored)

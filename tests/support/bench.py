@@ -33,6 +33,7 @@ from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract.messages import ItemResult, TaskResult
 from pyplay.tasks.contract.terminal import ControllerTerminal
 from pyplay.tasks.evaluate import Evaluator, GuardedLookups
+from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.access import start_runner
 from pyplay.tasks.hosts.connections import Connections
 from pyplay.tasks.hosts.open_calls import OpenCalls
@@ -145,7 +146,8 @@ class Bench:
         context = TaskContext(
             options=self.options, settings=self.settings, variables=self, vault=None, plays={1: self.play}, evaluator=Evaluator(),
             remote=lambda request: TaskRemote(request, context, means),
-            names=self.builder.search, emit=self.emitted.append, prompter=self.prompter, sleep=sleep,
+            names=self.builder.search, hand_over=HandOver(self.builder.search, lambda *_: None),
+            emit=self.emitted.append, prompter=self.prompter, sleep=sleep,
         )  # fmt: skip
         results, gate = [], LoopGate(self.settings)
         try:

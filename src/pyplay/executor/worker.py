@@ -43,6 +43,7 @@ from pyplay.tasks.contract.executor import Notice, Progress
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.evaluate import Evaluator
+from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.access import HostAccess
 from pyplay.tasks.lookahead.guard import run_without_suspending, running_ahead
 from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
@@ -178,6 +179,7 @@ def _assemble(
         prompter=prompter,
         sleep=asyncio.sleep,
         names=setup.search,
+        hand_over=HandOver(setup.search, lambda *plugin: setup.plugins.classes.find(*plugin)),  # noqa: PLW0108  # on first use
     )
     return context, access
 

@@ -3,8 +3,8 @@
 The Runner is the process that runs modules on the host. The program does three things:
 
 1. It exits with `TOO_OLD` on a Python older than 3.6.
-2. It prints one line. The line holds its first argument (a marker), the Python version, the bytecode tag and the
-   interpreter's path. `shipping.interpreter.parse_hello` reads that line.
+2. It prints one line. The line holds its first argument (a marker), the Python version, the system, the bytecode tag
+   and the interpreter's path. `shipping.interpreter.parse_hello` reads that line.
 3. It reads the Runner's code from standard input, and executes it. `shipping.payload` builds that input.
 
 The text must not contain a single quote, backslash, newline or exclamation mark, so that sh, csh and fish all pass it
@@ -18,7 +18,7 @@ GREETING = (
     "n=chr(10);"
     'm=getattr(sys.modules.get("_frozen_importlib_external"),"MAGIC_NUMBER",b"").hex();'
     # This avoids % formatting, because the wsl connection plugin alters % signs.
-    'h=" "+".".join(map(str,v[:3]))+" "+str(sys.implementation.cache_tag)+"-"+m+" ";'
+    'h=" "+".".join(map(str,v[:3]))+","+os.uname()[0]+" "+str(sys.implementation.cache_tag)+"-"+m+" ";'
     'os.write(1,(n+sys.argv[1]+h+sys.executable+n).encode("utf-8","surrogateescape"));'
 )
 BOOTSTRAP = GREETING + (  # `r(k)` reads k bytes. The payload starts with its length, as 8 hexadecimal digits.

@@ -17,6 +17,7 @@ from bisect import bisect
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.secrecy.index import mask_spans
 from pyplay.ledger.resources.model import text_digest
@@ -38,6 +39,7 @@ class Writer:
 
     def __init__(self, action: str = "", arguments: Mapping[str, Any] | None = None) -> None:
         self._arguments = arguments or {}
+        action = action.removeprefix(HANDED_OVER_PREFIX)
         self.action = "" if self._arguments.get("remote_src", traits_of(action).name == "assemble") else action
 
     @property

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, TaskResult
     from pyplay.tasks.evaluate import Evaluator
     from pyplay.tasks.gate import Gate
+    from pyplay.tasks.hand_over import Choice, HandOver
     from pyplay.transport.shipping.call_status import CallStatus
     from pyplay.transport.shipping.search import ModuleSearch
 
@@ -57,6 +58,8 @@ class RemoteRequest:
         named_by_data: Whether the module's name was rendered from a fact or a result.
         unexpected_facts: Collects the returned facts that are mentioned neither in the module's code nor in the task.
         sent: Collects the status of each call and command that is handed to the host.
+        core: The ansible-core that executes the task, if it is handed over.
+        may_start_over: Whether the item begins anew if its login shows that it is for ansible-core.
     """
 
     owner: str
@@ -75,6 +78,8 @@ class RemoteRequest:
     named_by_data: bool = False
     unexpected_facts: set[str] = field(default_factory=set[str])
     sent: list[CallStatus] = field(default_factory=list["CallStatus"])
+    core: Choice | None = None
+    may_start_over: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -91,6 +96,7 @@ class TaskContext:
     vault: VaultSecrets | None
     plays: Mapping[int, Play]
     names: ModuleSearch
+    hand_over: HandOver
     evaluator: Evaluator
     remote: Callable[[RemoteRequest], Remote]
     emit: Callable[[ItemResult | JobReport | TaskResult | Activity | OutputLines | LoopStart], None]

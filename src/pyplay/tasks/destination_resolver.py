@@ -88,7 +88,7 @@ class DestinationResolver:
     def _read_destination(self) -> tuple[Destination, dict[str, str]]:
         request, context, reader = self._request, self._context, self.option_reader()
         self.open_files = _open_files_limit(request.templar, context.settings.python_module_rlimit_nofile)
-        destination = context.destinations.read(reader)
+        destination = reader.destination_for_core() if request.core else context.destinations.read(reader)
         login, secrets = destination.connection, request.templar.environment.secrets
         become_password = destination.become and destination.become.password
         for text in (login.password, login.passphrase, login.private_key, become_password):

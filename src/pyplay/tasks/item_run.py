@@ -24,8 +24,9 @@ from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.values import add_notices, author_failure, explain, variable
 from pyplay.tasks.deadline import DEADLINE
 from pyplay.tasks.delegate_vars import delegate_connection_vars, delegated_vars
+from pyplay.tasks.hand_over import Choice, handed_over, own_action
 from pyplay.tasks.hosts.become_options import may_have_unknown_become
-from pyplay.tasks.hosts.option_sources import defined_names
+from pyplay.tasks.hosts.option_sources import OptionSources, defined_names
 from pyplay.tasks.includes import INCLUDES, render_include
 from pyplay.tasks.interception import intercepted
 from pyplay.tasks.item_outcome import HaltError, ItemOutcome, unexpected_failure
@@ -78,6 +79,7 @@ class ItemRun:
         overrides: Variables that a mode puts above all others.
         facts_owner: The host that gets the item's facts.
         sent: The status of each call and command that the current attempt has handed to the host.
+        core: The ansible-core that executes the item, if it is handed over.
         unexpected_facts: The facts of the last attempt that neither the module's code nor the task mentions.
     """
 
@@ -105,6 +107,7 @@ class ItemRun:
         self.overrides: Mapping[str, Any] | None = None
         self.facts_owner, self._parts = host, NO_PARTS
         self.sent: list[CallStatus] = []
+        self.core: Choice | None = None
 
     async def run(self, parts: ItemParts = NO_PARTS) -> ItemOutcome:
         """Run the item with the `parts` of a mode. Errors are returned in the result; only cancellation is raised."""
@@ -118,9 +121,9 @@ class ItemRun:
         add_notices(self.outcome.result, self.base.take_notices())
         self.expose_result(self.outcome.result)
         task = self.task
-        self.outcome.action = task.resolved_action
+        self.outcome.action = own_action(task)
         if self.arguments and self.outcome.result.get("changed"):
-            self.outcome.touched = touched_by(task.resolved_action, self.arguments, self.outcome.result)
+            self.outcome.touched = touched_by(self.outcome.action, self.arguments, self.outcome.result)
         if task.ignore_errors is not None:
             self.outcome.ignore_errors = lenient_flag(self.templar(), task.ignore_errors, "ignore_errors")
         if task.ignore_unreachable is not None:
@@ -192,6 +195,9 @@ class ItemRun:
         if is_template(task.action):
             task, self._named_by_data = await evaluate(render_action_name, task, templar, self.context.names)
             self.task = task
+        if traits_of(task.resolved_action).contacts_host:
+            self.core = await evaluate(self._choose_executor)
+            self.task = task = handed_over(task) if self.core else task
         if self.outcome.delegate is not None:
             self.outcome.delegate_address = await evaluate(address_of, templar, self.outcome.delegate, self.host)
         # Evaluated before the action, so that `notify` does not see the item's own result.
@@ -202,6 +208,13 @@ class ItemRun:
         if result.get("changed"):
             self.outcome.notify = notifications
         return result
+
+    def _choose_executor(self) -> Choice | None:
+        context, overlay = self.context, self.overlay()
+        there = context.variables.templar(self.target, self.play, self.task) if self.outcome.delegate else self.base
+        templar, defined = there.with_vars(overlay) if overlay else there, defined_names(there.scope, overlay)
+        sources = OptionSources(self.target, templar, self.task, context.options, context.settings, defined)
+        return context.hand_over.choose(sources)
 
     async def evaluate_no_log(self, templar: Templar) -> AuthorError | None:
         """Evaluate no_log. If that fails, keep the result hidden and return the error.
@@ -388,6 +401,8 @@ class ItemRun:
                 named_by_data=self._named_by_data,
                 unexpected_facts=self.unexpected_facts,
                 sent=self.sent,
+                core=self.core,
+                may_start_over=True,
             )
         )
         if may_have_unknown_become(task, context.options, context.settings):

@@ -13,13 +13,22 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import AuthorError, PyplayError, RunnerEnded, RunnerError
+from pyplay.base.diagnostics.errors import (
+    AuthorError,
+    OldPythonError,
+    OptionsError,
+    PyplayError,
+    RunnerEnded,
+    RunnerError,
+)
 from pyplay.base.source.blocking import refuse_ahead
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_become
 from pyplay.tasks.call_secrets import learn_url_logins
+from pyplay.tasks.contract.values import explain
 from pyplay.tasks.destination_resolver import DestinationResolver
+from pyplay.tasks.hand_over import LINUX, OLD_PYTHON, StartOver
 from pyplay.tasks.hosts.departures import blocking_users
 from pyplay.tasks.hosts.option_sources import RoutePlugins
 from pyplay.tasks.module_arguments import arguments_for_host, for_json, internal_arguments
@@ -38,6 +47,7 @@ if TYPE_CHECKING:
     from pyplay.language.collections.finder import ResolvedPlugin
     from pyplay.ledger.resources.declarations import Declaration
     from pyplay.tasks.actions.base import Action, ActionCall
+    from pyplay.tasks.ansible_core.remote import CoreRemote
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.access import HostAccess
@@ -123,6 +133,8 @@ class TaskRemote:
         examiner: Examiner | None = None,
     ) -> Result:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
+        if self._request.core:
+            return await self._core().module(name, args, check_mode=check_mode, main=main)
         if not traits_of(name).name and (device := await self.device()) and (file := device.module_file(name)):
             terms = examiner(self.build(name), self._access.builder)[1] if examiner else None
             self._check_lost()
@@ -143,7 +155,7 @@ class TaskRemote:
         gate = self._request.gate
         async with self._login_for_call(destination) as effect:
             gate.before_call(module, destination, args)
-            runner = await self._access.connections.runner(destination, self._request.owner)
+            runner = await self._runner(destination)
             gate.check_connection(destination, runner.connection)
             await self._close_blocking_runners(module.name, args, destination)
             internal = internal_arguments(module.name, self._request, self._context, destination, check_mode=check_mode)
@@ -192,12 +204,41 @@ class TaskRemote:
             self._count_change()
         if "ansible_facts" in result:
             check_facts(self._request, result, fact_rule(self._request, self._access, name, module, args))
-        if "deprecations" in result:
-            add_deprecators(result["deprecations"], _full_name(name, module))
+        add_deprecators(result.get("deprecations", []), _full_name(name, module))
         suggest_become(result, destination)
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result
+
+    def _core(self) -> CoreRemote:
+        from pyplay.tasks.ansible_core.remote import CoreRemote  # noqa: PLC0415  # few tasks are handed over
+
+        self._check_lost()
+        return CoreRemote(self._request, self._context, self._access, self._resolver)
+
+    async def _runner(self, destination: Destination) -> RunnerClient:
+        """Return the Runner. Raises StartOver if its start shows that the task is for ansible-core."""
+        try:
+            runner = await self._access.connections.runner(destination, self._request.owner)
+        except OldPythonError as error:
+            try:
+                await self._note_login(OLD_PYTHON)
+            except OptionsError as no_core:
+                raise OldPythonError(f"{error}. Or else: {explain(no_core)}") from error
+            raise
+        if runner.interpreter.system != LINUX:
+            await self._note_login(runner.interpreter.system)
+        return runner
+
+    async def _note_login(self, answer: str) -> None:
+        request, context = self._request, self._context
+        choice = await context.evaluator.run(
+            context.hand_over.note_login, self._resolver.option_reader().sources, answer
+        )
+        # An action plugin may already have done something on the controller.
+        if choice and request.may_start_over and not request.sent and not context.names.action_plugin(request.task):
+            refuse_ahead()
+            raise StartOver
 
     def _login_for_call(self, destination: Destination) -> AbstractAsyncContextManager[Result]:
         """Return the block in which a call uses its connection. See `FreshLogins.for_call`."""
@@ -244,7 +285,7 @@ class TaskRemote:
         """Make the host ready for a call, without sending one. Raises HostUnreachable, BecomeError, RunnerError."""
         destination = await self._resolver.resolve()
         self._check_lost()
-        await self._access.connections.runner(destination, self._request.owner)
+        await self._runner(destination)
 
     async def accept(self, answer: CallResult) -> Result:
         """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""
@@ -288,12 +329,14 @@ class TaskRemote:
 
     def declares_resources(self, name: str) -> bool:
         """Whether the module `name` declares its resources, itself or in a `resources.yml`. Raises PlaybookError."""
+        if self._request.core:
+            return False
         return self.declaration(name) is not None or "resource" in (self.build(name).options or {})
 
     def declaration(self, name: str) -> Declaration | None:
         """Return what a `resources.yml` says about the third-party module `name`. Raises PlaybookError."""
-        module = self.build(name)
-        return None if module.builtin else self._access.builder.declarations.get(module.name)
+        module = None if self._request.core else self.build(name)
+        return None if module is None or module.builtin else self._access.builder.declarations.get(module.name)
 
     async def device(self) -> Device | None:
         """Return the task's host if it is a network device. Raises AuthorError if its options are invalid."""
@@ -315,6 +358,10 @@ class TaskRemote:
 
     def action_plugin(self) -> Action | None:
         """Return the action plugin of a user or a collection that runs the task, or None if it has none."""
+        if self._request.core:
+            from pyplay.tasks.ansible_core.action import run  # noqa: PLC0415  # few tasks are handed over
+
+            return run
         plugin = self._context.names.action_plugin(self._request.task)
         if plugin is None or self._plugins is None:
             return None

@@ -23,6 +23,7 @@ from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import Activity, LoopStart, TaskResult
 from pyplay.tasks.contract.values import add_notices, author_failure, number
 from pyplay.tasks.gate import Gate
+from pyplay.tasks.hand_over import StartOver
 from pyplay.tasks.includes import INCLUDES
 from pyplay.tasks.item_outcome import ItemOutcome, merge_outcomes, touched_resources, unexpected_failure, with_requests
 from pyplay.tasks.item_progress import ItemProgress
@@ -265,34 +266,36 @@ class TaskRun:
                 await self.pause()
             yield item_vars, await self.run_item(item_vars)
 
-    def run_item(
+    async def run_item(
         self,
         item_vars: Variables,
         gate: Gate = NO_GATE,
         *,
         base: Templar | None = None,
         loop_state: LoopState | None = None,
-    ) -> Awaitable[ItemOutcome]:
+    ) -> ItemOutcome:
         """Run one item.
 
         By default, the item uses the task's templar and loop state. Look-ahead passes its own as `base` and
         `loop_state`.
         """
-        item = ItemRun(
-            self.context,
-            self.task,
-            self.play,
-            self.host,
-            base=base or self.base,
-            item_vars=item_vars,
-            loop_state=loop_state or self.loop_state,
-            register=self._register,
-            on_retry=partial(self._progress.retry, item_vars),
-            gate=gate,
-            private=self._private,
-        )
-        self._progress.begin(item_vars, item.sent)
-        return self._hooks.run_item(item)
+        while True:
+            item = ItemRun(
+                self.context,
+                self.task,
+                self.play,
+                self.host,
+                base=base or self.base,
+                item_vars=item_vars,
+                loop_state=loop_state or self.loop_state,
+                register=self._register,
+                on_retry=partial(self._progress.retry, item_vars),
+                gate=gate,
+                private=self._private,
+            )
+            self._progress.begin(item_vars, item.sent)
+            with suppress(StartOver):  # at most once, since the item is then handed over
+                return await self._hooks.run_item(item)
 
     async def pause(self) -> None:
         """Wait for the loop's pause between two items."""

@@ -9,7 +9,7 @@ import pytest
 
 from pyplay.base.diagnostics.errors import RunnerError
 from pyplay.transport.shipping.interpreter import (
-    explain_early_exit,
+    early_exit_error,
     interpreter_command,
     is_automatic,
     never_ran,
@@ -193,7 +193,7 @@ def test_without_any_candidate_the_usual_python_is_used(
     ],
 )
 def test_why_a_python_did_not_start(status: int | None, said: str, match: str) -> None:
-    assert match in explain_early_exit("/x", status, said)
+    assert match in str(early_exit_error("/x", status, said))
 
 
 @pytest.mark.parametrize("line", ["", "x.y.z /usr/bin/python3", "3.9 /usr/bin/python3", "' none"])

@@ -11,6 +11,7 @@
     │   └── RunnerEnded        the Runner (pyplay's process on the host) exited; the host may still be up
     ├── BecomeError            becoming another user was refused
     ├── RunnerError            a host was reached but could not run our code (no usable Python, …)
+    │   └── OldPythonError     its Python is older than 3.6
     └── WorkerError            a worker process could not be started
 
 A task that failed is not an exception: it is a `TaskResult`. Any other exception is a bug and is caught in `cli.edge`.
@@ -116,6 +117,10 @@ class BecomeError(PyplayError):
 
 class RunnerError(PyplayError):
     """The host was reached, but our code could not run there."""
+
+
+class OldPythonError(RunnerError):
+    """The host has only a Python that is older than 3.6."""
 
 
 class WorkerError(PyplayError):

@@ -11,6 +11,7 @@ BUILTIN_PREFIX = f"{BUILTIN_COLLECTION}."
 LEGACY_PREFIX = f"{LEGACY_COLLECTION}."
 POSIX_PREFIX = f"{POSIX_COLLECTION}."
 OVERRIDE_PREFIX = "action_plugins."  # prepended to the name of a built-in action that a user's plugin replaces
+HANDED_OVER_PREFIX = "ansible-core."  # prepended to the name of an action that an installed ansible-core executes
 CORE_PREFIXES = (BUILTIN_PREFIX, LEGACY_PREFIX)
 
 

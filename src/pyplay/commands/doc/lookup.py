@@ -9,7 +9,7 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, POSIX_PREFIX, short_name
 from pyplay.commands.doc.builtin import BUILTIN_KINDS, builtin_entries, builtin_names, full_name
-from pyplay.language.collections.refusals import unsupported_reason
+from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -22,11 +22,9 @@ JINJA_PAGE = "https://jinja.palletsprojects.com/en/stable/templates/"
 
 
 def list_files(files: DocFiles, kind: str, names: Collection[str]) -> dict[str, Path]:
-    """Return the files of the third-party plugins that `names` select, and that pyplay can run."""
+    """Return the files of the third-party plugins that `names` select."""
     paths = {} if kind == "strategy" else files.paths(kind)
-    return {
-        name: path for name, path in paths.items() if _is_chosen(name, names) and not unsupported_reason(kind, name)
-    }
+    return {name: path for name, path in paths.items() if _is_chosen(name, names)}
 
 
 def list_entries(
@@ -83,8 +81,8 @@ def _is_chosen(name: str, names: Collection[str]) -> bool:
 
 def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
     """Suggest where to find the unknown `name`: under another kind, in Jinja, or under a similar name."""
-    if reason := unsupported_reason(kind, name, installed=False):
-        return f"pyplay does not support it: {reason}"
+    if name in {"connection": CORE_KINDS, "become": CORE_METHODS}.get(kind, ()):
+        return f"ansible-core executes the tasks that need it: run its `ansible-doc -t {kind} {name}`"
     if kind not in BUILTIN_KINDS:
         return did_you_mean(name, entries) or f"run `pyplay doc -t {kind} -l` to list what is available"
     for other in BUILTIN_KINDS:

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.config.fragments import builtin_fragment
 from pyplay.commands.doc.text import DocEntry, plain_text
-from pyplay.language.collections.refusals import unsupported_reason
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -36,8 +35,6 @@ def third_party_entry(name: str, kind: str, path: Path, find_fragment: FindFragm
     doc = _as_mapping(parts.get("DOCUMENTATION"))
     options, missing = _with_fragments(doc, find_fragment)
     facts = {"file": str(path)}
-    if reason := unsupported_reason(kind, name):
-        facts["not supported"] = reason
     if missing:
         facts["more options"] = f"those of {', '.join(missing)}, which is not installed"
     return DocEntry(

@@ -20,7 +20,6 @@ from pyplay.commands.doctor.findings import Findings
 from pyplay.commands.doctor.plugins import PluginCheck
 from pyplay.commands.doctor.portable import PortableCheck
 from pyplay.commands.doctor.progress import Progress
-from pyplay.language.collections.refusals import diagnose_unsupported
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.places import search_path
@@ -249,9 +248,7 @@ class _Examination(Reachable):
                 self._template_file(path, certain=certain)
         if action := self._project.search.action_plugin(task):
             self._action_names |= {action.name, task.action}
-            if refusal := diagnose_unsupported("action", action.name, task.origin):
-                self._findings.add_diagnostic(refusal, certain=certain)
-            elif action.path:
+            if action.path:
                 self._plugins.imports("action", f"the action {task.action}", action.path, task.origin, certain=certain)
 
     def _template_file(self, path: str, *, certain: bool) -> None:

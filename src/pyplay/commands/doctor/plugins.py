@@ -17,12 +17,11 @@ from pyplay.commands.doctor.libraries import missing_libraries
 from pyplay.commands.doctor.plugin_imports import Need, outside_imports, syntax_error
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.homes import full_name, home_hint
-from pyplay.language.collections.refusals import diagnose_unsupported
 from pyplay.language.templating.compiler.codegen import parse_expression
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.syntax import has_template
 from pyplay.report.names import has_builtin_reporter
-from pyplay.transport.connection.containers.registry import ENGINES, unsupported_kind_hint
+from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.connection.kinds import BECOME_METHODS, KINDS
 
 if TYPE_CHECKING:
@@ -62,11 +61,7 @@ class PluginCheck:
         except AuthorError as error:
             self._findings.add(_section(certain=certain), error.diagnostics[0].message, place)
             return
-        refusal = diagnose_unsupported(kind, file.name if file else name, installed=file is not None)
-        if refusal is not None:
-            hint = (kind == "connection" and unsupported_kind_hint(name)) or refusal.help
-            self._findings.add(_section(certain=certain), refusal.message, place, hint)
-        elif file is None:
+        if file is None:
             self._not_found(kind, name, place, certain=certain)
         else:
             self.imports(kind, f"the {kind} plugin {name}", file.path, place, certain=certain)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.source import inputs
-from pyplay.language.collections.refusals import is_portable_device_action
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.contract.values import variable
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.open import reason_for_system_ssh
+from pyplay.transport.shipping.search import is_portable_device_action
 
 if TYPE_CHECKING:
     from pyplay.base.config.options import RunOptions

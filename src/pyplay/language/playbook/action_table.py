@@ -21,7 +21,13 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.prefixes import BUILTIN_COLLECTION, CORE_PREFIXES, OVERRIDE_PREFIX, POSIX_COLLECTION
+from pyplay.base.source.prefixes import (
+    BUILTIN_COLLECTION,
+    CORE_PREFIXES,
+    HANDED_OVER_PREFIX,
+    OVERRIDE_PREFIX,
+    POSIX_COLLECTION,
+)
 from pyplay.language.playbook.footprint import BARRIER, Footprint
 
 if TYPE_CHECKING:
@@ -358,8 +364,10 @@ _DEFAULT_TRAITS = ActionTraits("", "")
 @lru_cache(4096)  # bounded, because a name can come from a host
 def traits_of(action: str) -> ActionTraits:
     """Return the row of `action` (a short or full name), or the defaults if it has none."""
+    if action.startswith(HANDED_OVER_PREFIX):
+        return _syntax_of(traits_of(action.removeprefix(HANDED_OVER_PREFIX)), "confidential", "writes_here")
     if action.startswith(OVERRIDE_PREFIX):
-        return _override_traits(action)
+        return _syntax_of(SHORT_NAMES.get(action.removeprefix(OVERRIDE_PREFIX), _DEFAULT_TRAITS))
     name = action.rpartition(".")[2]
     if action.removesuffix(name) in ("", *CORE_PREFIXES):
         return SHORT_NAMES.get(name, _DEFAULT_TRAITS)
@@ -378,11 +386,10 @@ def _builtin_facts() -> list[FactNames]:
     return [traits_of(name).facts for name, path in _MODULE_FILES.items() if b'"facts": {' in _declaration(path)]
 
 
-def _override_traits(action: str) -> ActionTraits:
-    """Return the row for a user's action plugin that overrides a built-in action.
+def _syntax_of(row: ActionTraits, *more: str) -> ActionTraits:
+    """Return the row for an action that takes the place of a built-in one: a user's plugin, or ansible-core's own.
 
-    The plugin keeps the built-in's argument syntax and result handling. All other columns get the defaults.
+    It keeps the built-in's argument syntax and result handling, and `more`. All other columns get the defaults.
     """
-    row = SHORT_NAMES.get(action.removeprefix(OVERRIDE_PREFIX), _DEFAULT_TRAITS)
     columns = ("text", "bare", "subdir", "once_per_batch", "ordered", "layer", "args_are_variables", "shown")
-    return ActionTraits("", "", **{column: getattr(row, column) for column in columns})
+    return ActionTraits("", "", **{column: getattr(row, column) for column in (*columns, *more)})

@@ -192,9 +192,31 @@ async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None
 
 
 async def _examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
+    if cast("TaskRemote", remote).request.core:
+        return await _examine_handed_over(cast("TaskRemote", remote), name, args, terms, **call_options)
     examiner = call_options["examiner"] = _Examiner(args, terms)
     result = await remote.module(name, args, **call_options)
     return examiner.finding(result, remote)
+
+
+async def _examine_handed_over(
+    remote: TaskRemote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any
+) -> Finding:
+    """Make a call through ansible-core, which reports no resources. So only a dry run is compared with the plan."""
+    from pyplay.tasks.ansible_core.remote import CONTENT  # noqa: PLC0415  # few tasks are handed over
+
+    approved = terms.approved
+    if approved is not None and approved.args.get(CONTENT) != args.get(CONTENT):
+        return Finding({"changed": False}, contradicted=True)
+    if approved is not None and terms.settled and not remote.request.check_mode:
+        dry = await remote.module(name, args, check_mode=True)
+        if dry.get("failed"):
+            return Finding({**dry, "changed": False})
+        if bool(dry.get("changed")) != approved.changed:
+            return Finding(dry, contradicted=True)
+        if not dry.get("changed") and not dry.get("skipped"):
+            return Finding(dry)
+    return Finding(await remote.module(name, args, **call_options))
 
 
 def finding_in(remote: TaskRemote, name: str, args: ModuleOptions, result: Result) -> Finding:

@@ -323,6 +323,7 @@ class ItemRecorder:
         return RemoteRequest(
             owner=item.host, target=item.target, task=item.task, play=item.play, templar=item.templar(),
             overlay=item.overlay(), check_mode=True, diff=False, private=item.outcome.private, gate=NO_GATE,
+            core=item.core,
         )  # fmt: skip
 
     def _for_ledger(self, call: Call, finding: Finding, call_options: Mapping[str, Any]) -> Call:

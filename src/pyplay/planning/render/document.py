@@ -14,6 +14,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR
@@ -121,7 +122,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         "address": hide(step.address + step.key),
         "task": hide(step.title or step.name),
         "place": step.place,
-        "module": step.action,
+        "module": step.action.removeprefix(HANDED_OVER_PREFIX),
         "subject": HIDDEN if step.private else arguments.subject(),
         **_if_set(role=hide(_role(step)), arguments=None if step.private else arguments.others(with_text=with_text)),
         "scope": hide(step.scope),

@@ -19,7 +19,6 @@ from pyplay.base.source import inputs
 from pyplay.base.source.blocking import refuse_ahead, require_thread
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.homes import install_hint
-from pyplay.language.collections.refusals import diagnose_unsupported, is_portable_device_action
 from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.process import PluginProcess
@@ -33,6 +32,7 @@ from pyplay.plugins.tasks.options import read_options
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.plugins.tasks.warm.pool import Pool
 from pyplay.transport.connection.kinds import DEVICE_KINDS
+from pyplay.transport.shipping.search import is_portable_device_action
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
@@ -104,10 +104,6 @@ class PluginRuntime:
         If there is no such plugin, `become` is returned unchanged.
         """
         plugin = self._find("become", name, sources, "become_method")
-        if plugin is None and (
-            diagnostic := diagnose_unsupported("become", name, sources.task.origin, installed=False)
-        ):
-            raise OptionsError([diagnostic])
         return become if plugin is None else with_become_plugin(become, plugin, sources, self._threads)
 
     def connection(self, route: ConnectionOptions, sources: OptionSources) -> ConnectionOptions:
@@ -123,8 +119,6 @@ class PluginRuntime:
         file = self._classes.find(kind, name, sources.task.collections)
         if file is None or ("." in file.name and file.name in DEVICE_KINDS):
             return None
-        if diagnostic := diagnose_unsupported(kind, file.name, sources.task.origin):
-            raise OptionsError([diagnostic])
         if inputs.view().is_remote:
             raise OptionsError([not_on_cluster(f"the {kind} plugin '{file.name}'", sources.task.origin)])
         _check_choice(file, sources, keyword)
@@ -169,8 +163,6 @@ def _silence(code: PluginCode) -> PluginCode:
 
 def _action_file(plugin: ResolvedPlugin, call: ActionCall, *, on_device: bool = False) -> PluginFile:
     """Return the file of an action plugin. Raises PlaybookError if it is refused or missing."""
-    if diagnostic := diagnose_unsupported("action", plugin.name, call.task.origin):
-        raise PlaybookError([diagnostic])
     if not plugin.path:
         message = f"'{call.task.action}' needs the action plugin '{plugin.name}', which was not found"
         raise PlaybookError.of("unknown-module", message, call.task.origin, help=install_hint(plugin.name))

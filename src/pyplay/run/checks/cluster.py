@@ -23,8 +23,9 @@ from pyplay.executor.cluster.zones import (
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import has_template
-from pyplay.run.checks.connections import first_defined, route_key
+from pyplay.run.checks.connections import first_defined, plain_sources, route_key
 from pyplay.run.variables import LazyVariables
+from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.connection_options import OptionReader
 from pyplay.tasks.hosts.option_sources import defined_names
 from pyplay.transport.connection.containers.registry import ENGINES
@@ -51,7 +52,8 @@ class ClusterCheck:
         self._project, self._variables, self._hosts_of = project, LazyVariables(project, plays), hosts_of
         self._configs = SshConfigs()
         self._nodes: Sequence[Node] = ()
-        self._checked: set[tuple[str, str]] = set()
+        self._checked: set[tuple[str, ...]] = set()
+        self._hand_over = HandOver(project.search, project.plugins.classes.find)
 
     def check(self, play: Play, task: Task) -> Diagnostic | None:
         """Return an error if `task` cannot run on a cluster."""
@@ -61,6 +63,8 @@ class ClusterCheck:
                 return not_on_cluster(f"in a plan or an apply, {program}", task.origin)
             if host := next((host for host in self._hosts_of(play) if self._is_far(host, play)), None):
                 return not_on_cluster(f"for {host}, which is in a zone, {program}", task.origin)
+        if traits.contacts_host and not traits.statement and (problem := self._hand_over_problem(play, task, route)):
+            return problem
         if route in self._checked or not traits.contacts_host or traits.statement or has_template(route[1]):
             return None
         self._checked.add(route)
@@ -68,6 +72,19 @@ class ClusterCheck:
             with suppress(AuthorError, SshConfigError, KeyError):  # the run reports these, if they matter
                 if problem := self._check_host(host, str(task.delegate_to or host), play, task):
                     return problem
+        return None
+
+    def _hand_over_problem(self, play: Play, task: Task, route: tuple[str, str]) -> Diagnostic | None:
+        if (key := (*route, task.resolved_action)) in self._checked or has_template(route[1]):
+            return None
+        self._checked.add(key)
+        for host in [str(task.delegate_to)] if task.delegate_to else self._hosts_of(play):
+            try:
+                with suppress(KeyError):
+                    if sources := plain_sources(self._project, self._variables, host, play, task):
+                        self._hand_over.choose(sources)
+            except AuthorError as error:
+                return error.with_origin(task.origin).diagnostics[0]
         return None
 
     def _is_far(self, host: str, play: Play) -> bool:

@@ -1,4 +1,4 @@
-"""Detect unsupported connections and become methods before any host is contacted.
+"""Find the tasks that need a missing ansible-core, before any host is contacted.
 
 A task's *route* is the connection and become method with which it reaches its host. `route_hints` first narrows down
 the hosts to check, because evaluating the variables of every host would be slow.
@@ -8,28 +8,27 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.diagnostics.model import Diagnostic
-from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.text import origin_of
-from pyplay.language.collections.refusals import diagnose_unsupported, unsupported_reason
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.scope import MISSING
-from pyplay.language.templating.syntax import has_template
-from pyplay.transport.connection.containers.registry import unsupported_kind_hint
+from pyplay.language.templating.syntax import has_template, is_template
+from pyplay.tasks.ansible_core.programs import programs_on_path
+from pyplay.tasks.hand_over import PROGRAM, HandOver
+from pyplay.tasks.hosts.option_sources import OptionSources, defined_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Play, Task
     from pyplay.run.project import Project
     from pyplay.scheduler.context import TemplarSource
 
-_VARIABLES = ("ansible_connection", "ansible_become", "ansible_become_method")
+_VARIABLES = ("ansible_connection", "ansible_become", "ansible_become_method", PROGRAM)
 
 
 class RouteCheck:
-    """Checks that tasks use supported routes. `hosts_of(play)` returns the hosts to check.
+    """Checks that something can execute the tasks. `hosts_of(play)` returns the hosts to check.
 
     A value that contains a template is not checked until the task runs.
     """
@@ -37,9 +36,10 @@ class RouteCheck:
     def __init__(self, project: Project, variables: TemplarSource, hosts_of: Callable[[Play], Iterable[str]]) -> None:
         self._project, self._variables, self._hosts_of = project, variables, hosts_of
         self._checked: set[str] = set()
+        self._hand_over = HandOver(project.search, project.plugins.classes.find)
 
     def check(self, play: Play, task: Task) -> Diagnostic | None:
-        """Return an error if `task` is certain to use an unsupported route on some host. Otherwise return None."""
+        """Return an error if `task` is certain to need a missing ansible-core on some host. Otherwise return None."""
         traits, route = traits_of(task.resolved_action), route_key(play, task)
         if route in self._checked or not traits.contacts_host or traits.statement or task.delegate_to or task.run_once:
             return None
@@ -49,27 +49,30 @@ class RouteCheck:
         return next(filter(None, (self._check_host(host, play, task) for host in self._hosts_of(play))), None)
 
     def _check_host(self, host: str, play: Play, task: Task) -> Diagnostic | None:
-        options, settings = self._project.options, self._project.settings
-        try:
-            connection, become, method = map(self._variables.templar(host, play, task).scope.get, _VARIABLES)
-        except AuthorError:
+        sources = plain_sources(self._project, self._variables, host, play, task)
+        if sources is None or (PROGRAM not in sources.defined and programs_on_path()):  # its version takes a second
             return None
-        connection = first_defined(connection, task.connection, options.connection, settings.transport)
-        if self._is_refused("connection", connection, task) and (hint := unsupported_kind_hint(connection)):
-            message = f"{host}: connection '{connection}' is not supported"
-            return Diagnostic("connection-unknown", message, origin_of(connection) or play.origin, help=hint)
-        become = first_defined(become, task.become, options.become or None, settings.become)
-        method = first_defined(method, task.become_method, options.become_method, settings.become_method)
-        if read_boolean(become) and self._is_refused("become", method, task):
-            return diagnose_unsupported("become", method, origin_of(method) or task.origin, installed=False)
+        try:
+            self._hand_over.choose(sources)
+        except OptionsError as error:
+            return error.with_origin(play.origin).diagnostics[0]
         return None
 
-    def _is_refused(self, kind: str, name: object, task: Task) -> bool:
-        """Whether `name` refers to an unsupported plugin. A user's own plugin of the same name is supported."""
-        if not isinstance(name, str) or has_template(name) or not unsupported_reason(kind, name, installed=False):
-            return False
-        file = self._project.plugins.classes.find(kind, name, task.collections)
-        return file is None or bool(unsupported_reason(kind, file.name))
+
+def plain_sources(
+    project: Project, variables: TemplarSource, host: str, play: Play, task: Task
+) -> OptionSources | None:
+    """Return what decides who executes `task` on `host`, or None if a template does, which may call a lookup."""
+    try:
+        templar = variables.templar(host, play, task)
+        defined = defined_names(templar.scope, {})
+    except AuthorError:
+        return None
+    raws = (*map(templar.scope.get, defined.intersection(_VARIABLES)), task.connection, task.become, task.become_method)
+    if any(map(is_template, raws)):
+        return None
+    plain = {name for name in defined if not is_template(templar.scope.get(name))}
+    return OptionSources(host, templar, task, project.options, project.settings, plain)
 
 
 def route_key(play: Play, task: Task) -> str:

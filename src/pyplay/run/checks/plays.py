@@ -59,6 +59,10 @@ class CheckContext(Protocol):
         """Whether the variable `name` may be defined for `task` on any host, before the play starts."""
         ...
 
+    def is_handed_over(self, play: Play, task: Task) -> bool:
+        """Whether the user lets an ansible-core execute `task`, whose modules may have other options."""
+        ...
+
 
 class _PlayWalk(Visitor):
     """Also visits the actions of lifecycle rules. Every task after one that may end the play or host is uncertain."""
@@ -85,16 +89,15 @@ class EarlyCheck:
         *,
         missing_handlers_fail: bool = True,
         inspector: Inspector | None = None,
-        refusal: Callable[[Task], Diagnostic | None] = lambda _: None,
         unreachable: Callable[[Play, Task], Diagnostic | None] | None = None,
     ) -> None:
         """Prepare the checks.
 
-        `refusal` returns an error if a task needs an unsupported action plugin, and None otherwise. `unreachable` does
-        the same for an unsupported connection. Templates are checked only if there is an `inspector`.
+        `unreachable` returns an error if a task cannot reach its hosts, and None otherwise.
+        Templates are checked only if there is an `inspector`.
         """
         self._unreachable = unreachable
-        self._inspector, self._refusal = inspector, refusal
+        self._inspector = inspector
         self._tables, self._options, self._context = tables, options, context
         self._missing_handlers_fail = missing_handlers_fail
         self._diagnostics: dict[tuple[Any, ...], Diagnostic] = {}
@@ -175,10 +178,8 @@ class EarlyCheck:
     def _check_task(self, task: Task, play: Play) -> None:
         table = self._tables.of(task)
         diagnostics = option_diagnostics(task, table) if table is not None else []
-        for diagnostic in diagnostics:
+        for diagnostic in () if diagnostics and self._context.is_handed_over(play, task) else diagnostics:
             self._record(diagnostic, task, uncertain=self._is_uncertain(task, play))
-        if table is None and (refusal := self._refusal(task)) and not self._is_uncertain(task, play):
-            self._record(refusal, task, uncertain=False)
         if self._unreachable and not self._is_uncertain(task, play) and (diagnostic := self._unreachable(play, task)):
             self._record(diagnostic, task, uncertain=self._connection_may_change)
         for diagnostic in decimal_mode_warnings(task):

@@ -1,7 +1,7 @@
-"""Quickly find the hosts that may have an unsupported connection or become method.
+"""Quickly find the hosts that may have a connection or become method that needs ansible-core.
 
 The module `connections` then checks only those hosts in full. Every run does this scan, so it must be cheap. It only
-looks for the unsupported names in variables that are already loaded, and in the raw text of `group_vars` and
+looks for those names in variables that are already loaded, and in the raw text of `group_vars` and
 `host_vars` files. False positives are harmless.
 """
 
@@ -21,7 +21,7 @@ from pyplay.language.inventory.members import Host
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.templating.syntax import has_template
 from pyplay.scheduler.render import comma_joined
-from pyplay.transport.connection.kinds import REFUSED_KINDS, REFUSED_METHODS
+from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -31,12 +31,12 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 _CONNECTION, _METHOD = "ansible_connection", "ansible_become_method"
-_REFUSED = REFUSED_KINDS + REFUSED_METHODS
-_ASSIGNMENT = rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_REFUSED)})"
+_FOR_CORE = CORE_KINDS + CORE_METHODS
+_ASSIGNMENT = rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_FOR_CORE)})"
 
 
 def suspected_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
-    """Return the hosts of `plays` for which an unsupported connection or become method is mentioned anywhere.
+    """Return the hosts of `plays` for which such a connection or become method is mentioned anywhere.
 
     The `host_vars` files of hosts outside `plays` are not opened.
     """
@@ -44,9 +44,9 @@ def suspected_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
     inventory, targets = project.inventory, cache(partial(_target_hosts, project, plays))
     if _is_mentioned_globally(project, plays):
         return targets()
-    groups = [name for name, group in inventory.groups.items() if _mentions_refused(group.vars)]
+    groups = [name for name, group in inventory.groups.items() if _mentions_such(group.vars)]
     groups += _names_with_mention(project, "group_vars", inventory.groups.keys)
-    suspects = {host.name for host in inventory.hosts.entries() if type(host) is Host and _mentions_refused(host.vars)}
+    suspects = {host.name for host in inventory.hosts.entries() if type(host) is Host and _mentions_such(host.vars)}
     suspects.update(_names_with_mention(project, "host_vars", targets), *map(inventory.hosts_in, groups))
     return suspects and suspects & targets()
 
@@ -69,19 +69,19 @@ def _is_mentioned_globally(project: Project, plays: Sequence[Play]) -> bool:
         variables += task.vars, *task.block_vars
     for role in loader.roles.values():
         variables += role.vars, role.defaults
-    return any(_looks_refused(name) for name in names if name) or any(map(_mentions_refused, filter(None, variables)))
+    return any(_is_such(name) for name in names if name) or any(map(_mentions_such, filter(None, variables)))
 
 
-def _looks_refused(name: object) -> bool:
-    return isinstance(name, str) and name.endswith(_REFUSED)
+def _is_such(name: object) -> bool:
+    return isinstance(name, str) and name.endswith(_FOR_CORE)
 
 
-def _mentions_refused(variables: Variables) -> bool:
-    return _looks_refused(variables.get(_CONNECTION)) or _looks_refused(variables.get(_METHOD))
+def _mentions_such(variables: Variables) -> bool:
+    return _is_such(variables.get(_CONNECTION)) or _is_such(variables.get(_METHOD))
 
 
 def _names_with_mention(project: Project, folder: str, names: Callable[[], Collection[str]]) -> Iterator[str]:
-    """Yield the hosts or groups in `names()` whose files in `folder` mention an unsupported connection or method."""
+    """Yield the hosts or groups in `names()` whose files in `folder` mention such a connection or method."""
     for directory in {*project.directories, *(files.basedir for files in project.inventory.vars_files)}:
         try:
             entries = set(os.listdir(f"{directory}/{folder}"))
@@ -89,13 +89,13 @@ def _names_with_mention(project: Project, folder: str, names: Callable[[], Colle
             continue
         for suffix in ("", *project.settings.yaml_valid_extensions):
             for name in names():
-                if name + suffix in entries and _file_mentions_refused(f"{directory}/{folder}/{name}{suffix}"):
+                if name + suffix in entries and _file_mentions_such(f"{directory}/{folder}/{name}{suffix}"):
                     yield name
 
 
-def _file_mentions_refused(path: str) -> bool:
+def _file_mentions_such(path: str) -> bool:
     if not is_file(path):
-        return any(_file_mentions_refused(f"{top}/{file}") for top, _, files in os.walk(path) for file in files)
+        return any(_file_mentions_such(f"{top}/{file}") for top, _, files in os.walk(path) for file in files)
     text = ""
     with suppress(OSError), open(path, "rb", buffering=0) as file:
         text = file.read().decode("latin-1")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
@@ -15,6 +16,7 @@ from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.render import Renderer
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.contract.values import variable
+from pyplay.tasks.hand_over import PROGRAM
 from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:
@@ -101,7 +103,7 @@ def _find_problems(
 ) -> list[Diagnostic]:
     """Return the warnings and errors in `plays`.
 
-    If `routes` is true, also check for unsupported connections and become methods. That requires reading the inventory.
+    If `routes` is true, also check that each task can reach its hosts. That requires reading the inventory.
     """
     inspector = None
     if not run:
@@ -115,7 +117,6 @@ def _find_problems(
         play_info,
         missing_handlers_fail=project.settings.error_on_missing_handler,
         inspector=inspector,
-        refusal=lambda task: _plugin_refusal(project, task) if run else None,
         unreachable=play_info.route_check(plays) if routes else None,
     )
     return [*_rejected_modules(project), *checker.check(plays)]
@@ -132,15 +133,6 @@ def _rejected_modules(project: Project) -> Iterator[Diagnostic]:
             rejected.check(*(() if task.implicit else (task.action, task.resolved_action)), origin=task.origin)
         except PlaybookError as error:
             yield from error.diagnostics
-
-
-def _plugin_refusal(project: Project, task: Task) -> Diagnostic | None:
-    plugin = project.search.action_plugin(task)
-    if plugin is None:
-        return None
-    from pyplay.language.collections.refusals import diagnose_unsupported  # noqa: PLC0415  # few tasks have a plugin
-
-    return diagnose_unsupported("action", plugin.name, task.origin)
 
 
 class _PlayInfo:
@@ -166,8 +158,16 @@ class _PlayInfo:
             return True  # Assume that it is defined. If it is not, the run reports that when it reaches the role.
         return any(self._variables.templar(host, play, task).scope.get(name) is not MISSING for host in hosts)
 
+    def is_handed_over(self, play: Play, task: Task) -> bool:
+        """Whether `pyplay_ansible` is set for `task`, on any of the play's first hosts."""
+        layers = (task.vars, *task.block_vars, play.vars, self._project.extra_vars)
+        scopes = (self._variables.templar(host, play, task).scope for host in self._hosts_of(play)[:_MAX_CHECKED_HOSTS])
+        with suppress(AuthorError):
+            return any(PROGRAM in layer for layer in layers) or any(s.get(PROGRAM) is not MISSING for s in scopes)
+        return False
+
     def route_check(self, plays: Sequence[Play]) -> Callable[[Play, Task], Diagnostic | None] | None:
-        """Return a function that checks a task for an unsupported connection or become method.
+        """Return a function that checks a task for a route that needs a missing ansible-core.
 
         Return None if a quick scan shows that no host of `plays` needs this check.
         """

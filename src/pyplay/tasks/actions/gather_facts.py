@@ -27,7 +27,7 @@ OPTIONS = {
     "returns": {"ansible_facts": "The facts."},
 }
 
-_GATHERED_FACT = "_ansible_facts_gathered"
+GATHERED_FACT = "_ansible_facts_gathered"
 
 
 async def run(call: ActionCall) -> Result:
@@ -75,7 +75,7 @@ def _merge_results(results: dict[str, dict[str, Any]]) -> dict[str, Any]:
         if is_map(result.get("ansible_facts")):  # only a mapping has been checked for unsafe facts
             facts.update(result["ansible_facts"])
         warnings += result.get("warnings") or []
-    merged: dict[str, Any] = {"ansible_facts": {**facts, _GATHERED_FACT: True}}
+    merged: dict[str, Any] = {"ansible_facts": {**facts, GATHERED_FACT: True}}
     if warnings:
         merged["warnings"] = warnings
     if failed:

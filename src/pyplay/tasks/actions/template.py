@@ -81,7 +81,7 @@ _DELIMITERS = (
     "block_start_string", "block_end_string", "variable_start_string", "variable_end_string",
     "comment_start_string", "comment_end_string",
 )  # fmt: skip
-_RENDERING_OPTIONS = (*_DELIMITERS, "trim_blocks", "lstrip_blocks", "newline_sequence", "output_encoding")
+RENDERING_OPTIONS = (*_DELIMITERS, "trim_blocks", "lstrip_blocks", "newline_sequence", "output_encoding")
 _NEWLINES = {"\\n": "\n", "\\r": "\r", "\\r\\n": "\r\n", "\n": "\n", "\r": "\r", "\r\n": "\r\n"}
 
 
@@ -98,7 +98,7 @@ async def run(call: ActionCall) -> Result:
     except ActionRefused as error:  # unlike with copy, `failed_when` may accept a missing source
         raise ActionFailed(error.msg) from error
     content = await call.render(render_template, call, path)
-    module_args = with_mode({key: value for key, value in args.items() if key not in _RENDERING_OPTIONS}, path)
+    module_args = with_mode({key: value for key, value in args.items() if key not in RENDERING_OPTIONS}, path)
     return await put_content(call, module_args, Content.of(content), name=os.path.basename(path), source=path)  # noqa: PTH119  # a plain string from a user
 
 

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.tasks.actions.base import Prompter
+    from pyplay.tasks.ansible_core.process import CoreProcesses
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.hosts.connections import Connections, Transport
     from pyplay.tasks.hosts.fresh_logins import FreshLogins
@@ -31,7 +32,10 @@ if TYPE_CHECKING:
 
 
 class Sessions(Protocol):
-    """The sessions with network devices. From the moment of a call on, no task gets a session that it ends."""
+    """The sessions with network devices, or with ansible-core.
+
+    From the moment of a call on, no task gets a session that it ends.
+    """
 
     def release(self, hosts: Collection[str]) -> Awaitable[object]:
         """End the sessions that only `hosts` used."""
@@ -60,12 +64,13 @@ class HostAccess:
         transport: Callable[..., Transport] | None = None,
     ) -> None:
         self._verbosity, self._transport = verbosity, transport
-        self._search, self._settings, self._prompter, self._warn = search, settings, prompter, warn
+        self._search, self._settings, self._prompter, self.warn = search, settings, prompter, warn
         self.job_facts: dict[str, FactRule] = {}
         self._watch = SilenceWatch(warn)
         self.calls = OpenCalls(self._watch)
         self.before_call: Callable[[], None] = lambda: None
         self.sessions: Sessions | None = None
+        self.cores: CoreProcesses | None = None
         self._connections: Connections | None = None
 
     @cached_property
@@ -99,11 +104,11 @@ class HostAccess:
         if self._verbosity >= 3:
             from pyplay.transport.connection.login_trace import LoginTrace  # noqa: PLC0415
 
-            trace = LoginTrace(self._warn, protocol=self._verbosity >= 4)
+            trace = LoginTrace(self.warn, protocol=self._verbosity >= 4)
         connector = (self._transport or Connector)(
             ask_host_key=self._unwatched(host_key_asker(self._prompter)),
             ask_passphrase=self._unwatched(passphrase_asker(self._prompter)),
-            report=self._warn,
+            report=self.warn,
             trace=trace,
         )
         return Connections(connector, self._start_runner, self._watch)
@@ -128,24 +133,24 @@ class HostAccess:
 
     async def release(self, hosts: Collection[str]) -> None:
         """Close the connections that only `hosts` used."""
-        ending = None if self.sessions is None else self.sessions.release(hosts)
+        endings = [sessions.release(hosts) for sessions in (self.sessions, self.cores) if sessions]
         if self._connections is not None:
             await self._connections.release(hosts)
-        if ending is not None:
+        for ending in endings:
             await ending
 
     async def reset(self, host: str) -> None:
         """Drop the connections of `host`, and its Runners."""
-        ending = None if self.sessions is None else self.sessions.reset(host)
+        endings = [sessions.reset(host) for sessions in (self.sessions, self.cores) if sessions]
         if self._connections is not None:
             await self._connections.reset(host)
-        if ending is not None:
+        for ending in endings:
             await ending
 
     async def close(self) -> None:
         """Close all Runners and connections."""
-        if self.sessions is not None:
-            await self.sessions.reset()
+        for sessions in filter(None, (self.sessions, self.cores)):
+            await sessions.reset()
         if self._connections is not None:
             await self._connections.close()
 

@@ -153,6 +153,13 @@ class OptionReader:
             is_device=self._is_device,
         )
 
+    def destination_for_core(self) -> Destination:
+        """Return where a task runs that ansible-core executes. That reads the options itself, and may know more."""
+        name = str(self._connection_name())
+        kind = KINDS.get(name, name)
+        connection = self._local_options(DEFAULT_SHELL) if kind == "local" else self._ssh_options(kind, DEFAULT_SHELL)
+        return Destination(connection=connection, become=read_become(self.sources, kind))
+
     def device_route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
         """Return the login and the become options of a network device."""
         kind = str(self._connection_name())
@@ -237,11 +244,12 @@ class OptionReader:
 
         Raises OptionsError if no connection has that name.
         """
-        from pyplay.tasks.hosts.container_options import engine_name, may_be_plugin, read_engine  # noqa: PLC0415  # most runs use only ssh and local
+        from pyplay.tasks.hosts.container_options import engine_name, read_engine  # noqa: PLC0415  # most runs use only ssh and local
+        from pyplay.transport.connection.containers.registry import ENGINES  # noqa: PLC0415
 
         self._is_device = str(configured) in DEVICE_KINDS
         is_users = not (self._is_device and "." in str(configured))  # a plugin of the user's may have the short name
-        if self._plugins is not None and is_users and may_be_plugin(str(configured)):
+        if self._plugins is not None and is_users and str(configured) not in ENGINES:
             route = self._plugins().connection(self._ssh_options(str(configured), shell), self.sources)
             if route.plugin is not None:
                 self._is_device = False

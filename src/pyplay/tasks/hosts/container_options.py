@@ -15,11 +15,10 @@ from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.reads import SetBy, who_may_set
 from pyplay.base.source.text import origin_of
 from pyplay.language.collections.homes import home_hint
-from pyplay.language.collections.refusals import unsupported_reason
 from pyplay.tasks.contract.values import number, truth
 from pyplay.tasks.hosts.option_sources import text
 from pyplay.transport.connection.base import ConnectionOptions
-from pyplay.transport.connection.containers.registry import ALL_ENGINES, ENGINES, unsupported_kind_hint
+from pyplay.transport.connection.containers.registry import ALL_ENGINES, ENGINES
 from pyplay.transport.connection.kinds import DEVICE_KINDS
 from pyplay.transport.connection.login.names import check_no_option
 
@@ -32,24 +31,14 @@ if TYPE_CHECKING:
 _NON_ENGINE_KINDS = ("ssh", "openssh", "local")
 
 
-def may_be_plugin(kind: str) -> bool:
-    """Whether a plugin may provide the connection `kind`. That is false for engines and unsupported network types."""
-    return kind not in ENGINES and not unsupported_reason("connection", kind)
-
-
 def engine_name(kind: str, host: str, origin: Origin | None) -> str:
     """Return the canonical engine name for `kind`. Raises OptionsError for an unknown connection."""
     engine = ENGINES.get(kind)
     if engine is not None:
         return engine.name
-    problem = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
+    problem = "was not found" if home_hint("connection", kind) else "is not supported"
     kinds = sorted({*_NON_ENGINE_KINDS, *DEVICE_KINDS.values(), *(engine.name for engine in ALL_ENGINES)})
-    hint = (
-        unsupported_kind_hint(kind)
-        or home_hint("connection", kind)
-        or did_you_mean(kind, kinds)
-        or f"choose from {', '.join(kinds)}"
-    )
+    hint = home_hint("connection", kind) or did_you_mean(kind, kinds) or f"choose from {', '.join(kinds)}"
     raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} {problem}", origin, help=hint)
 
 

@@ -48,6 +48,7 @@ CONNECTION_VARIABLES = frozenset({
     "ansible_shell_type", "ansible_sudo_chdir",
     "ansible_no_target_syslog", "ansible_pipelining", "ansible_remote_tmp", "ansible_ssh_pipelining",
     "ansible_ssh_use_tty", "ansible_syslog_facility", "ansible_system_tmpdirs", "ansible_target_log_info",
+    "pyplay_ansible",
 })  # fmt: skip
 """The variables that configure built-in connections and become methods. A host usually sets only a few."""
 

@@ -37,11 +37,9 @@ DEVICE_KINDS = {
 DEVICE_ACTIONS = ("", "gather_facts")
 """The built-in names of the actions that reach a device, with "" for all third-party ones. Others run locally."""
 
-WINDOWS_KINDS = ("winrm", "psrp")
-NETWORK_KINDS = ("grpc", "persistent")
-REFUSED_KINDS = WINDOWS_KINDS + NETWORK_KINDS
-"""Ansible's connections that pyplay does not support."""
-
 BECOME_METHODS = ("sudo", "su", "doas")
-REFUSED_METHODS = ("runas",)
-"""Ansible's become methods that pyplay does not support. They are for Windows."""
+
+CORE_KINDS = ("winrm", "psrp", "grpc", "persistent")
+CORE_METHODS = ("runas",)
+CORE_SHELLS = ("powershell", "cmd")
+"""The connections, become methods and shells with which only ansible-core can run a task."""

@@ -246,7 +246,9 @@ class ModuleBuilder:
             raise PlaybookError.of("only-action", f"'{file.name}' is an action plugin, not a module")
         if file.path.suffix == ".ps1" or inputs.is_file(file.path.with_suffix(".ps1")):
             raise PlaybookError.of(
-                "windows-module", f"'{file.name}' is a Windows module, and pyplay does not support Windows"
+                "windows-module",
+                f"'{file.name}' is a Windows module, which only ansible-core can run",
+                help="call it in a task of its own",
             )
         return replace(self._make_module(file), action_plugin=file.action.name if file.action else "")
 

@@ -24,7 +24,7 @@ from pyplay.transport.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.transport.shipping.interpreter import (
     CANDIDATES,
     describe_launcher,
-    explain_early_exit,
+    early_exit_error,
     explain_process_limit,
     explain_restricted_login,
     hit_process_limit,
@@ -316,7 +316,7 @@ class RunnerClient:
                 raise HostUnreachable(
                     self._host, self._address, explain_restricted_login(error.status, error.output)
                 ) from error
-            raise RunnerError(explain_early_exit(self._requested_interpreter, error.status, error.output)) from error
+            raise early_exit_error(self._requested_interpreter, error.status, error.output) from error
         try:
             interpreter = parse_hello(started.line, self._requested_interpreter, self._candidates)
         except BaseException:

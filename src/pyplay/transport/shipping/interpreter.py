@@ -15,7 +15,7 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.diagnostics.errors import RunnerError
+from pyplay.base.diagnostics.errors import OldPythonError, RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, TOO_OLD
 from pyplay.transport.connection.shells import command_line, quoted_path
 
@@ -49,6 +49,7 @@ _KILLED_BY_SIGNAL = (129, 130, 137, 143)
 SEARCH = (
     'for p in {candidates}; do command -v "$p" >/dev/null 2>&1 || continue; "$p" {flags} "$0" "$1"; s=$?; '
     "case $s in 0|129|130|137|143) exit $s;; esac; done; echo; "
+    'for p in python3 python2 python2.7 python; do "$p" -c "" >/dev/null 2>&1 && echo "$1 old" && exit 127; done; '
     'echo "$1 none"; exit 127'
 )
 
@@ -66,6 +67,7 @@ class Interpreter:
     bytecode: str  # see `bytecode.BYTECODE`
     discovered: bool
     last_resort: bool = False
+    system: str = "Linux"
 
 
 def new_marker() -> str:
@@ -137,15 +139,15 @@ def is_candidate(name: str) -> bool:
 
 
 def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = CANDIDATES) -> Interpreter:
-    """Parse the text that follows the marker, such as `3.11.2 cpython-311-a70d0d0a /usr/bin/python3`.
+    """Parse the text that follows the marker, such as `3.11.2,Linux cpython-311-a70d0d0a /usr/bin/python3`.
 
     Raises RunnerError if discovery found no Python, or if the line is invalid.
     """
     version, _, rest = line.partition(" ")
     bytecode, _, path = rest.partition(" ")
-    if version == "none":
-        raise RunnerError(explain_no_python(candidates))
-    numbers = re.fullmatch(r"(\d{1,9})\.(\d{1,9})\.(\d{1,9})", version)
+    if version in ("none", "old"):
+        raise (RunnerError if version == "none" else OldPythonError)(explain_no_python(candidates))
+    numbers = re.fullmatch(r"(\d{1,9})\.(\d{1,9})\.(\d{1,9})(?:,([\w.-]{1,40}))?", version, re.ASCII)
     if numbers is None:
         raise RunnerError(f"{interpreter or 'Python'} on the host did not report its version: {line!r}")
     discovered = is_automatic(interpreter)
@@ -157,6 +159,7 @@ def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = 
         bytecode,
         discovered=discovered,
         last_resort=discovered and not_a_candidate,
+        system=numbers[4] or "Linux",
     )
 
 
@@ -203,13 +206,13 @@ def explain_restricted_login(status: int, output: str) -> str:
     )
 
 
-def explain_early_exit(interpreter: str | None, status: int | None, output: str) -> str:
-    """Return the error message for a Python that exited or hung before the Runner started."""
+def early_exit_error(interpreter: str | None, status: int | None, output: str) -> RunnerError:
+    """Return the error for a Python that exited or hung before the Runner started."""
     name = interpreter or "Python"
     if status == TOO_OLD or (status == 2 and "nknown option" in output):
-        return f"{name} is older than 3.6; set ansible_python_interpreter to a newer one"
+        return OldPythonError(f"{name} is older than 3.6; set ansible_python_interpreter to a newer one")
     if status in (126, 127):
-        return f"there is no working Python at {name}; correct ansible_python_interpreter ({output})"
+        return RunnerError(f"there is no working Python at {name}; correct ansible_python_interpreter ({output})")
     if status is None:
-        return f"{name} on the host did not answer: {output}"
-    return f"{name} on the host exited with status {status}: {output}"
+        return RunnerError(f"{name} on the host did not answer: {output}")
+    return RunnerError(f"{name} on the host exited with status {status}: {output}")

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.source import inputs
-from pyplay.base.source.prefixes import CORE_PREFIXES, OVERRIDE_PREFIX, short_name
+from pyplay.base.source.prefixes import CORE_PREFIXES, HANDED_OVER_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.builtin import is_builtin, resolve_action
@@ -52,7 +52,7 @@ class RejectList:
 
 def _identity(name: str) -> str:
     """Return the one name that stands for all names of a built-in or `library` module. Other names are unchanged."""
-    name = name.removeprefix(OVERRIDE_PREFIX)
+    name = name.removeprefix(HANDED_OVER_PREFIX).removeprefix(OVERRIDE_PREFIX)
     if is_builtin(name) or name.startswith(CORE_PREFIXES):
         name = short_name(resolve_action(name))
     return _SAME_MODULE.get(name, name)

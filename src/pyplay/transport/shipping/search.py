@@ -39,10 +39,13 @@ if TYPE_CHECKING:
 
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.language.playbook.model import Task
 
 USERS_MODULES = "~/.ansible/plugins/modules"
 """The default directory for a user's modules."""
+_WINDOWS_COLLECTIONS = ("ansible.windows.", "community.windows.", "microsoft.ad.")
+_ON_THE_CONTROLLER = ("microsoft.ad.debug_ldap_client",)
 IGNORED_SUFFIXES = frozenset(
     {
         ".pyc",
@@ -106,6 +109,13 @@ class CanonicalName:
 
     name: str
     notices: tuple[Diagnostic, ...] = ()
+
+
+def is_portable_device_action(plugin: ResolvedPlugin, args: ModuleOptions) -> bool:
+    """Whether an action plugin only runs a module on a network device, and so needs no files of the controller."""
+    if not plugin.path or args.get("src") or args.get("backup") or plugin.name.endswith("cli_backup"):
+        return False
+    return b"ansible.netcommon.plugins.action.network" in inputs.read_bytes(plugin.path)
 
 
 def builtin_directory() -> Path:
@@ -244,6 +254,16 @@ class ModuleSearch:
             self._actions[key] = self._action_of(task)
         return self._actions[key]
 
+    def is_for_windows(self, task: Task) -> bool:
+        """Whether the third-party module of `task` is written in PowerShell, or has an action plugin for Windows."""
+        try:
+            file = self.find(task.action, roles=task.role_paths, collections=task.collections)
+        except PlaybookError:
+            return False
+        if file.action is not None and file.action.name.startswith(_WINDOWS_COLLECTIONS):
+            return file.action.name not in _ON_THE_CONTROLLER
+        return inputs.is_file(os.path.splitext(file.place)[0] + ".ps1")  # noqa: PTH122  # plain text
+
     def _action_of(self, task: Task) -> ResolvedPlugin | None:
         if task.resolved_action.startswith(OVERRIDE_PREFIX):
             return self._users_action(task.role_paths, short_name(task.action))
@@ -291,14 +311,14 @@ class ModuleSearch:
             return CanonicalName(default_name)
         return _canonical(self.find(name, roles=roles, collections=collections), default_name)
 
-    def _bases(self, roles: Sequence[str]) -> Iterable[str]:
+    def directories(self, roles: Sequence[str]) -> Iterable[str]:
         """Return the directories of playbooks and roles. As in ansible-core, a task's own role has no priority."""
         return dict.fromkeys((*self._playbook_dirs, *self._roles, *roles))
 
     def _find_local(self, name: str, bare: str, roles: Sequence[str]) -> ModuleFile | None:
         """Return the user's or the built-in module of this name."""
         if not name.startswith(BUILTIN_PREFIX):
-            bases = self._bases(roles)
+            bases = self.directories(roles)
             for folder in [*(os.path.join(base, "library") for base in bases), *self._configured_dirs]:  # noqa: PTH118  # plain text
                 listed = self._list(folder)
                 path = listed.get(bare) or listed.get(f"_{bare}")
@@ -321,7 +341,7 @@ class ModuleSearch:
     def _users_action(self, roles: Sequence[str], bare: str) -> ResolvedPlugin | None:
         """Return the user's action plugin with this bare name, from a role, a playbook or a configured directory."""
         folders = [
-            *(f"{base}/action_plugins" for base in self._bases(roles)),
+            *(f"{base}/action_plugins" for base in self.directories(roles)),
             *self._action_folders,
         ]
         paths = (self._list(folder).get(bare, "") for folder in folders)

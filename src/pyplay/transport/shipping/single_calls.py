@@ -21,7 +21,7 @@ from pyplay.transport.shipping.client import RunnerClient
 from pyplay.transport.shipping.frames import FrameKind, encode_frame
 from pyplay.transport.shipping.interpreter import (
     Interpreter,
-    explain_early_exit,
+    early_exit_error,
     interpreter_command,
     new_marker,
     parse_hello,
@@ -60,9 +60,7 @@ class SingleCallClient(RunnerClient):
         completed = await self._run([GREETING if arg == BOOTSTRAP else arg for arg in argv], b"")
         _, found_marker, rest = f"\n{completed.out.decode('utf-8', 'replace')}".partition(f"\n{self.marker}")
         if not found_marker:
-            raise RunnerError(
-                explain_early_exit(self._requested_interpreter, completed.status, _stderr_tail(completed))
-            )
+            raise early_exit_error(self._requested_interpreter, completed.status, _stderr_tail(completed))
         interpreter = parse_hello(rest.partition("\n")[0].strip(), self._requested_interpreter, self._candidates)
         return _SingleSession(self._execute, interpreter, self._host, self._address)
 

@@ -10,7 +10,6 @@ from pyplay.transport.connection.containers.kubectl import KUBECTL, OC
 from pyplay.transport.connection.containers.lxc import INCUS, LIBVIRT_LXC, LXC, LXD
 from pyplay.transport.connection.containers.nsenter import NSENTER
 from pyplay.transport.connection.containers.podman import BUILDAH, PODMAN
-from pyplay.transport.connection.kinds import NETWORK_KINDS, WINDOWS_KINDS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -22,18 +21,3 @@ ALL_ENGINES: tuple[Engine, ...] = (
     PODMAN,
 )  # fmt: skip
 ENGINES: Mapping[str, Engine] = {name: engine for engine in ALL_ENGINES for name in engine.names}
-
-_WINDOWS_MESSAGE = "Windows hosts are not supported"
-_NETWORK_MESSAGE = "network devices are reached through network_cli, netconf or httpapi"
-_HINTS: Mapping[str, str] = {
-    **dict.fromkeys(WINDOWS_KINDS, f"{_WINDOWS_MESSAGE}; exclude them with --limit, or run their plays with Ansible"),
-    **dict.fromkeys(
-        NETWORK_KINDS,
-        f"{_NETWORK_MESSAGE}; exclude them with --limit, or run their plays with Ansible",
-    ),
-}
-
-
-def unsupported_kind_hint(kind: str) -> str | None:
-    """Return advice for an Ansible connection that pyplay does not support, or None for an unknown name."""
-    return _HINTS.get(kind.rpartition(".")[2])

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.collections.finder import split_name
-from pyplay.language.collections.refusals import unsupported_reason
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsiblePluginRemovedError
 from pyplay.plugins.api.ansible.plugins.action import MODULE_ACTIONS, builtin_action
@@ -105,7 +104,7 @@ class PluginLoader:
         classes, collections = getattr(self._finder, "classes", None), kwargs.pop("collection_list", None) or ()
         row = traits_of(name)
         file = classes.find("action", name, collections) if classes and name != row.full_name else None
-        if classes and file and not unsupported_reason("action", file.name):
+        if classes and file:
             loaded = classes.load(file)
             return loaded.cls if class_only else loaded.create(*args, **kwargs)
         if not row.file and short_name(name) not in MODULE_ACTIONS:

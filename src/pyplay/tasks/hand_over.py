@@ -1,0 +1,173 @@
+"""Decide whether pyplay executes a task, or hands it over to an installed ansible-core (`ansible_core`).
+
+`HandOver.choose` decides before the task starts, from its variables and from what its host has said at a login.
+A task that is handed over has the `resolved_action` of `handed_over`, so that plans know nothing of its module.
+"""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.prefixes import BUILTIN_COLLECTION, HANDED_OVER_PREFIX, short_name
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.tasks.hosts.option_sources import first
+from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, CORE_SHELLS
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.tasks.actions.tables import OptionTables
+    from pyplay.tasks.hosts.option_sources import OptionSources
+    from pyplay.transport.shipping.search import ModuleSearch
+
+PROGRAM = "pyplay_ansible"
+LINUX = "Linux"
+OLD_PYTHON = "Python 2"
+"""What a host's login says in place of its system, if it has only a Python older than 3.6."""
+
+_INTERPRETER = "ansible_python_interpreter"
+_PYTHON_2 = re.compile(r"\bpython2[.\d]*(\s|$)")
+_WITHOUT_PYTHON = ("raw", "script")
+_PORTABLE = frozenset((
+    *("assemble", "async_status", "blockinfile", "command", "copy", "expect", "fetch", "file", "find", "get_url"),
+    *("getent", "git", "known_hosts", "lineinfile", "ping", "pip", "replace", "shell", "slurp", "stat"),
+    *("subversion", "tempfile", "template", "unarchive", "uri", "wait_for", "wait_for_connection"),
+    *("authorized_key", "patch", "synchronize"),
+))  # fmt: skip
+"""The built-in modules that do the same on every POSIX system."""
+_KNOWN_SYSTEMS = (LINUX, "FreeBSD")
+"""The systems whose facts, services and accounts the built-in modules know."""
+
+
+class StartOver(BaseException):
+    """A login has shown that the item is for ansible-core. Nothing of it has been sent, so it begins anew.
+
+    This is a BaseException so that no action or mode takes it for a failure.
+    """
+
+
+class Need(NamedTuple):
+    """Why a task is for ansible-core. If it `is_optional`, pyplay does its best where there is none."""
+
+    reason: str
+    is_python_2: bool = False
+    is_optional: bool = False
+
+
+class Choice(NamedTuple):
+    """The `ansible-playbook` that executes a task, and why; `reason` is empty if the user has named it."""
+
+    program: str
+    reason: str = ""
+
+
+def handed_over(task: Task) -> Task:
+    """Return `task` as one that ansible-core executes."""
+    return replace(task, resolved_action=HANDED_OVER_PREFIX + task.resolved_action)
+
+
+def own_action(task: Task) -> str:
+    """Return the full name of the task's module, whoever executes it."""
+    return task.resolved_action.removeprefix(HANDED_OVER_PREFIX)
+
+
+class HandOver:
+    """Decides for the tasks of one process. `find_plugin` takes a kind, a name and the `collections` keyword."""
+
+    def __init__(self, search: ModuleSearch, find_plugin: Callable[[str, str, Sequence[str]], Any]) -> None:
+        self._search, self._find_plugin = search, find_plugin
+        self._logins: dict[tuple[str, str], str] = {}  # by host and interpreter: a system's name, or OLD_PYTHON
+        self._is_for_windows: dict[str, bool] = {}
+
+    def choose(self, sources: OptionSources) -> Choice | None:
+        """Return who executes the task, or None if pyplay does. Raises AuthorError if there is no such program."""
+        need = self.need(sources)
+        if need is None and PROGRAM not in sources.defined:
+            return None
+        from pyplay.tasks.ansible_core.programs import choose_program  # noqa: PLC0415  # few runs need it
+
+        return choose_program(sources, need)
+
+    def note_login(self, sources: OptionSources, answer: str) -> Choice | None:
+        """Remember the `answer` of the host's login, and return what `choose` then does."""
+        self._logins[key := _login_key(sources)] = answer
+        try:
+            return self.choose(sources)
+        except AuthorError:
+            if answer == OLD_PYTHON:  # a task may yet install a newer one
+                del self._logins[key]
+            raise
+
+    def need(self, sources: OptionSources) -> Need | None:
+        """Return why pyplay cannot execute the task itself, or None if it can."""
+        with suppress(AuthorError):  # a variable that cannot be rendered fails the task when it is needed
+            return self._need_of_route(sources) or self._need_of_module(sources)
+        return None
+
+    def _need_of_route(self, sources: OptionSources) -> Need | None:
+        read, task, options, settings = sources.variable, sources.task, sources.options, sources.settings
+        kind = first(
+            read("ansible_connection"), sources.keyword(task.connection), options.connection, settings.transport
+        )
+        if _bare(kind) in CORE_KINDS and not self._is_users("connection", kind, task):
+            return Need(f"the connection {_bare(kind)}")
+        if (shell := _bare(read("ansible_shell_type"))) in CORE_SHELLS:
+            return Need(f"the shell {shell}")
+        method = first(
+            read("ansible_become_method"), sources.keyword(task.become_method), options.become_method,
+            settings.become_method,
+        )  # fmt: skip
+        if _bare(method) in CORE_METHODS and not self._is_users("become", method, task):
+            become = first(read("ansible_become"), sources.keyword(task.become), options.become or settings.become)
+            return Need(f"the become method {_bare(method)}") if read_boolean(become) else None
+        return None
+
+    def _need_of_module(self, sources: OptionSources) -> Need | None:
+        task, traits = sources.task, traits_of(sources.task.resolved_action)
+        if traits.name in _WITHOUT_PYTHON:
+            return None
+        if traits.is_third_party and self._is_windows_module(task):
+            return Need("modules for Windows")
+        system = self._logins.get(_login_key(sources), LINUX) if self._logins else LINUX
+        python = first(sources.variable(_INTERPRETER), sources.settings.interpreter_python)
+        if system == OLD_PYTHON or (isinstance(python, str) and _PYTHON_2.search(python)):
+            return Need("a Python older than 3.6", is_python_2=True)
+        if system == LINUX or traits.is_third_party or traits.name in _PORTABLE:
+            return None
+        table = self._tables.of(task)
+        platforms = str(table.spec.get("platforms", "posix") if table else "posix").split(", ")
+        may_work = bool({"all", "posix", system.lower()}.intersection(platforms))
+        has_module = traits.collection == BUILTIN_COLLECTION or self._search.collections.find(traits.collection)
+        if may_work and (system in _KNOWN_SYSTEMS or not has_module):
+            return None
+        return Need(f"the system's own modules and facts on {system}", is_optional=may_work)
+
+    def _is_users(self, kind: str, name: str, task: Task) -> bool:
+        file = self._find_plugin(kind, name, task.collections)
+        return file is not None and "." not in file.name
+
+    @cached_property
+    def _tables(self) -> OptionTables:
+        from pyplay.tasks.actions.tables import OptionTables  # noqa: PLC0415  # most hosts run Linux
+
+        return OptionTables(self._search)
+
+    def _is_windows_module(self, task: Task) -> bool:
+        if task.resolved_action not in self._is_for_windows:
+            self._is_for_windows[task.resolved_action] = self._search.is_for_windows(task)
+        return self._is_for_windows[task.resolved_action]
+
+
+def _login_key(sources: OptionSources) -> tuple[str, str]:
+    return sources.host, str(sources.templar.scope.get(_INTERPRETER))
+
+
+def _bare(name: Any) -> str:
+    return short_name(name).removeprefix("ansible.netcommon.") if isinstance(name, str) else ""

@@ -1,0 +1,117 @@
+"""A run whose tasks are handed over equals a direct run of that ansible-core. `test_parity.py` has more of 2.22."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import socket
+import threading
+from typing import TYPE_CHECKING
+
+import pytest
+from cores import NEW, OLD, both, needs_new, needs_old
+from projects import differences, run
+from random_projects.generate import project
+from random_projects.runs import Pair
+from seeds import seeds
+from starts import PYPLAY
+from test_parity import EACH_CASE, command_lines, files, prepare
+from test_parity import run as run_case
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+pytestmark = pytest.mark.parity
+COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
+
+
+def both_ways(core: str, made: dict, directory: Path):
+    program = f"{core}/ansible-playbook"
+    direct = run([program], made, directory / "core", ["-v"])
+    return direct, run([*PYPLAY, "-e", f"pyplay_ansible={program}"], made, directory / "pyplay", ["-v"])
+
+
+@needs_old
+@pytest.mark.sample(12)
+@EACH_CASE
+def test_the_parity_cases_end_as_under_the_old_release(case: Path, tmp_path: Path) -> None:
+    """The results of pyplay's own actions have today's keys, so only the recap and the files are compared."""
+    theirs, ours, program = tmp_path / "core", tmp_path / "pyplay", f"{OLD}/ansible-playbook"
+    prepare(case, theirs)
+    prepare(case, ours)
+    for arguments in command_lines(case):
+        expected = run_case([program], theirs, arguments)
+        actual = run_case(["env", "PYPLAY_COMPAT=2.16", *PYPLAY, "-e", f"pyplay_ansible={program}"], ours, arguments)
+        assert (actual.recap, actual.code, files(ours)) == (expected.recap, expected.code, files(theirs))
+
+
+@both
+@pytest.mark.sample(4)
+@pytest.mark.parametrize("batch", seeds(range(4), fresh=2))
+def test_random_projects(core: str, batch: int, tmp_path: Path) -> None:
+    pair = Pair(tmp_path, core)
+    try:
+        for seed in range(3 * batch + 1, 3 * batch + 4):
+            made = project(seed)
+            made.arguments = [*made.arguments, "-e", f"pyplay_ansible={core}/ansible-playbook"]
+            if made.ordered and "union" not in str(made.files):
+                difference = pair.difference(made)
+                assert difference is None or difference.documented, f"seed {seed}: {difference}"
+    finally:
+        pair.close()
+
+
+@needs_new
+@pytest.mark.slow
+@pytest.mark.needs("pwsh")
+@pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS names no collections")
+def test_modules_for_windows_under_powershell(tmp_path: Path) -> None:
+    script = {"script": "param($Word) $Ansible.Result = $Word.ToUpper()", "parameters": {"Word": "{{ item }}"}}
+    tasks = [
+        {"ansible.windows.win_ping": {"data": "{{ inventory_hostname }}"}},
+        {"ansible.windows.win_powershell": script, "loop": ["x", "y"], "register": "said"},
+        {"ansible.windows.win_stat": {"path": "/nowhere"}},
+        {"ansible.windows.win_ping": {"data": "crash"}, "ignore_errors": True},
+        {"assert": {"that": "said.results | map(attribute='result') | list == ['X', 'Y']"}},
+    ]
+    made = {
+        "ansible.cfg": f"[defaults]\ncollections_path = {COLLECTIONS}\n",
+        "inventory.ini": f"a ansible_connection=local ansible_pwsh_interpreter={shutil.which('pwsh')}\n",
+        "site.yml": [{"hosts": "a", "gather_facts": False, "tasks": tasks}],
+    }
+    direct, ours = both_ways(NEW, made, tmp_path)
+    assert (direct.code, differences(direct, ours)) == (0, [])
+
+
+@needs_new
+@pytest.mark.sample
+def test_a_winrm_listener_gets_the_same_first_request(tmp_path: Path) -> None:
+    heard: list[bytes] = []
+
+    def refuse(server: socket.socket) -> None:
+        for _ in range(2):
+            with server.accept()[0] as client:
+                request = b""
+                while b"</env:Envelope>" not in request and (data := client.recv(1 << 16)):
+                    request += data
+                heard.append(re.sub(rb"uuid:[\w-]+", b"uuid", request))
+                client.sendall(b"HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        threading.Thread(target=refuse, args=[server], daemon=True).start()
+        variables = {
+            "ansible_connection": "winrm", "ansible_host": "127.0.0.1", "ansible_port": server.getsockname()[1],
+            "ansible_user": "LAB\\admin", "ansible_password": "{{ 'pass' ~ 'word-1' }}", "ansible_winrm_scheme": "http",
+            "ansible_winrm_transport": "basic", "ansible_winrm_path": "/{{ inventory_hostname }}",
+            "ansible_winrm_operation_timeout_sec": 17,
+        }  # fmt: skip
+        made = {
+            "inventory.ini": "a\n",
+            "host_vars/a.yml": variables,
+            "site.yml": [{"hosts": "a", "gather_facts": False, "tasks": [{"raw": "dir"}]}],
+        }
+        direct, ours = both_ways(NEW, made, tmp_path)
+    assert (ours.code, ours.recap, direct.code) == (4, direct.recap, 4)
+    assert heard[0] == heard[1]
+    assert heard[0].startswith(b"POST /a ")
