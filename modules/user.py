@@ -92,6 +92,7 @@ OPTIONS = {
         "role": {"type": "str", "doc": "No effect: it applies only to Solaris."},
     },
     "required_if": [["append", True, ["groups"]]],
+    "old": {"required_if": []},
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "user", "identity": ["name"], "survey": "account.User"},

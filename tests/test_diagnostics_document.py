@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from diagnostic_codes import CODE, UNKNOWN, Report, Source
 
-from pyplay.base.diagnostics.deprecated import SPELLINGS
+from pyplay.base.diagnostics.deprecated import OLD_FORMS, SPELLINGS
 
 pytestmark = pytest.mark.long
 
@@ -129,7 +129,7 @@ def reports() -> list[Report]:
     source = Source(ROOT / "src/pyplay")
     found = [*source.reports(), *(report for file in IN_PAIRS for report in source.pairs_in(file))]
     found += (Report(code, UNKNOWN, "", file, file) for file, codes in COMPUTED.items() for code in codes.split())
-    for code, texts in SPELLINGS.items():
+    for code, texts in {**SPELLINGS, **{code: row[1:] for code, row in OLD_FORMS.items()}}.items():
         message, hint = (text.format_map(defaultdict(lambda: UNKNOWN)) for text in texts)
         found.append(Report(code, message, hint, "base/diagnostics/deprecated.py", ""))
     return found

@@ -20,7 +20,7 @@ HOST_CODE = [*MODULES, *sorted((ROOT / "src/pyplay/remote").rglob("*.py"))]
 KEYS = {
     "options", "mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by", "file_options",
     "check_mode", "diff", "resource", "undo", "platforms", "needs_site", "returns", "free_form", "finish",
-    "shared",
+    "shared", "old",
 }  # fmt: skip
 STRICT = ("-W", "error", "-I")  # today's warnings are errors in a future Python
 RUNNER = "import sys, runpy; sys.path.insert(0, sys.argv.pop(1)); del sys.argv[0]; runpy.run_path(sys.argv[0], run_name='__main__')"

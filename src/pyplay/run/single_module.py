@@ -46,6 +46,7 @@ def run_module(name: str, request: RunRequest, interpreter: str | None) -> Resul
         "_ansible_module_name": module.name,
         "_ansible_version": settings.compatible_version,
         "_ansible_no_log": False,
+        **({"_ansible_compat": settings.compat} if module.builtin else {}),
     }
     return asyncio.run(_call(module, {**args, **internal}, interpreter))
 

@@ -25,6 +25,8 @@ def arguments_for_host(
     module_args |= internal
     if module.builtin:
         module_args["_ansible_inject_invocation"] = request.keeps_invocation
+        if compat := request.templar.environment.settings.compat:
+            module_args["_ansible_compat"] = compat
     if module.style in ("pyplay", "python"):
         if open_files:
             module_args["_ansible_rlimit_nofile"] = open_files

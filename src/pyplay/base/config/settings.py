@@ -257,7 +257,9 @@ class Settings:
     allow_broken_conditionals: bool = setting(False, "Accept non-boolean conditions, with a warning.")
     allow_embedded_templates: bool = setting(True, "Allow templates inside expressions.")
     compat: str | None = own_setting(
-        None, "Accept the syntax of this older ansible-core version, with warnings.", choices="2.18"
+        None,
+        "Accept what ansible-core has removed since 2.16, with warnings; 2.16 also gives that release's values.",
+        choices="2.16 2.18",
     )
     jinja2_extensions: tuple[str, ...] = setting((), "Jinja extensions to load.", ansible="DEFAULT_*")
     untrusted_template_behavior: str = setting(

@@ -1,7 +1,8 @@
 """The features that ansible-core 2.21 accepts with a deprecation warning, and what to use instead.
 
 This file lists pyplay's deprecation warnings, and the function `deprecated` builds the diagnostic for one of them.
-Deprecated module options are not listed, because the modules report those on the host.
+`OLD_FORMS` lists what ansible-core has removed and the setting `compat` brings back. Module options are in neither
+table, because the modules report those on the host.
 
 Source: observed by running ansible-core 2.21.
 """
@@ -11,6 +12,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -67,6 +69,12 @@ SPELLINGS: Mapping[str, tuple[str, str]] = {
 }
 
 """The message and the advice for each warning code. Both are format strings, which `deprecated` fills in."""
+
+OLD_FORMS: Mapping[str, tuple[str, str, str]] = {
+    "removed-include": ("2.16", "'{name}' has been removed{treatment}", "{instead}"),
+    "vars-list": ("2.18", "'vars' takes a mapping of variables, not a list", "remove the '- ' before each name"),
+}
+"""For each code: the release of ansible-core that removed the form, the message and the advice. See `old_form`."""
 
 _REMOVAL_VERSIONS = {"follow-redirects": "2.22", "injected-fact": "2.24", "vars-dictionary": "2.24"}
 
@@ -175,4 +183,23 @@ def deprecated(code: str, fields: Mapping[str, str], origin: Origin | None = Non
         help=instead.format(**fields),
         severity=Severity.DEPRECATION,
         key=fields.get("name", "") if code in ONCE_PER_RUN else "",
+    )
+
+
+def old_form(
+    code: str, fields: Mapping[str, str], origin: Origin | None, length: int = 0, *, accepted: bool
+) -> Diagnostic:
+    """Return the diagnostic for the old form `code`: a warning if it is `accepted`, else an error that names `compat`.
+
+    Raises KeyError for an unknown code or a missing field.
+    """
+    version, message, instead = OLD_FORMS[code]
+    return Diagnostic(
+        code,
+        message.format(**fields),
+        origin,
+        length=length,
+        help=instead.format(**fields),
+        severity=Severity.WARNING if accepted else Severity.ERROR,
+        notes=(f"ansible-core refuses this since {version}",) if accepted else (COMPAT_NOTE,),
     )

@@ -32,9 +32,9 @@ class PortableCheck:
         loader, settings = self._project.loader, self._project.settings
         for keyword, origin in loader.own_keywords:
             self._add(f"the keyword {keyword}", origin, f"write it under `vars`, as `pyplay_{keyword}`")
-        if settings.compat == "2.18":
+        if settings.compat:
             self._add(
-                "the old syntax of `compat = 2.18`",
+                f"the old syntax of `compat = {settings.compat}`",
                 settings.origins.get("compat"),
                 "follow its warnings, then remove the setting",
             )

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.combining import add_vars
 from pyplay.base.source.reserved import RESERVED_TAGS, reserved_variables
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import SourceMap, Trusted, origin_of
@@ -67,6 +68,8 @@ def read_field(
     If `defer_errors` is true and the keyword is only evaluated at run time, an invalid value is kept and merely causes
     a warning. The task then fails when it runs, unless its conditions skip it (observed with ansible-core 2.21).
     """
+    if row.takes is Takes.VARS:
+        value = merged_vars(workspace, value, origin)
     try:
         parsed = READERS[row.takes](value)
     except BadValueError as error:
@@ -90,6 +93,18 @@ def read_field(
         for name, error in _loop_control_errors(parsed):
             _warn(workspace, f"loop_control.{name}", error, getattr(parsed, name), parsed.origin or origin)
     return parsed
+
+
+def merged_vars(workspace: Workspace, value: Any, origin: Origin | None = None) -> Any:
+    """Return the value of `vars` as one mapping if it is a list of mappings, which is an old form."""
+    if not (is_list(value) and all(map(is_map, value))):
+        return value
+    workspace.old_form("vars-list", origin or origin_of(value), length=len("vars") if origin else 0)
+    merged = SourceMap(origin=origin_of(value))
+    for part in value:
+        add_vars(merged, part, merging=workspace.settings.hash_behaviour == "merge")
+        merged.key_origins.update(getattr(part, "key_origins", {}))
+    return merged
 
 
 def _warn_about_reserved_names(workspace: Workspace, variables: Mapping[Any, Any]) -> None:

@@ -1,4 +1,4 @@
-"""Translate `include:`, which ansible-core 2.16 removed, into its replacements. Used only with `compat = 2.18`.
+"""Translate `include:`, which ansible-core 2.16 removed, into its replacements. Used only with `compat`.
 
 In a task list, `include` becomes import_tasks if the file name is not a template and there is no loop. Otherwise it
 becomes include_tasks, and its keywords move under `apply` so that the included tasks still inherit them. Inline
@@ -15,6 +15,7 @@ from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceMap
 from pyplay.language.playbook import keywords
 from pyplay.language.playbook.arguments import RAW, VARIABLE
+from pyplay.language.playbook.fields import merged_vars
 from pyplay.language.playbook.workspace import is_template
 
 if TYPE_CHECKING:
@@ -24,14 +25,9 @@ if TYPE_CHECKING:
 _INCLUDE_OPTIONS = ("file", "apply", RAW, VARIABLE)
 
 
-def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | None:
-    """Rewrite the legacy `include` task `raw` as import_tasks or include_tasks, with a warning.
-
-    Returns None if the task names no file.
-    """
+def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap:
+    """Rewrite the legacy `include` task `raw` as import_tasks or include_tasks, with a warning."""
     target = use.args.get("file", use.args.get(RAW))
-    if target is None:
-        return None
     loops = any(key == "loop" or key.startswith(keywords.LOOP_PREFIX) for key in map(str, raw))
     name = "include_tasks" if loops or is_template(target) else "import_tasks"
     _warn(workspace, use, name)
@@ -39,9 +35,9 @@ def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap |
     fields: dict[Any, Any] = {key: value for key, value in raw.items() if key not in dropped_keys}
     inline = {key: value for key, value in use.args.items() if key not in _INCLUDE_OPTIONS}
     if inline:
-        outer: Any = raw.get("vars")
+        outer: Any = merged_vars(workspace, raw.get("vars"))
         fields["vars"] = SourceMap({**(outer if is_map(outer) else {}), **inline}, use.origin, use.origins)
-    options = SourceMap({"file": target}, use.origin, use.origins)
+    options = SourceMap({} if target is None else {"file": target}, use.origin, use.origins)
     if name == "include_tasks":
         block = keywords.keywords_of(keywords.BLOCK)
         applied_keys = [key for key in fields if key in block and not block[key].on_include]
@@ -53,7 +49,7 @@ def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap |
 
 
 def _warn(workspace: Workspace, use: ActionUse, name: str) -> None:
-    workspace.warn(
-        "removed-include", f"'{use.name}' has been removed; treating it as '{name}' (compat = 2.18)", use.origin,
-        length=len(use.name), hint=f"write '{name}'",
+    workspace.old_form(
+        "removed-include", use.origin, length=len(use.name), name=use.name, treatment=f"; treating it as '{name}'",
+        instead=f"write '{name}'",
     )  # fmt: skip

@@ -18,7 +18,7 @@ from pyplay.language.playbook import keywords
 from pyplay.language.playbook.addresses import AddressScope, file_step
 from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.context import Context, accumulate
-from pyplay.language.playbook.fields import describe, is_variable_name
+from pyplay.language.playbook.fields import describe, is_variable_name, merged_vars
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.playbook.objects import (
     LIFECYCLE_VARIABLE,
@@ -114,12 +114,11 @@ class PlayParser:
 
     def _report_old_include(self, raw: SourceMap, key: str) -> None:
         """Report the removed play-level `include`: an error, or a warning if legacy spellings are accepted."""
-        origin, hint = raw.key_origins.get(key) or raw.origin, "write 'import_playbook'"
-        if self.workspace.accepts_legacy_syntax:
-            message = f"'{key}' has been removed; treating it as 'import_playbook' (compat = 2.18)"
-            self.workspace.warn("removed-include", message, origin, length=len(key), hint=hint)
-        else:
-            self.workspace.error("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
+        self.workspace.old_form(
+            "removed-include", raw.key_origins.get(key) or raw.origin, length=len(key), name=key,
+            treatment="; treating it as 'import_playbook'" if self.workspace.accepts_legacy_syntax else "",
+            instead="write 'import_playbook'",
+        )  # fmt: skip
 
     def _import_playbook(  # noqa: PLR0917  # the arguments are passed on to `parse_file`
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Variables,
@@ -221,7 +220,7 @@ class PlayParser:
         """
         if "{{" not in str(raw.get("tags")):
             return play
-        own, files = raw.get("vars"), raw.get("vars_files")
+        own, files = merged_vars(self.workspace, raw.get("vars"), raw.key_origins.get("vars")), raw.get("vars_files")
         entries = tuple(files) if is_list(files) else (files,) if files else ()
         return self._with_vars(play, _merge_vars(own if is_map(own) else None, variables), entries)
 

@@ -34,7 +34,6 @@ if TYPE_CHECKING:
 
 BLOCK_KEYS = ("block", "rescue", "always")
 LOCALHOST = "localhost"
-_COMPAT_NOTE = "to accept the old syntax, set compat = 2.18 under [pyplay] in ansible.cfg"
 _KINDS = {BUILTIN_PREFIX + kind: kind for kind in (TaskKind.META, TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)}
 
 
@@ -102,8 +101,7 @@ class TaskParser:
         if short == "include" and self.workspace.accepts_legacy_syntax:
             from pyplay.language.playbook.old_include import rewrite  # noqa: PLC0415
 
-            if (rewritten := rewrite(self.workspace, raw, use)) is not None:
-                return self._parse_task(rewritten, context)
+            return self._parse_task(rewrite(self.workspace, raw, use), context)
         if short in ("import_playbook", "include"):
             self._report_unsupported(use, short)
             return []
@@ -225,10 +223,9 @@ class TaskParser:
 
     def _report_unsupported(self, use: ActionUse, short: str) -> None:
         if short == "include":
-            self.workspace.error(
-                "removed-include", "'include' has been removed", use.origin, length=len(use.name),
-                hint="use 'include_tasks' (loaded at run time) or 'import_tasks' (loaded at parse time)",
-                notes=[_COMPAT_NOTE],
+            self.workspace.old_form(
+                "removed-include", use.origin, length=len(use.name), name="include", treatment="",
+                instead="use 'include_tasks' (loaded at run time) or 'import_tasks' (loaded at parse time)",
             )  # fmt: skip
             return
         self.workspace.error(

@@ -12,7 +12,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.deprecated import deprecated
+from pyplay.base.diagnostics.deprecated import deprecated, old_form
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import nearest
@@ -76,8 +76,8 @@ class Workspace:
 
     @property
     def accepts_legacy_syntax(self) -> bool:
-        """Whether `compat = 2.18` is set, so that some removed syntax is accepted with a warning."""
-        return self.settings.compat == "2.18"
+        """Whether `compat` is set, so that removed syntax is accepted with a warning."""
+        return self.settings.compat is not None
 
     def new_id(self) -> int:
         """Return the next id. Tasks, roles and plays share one counter."""
@@ -128,6 +128,12 @@ class Workspace:
     def deprecate(self, code: str, origin: Origin | None, *, length: int = 0, **placeholders: str) -> None:
         """Report deprecated syntax. `placeholders` fill in the message for `code` in `diagnostics.deprecated`."""
         self.services.warn(deprecated(code, placeholders, origin, length))
+
+    def old_form(self, code: str, origin: Origin | None, *, length: int = 0, **placeholders: str) -> None:
+        """Report a form that ansible-core has removed: a warning under `compat`, and otherwise an error."""
+        accepted = self.accepts_legacy_syntax
+        report = self.services.warn if accepted else self._errors.append
+        report(old_form(code, placeholders, origin, length, accepted=accepted))
 
     def recording_errors(self) -> ErrorCollector:
         """Return a context manager that records and suppresses an AuthorError."""

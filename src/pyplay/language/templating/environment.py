@@ -374,8 +374,8 @@ class TemplateEnvironment:
 
     @property
     def accepts_legacy_syntax(self) -> bool:
-        """Whether syntax that worked up to ansible-core 2.18 is accepted with a warning (`compat = 2.18`)."""
-        return getattr(self.settings, "compat", None) == "2.18"
+        """Whether syntax that worked up to ansible-core 2.18 is accepted with a warning (`compat`)."""
+        return getattr(self.settings, "compat", None) is not None
 
     def compile_text(self, text: str) -> Compiled | PathTemplate:
         """Compile the template `text`, or return it from the cache. Raises jinja2.TemplateSyntaxError."""

@@ -7,6 +7,8 @@ A table is literal data with these keys:
 - `required_if`: a list of [name, value, names]. With True as a fourth item, one of the names is enough.
 - `required_by`: {name: [names]}.
 - `file_options`: true adds the common `FILE_OPTIONS`, such as owner, group and mode.
+- `old`: what the setting `compat` changes. Its `options` are added to the table's, and its other keys replace those
+  of the table.
 
 An option has these keys:
 
@@ -24,6 +26,7 @@ An option has these keys:
 import os
 
 from pyplay.remote.module_utils import no_log, rules
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 
 UNKNOWN = "Unsupported parameters"
 """The start of the message about an unknown option."""
@@ -493,6 +496,12 @@ class Validated:
         self.secrets = secrets
 
 
+def with_old_forms(spec: dict) -> dict:
+    """Return the table `spec` as it is under the setting `compat`."""
+    old = spec["old"]
+    return dict(spec, **dict(old, options=dict(spec["options"], **old.get("options", {}))))
+
+
 def validate(spec: dict, raw_args: dict, dynamic: object = _never, complete: bool = True) -> Validated:
     """Validate arguments against a module's table. Internal `_ansible_*` arguments are ignored.
 
@@ -504,4 +513,13 @@ def validate(spec: dict, raw_args: dict, dynamic: object = _never, complete: boo
     check = _Validator(dynamic, complete)
     plain = {key: value for key, value in raw_args.items() if not str(key).startswith("_ansible_")}
     args = check.table(spec, plain, "")
+    if "old" in spec and complete:
+        old = _Validator(dynamic, complete)
+        old_args = old.table(with_old_forms(spec), plain, "")
+        if raw_args.get("_ansible_compat"):
+            refused = [] if old.faults else [fault.message.partition(". ")[0] for fault in check.faults]
+            warnings = old.warnings + ["accepted only because of the setting compat: " + text for text in refused]
+            return Validated(old_args, old.faults, warnings, old.secrets)
+        if check.faults and not old.faults:
+            check.faults[-1].help = COMPAT_NOTE
     return Validated(args, check.faults, check.warnings, check.secrets)

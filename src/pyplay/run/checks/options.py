@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.prefixes import short_name
@@ -16,7 +17,9 @@ from pyplay.base.source.text import SourceMap, Trusted, origin_of
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.arguments import RAW, VARIABLE
 from pyplay.language.playbook.keywords import KEYWORDS, TASK
-from pyplay.tasks.actions.spec import validate_args
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
+from pyplay.tasks.actions.spec import validate_args, with_old_forms
+from pyplay.tasks.actions.tables import OptionTable
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -24,7 +27,6 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.language.playbook.model import Task
     from pyplay.tasks.actions.spec import Fault
-    from pyplay.tasks.actions.tables import OptionTable
 
 _ACTION_GROUP_PREFIX = "group/"
 _KEY_AND_VALUE = r"([A-Za-z_]\w*)(?::| +)(\S.*)"
@@ -38,11 +40,22 @@ def is_unknown(value: Any) -> bool:
     return isinstance(value, str) and ("{{" in value or "{%" in value or "{#" in value)
 
 
-def option_diagnostics(task: Task, table: OptionTable) -> list[Diagnostic]:
+def option_diagnostics(task: Task, table: OptionTable, *, compat: bool = False) -> list[Diagnostic]:
     """Return the errors in the task's literal arguments, each with its location.
 
-    Options that a template or `module_defaults` may supply are not reported as missing.
+    Options that a template or `module_defaults` may supply are not reported as missing. With `compat`, old forms pass.
     """
+    diagnostics = _check(task, table)
+    if "old" not in table.spec or not (compat or diagnostics):
+        return diagnostics
+    remaining = _check(task, OptionTable.of(with_old_forms(table.spec)))
+    if compat:
+        return remaining
+    keys = {fault.key for fault in remaining}
+    return [fault if fault.key in keys else replace(fault, notes=(COMPAT_NOTE,)) for fault in diagnostics]
+
+
+def _check(task: Task, table: OptionTable) -> list[Diagnostic]:
     names, args = table.names, task.args
     may_get_more = VARIABLE in args or (RAW in args and RAW not in names) or _has_defaults(task)
     cache_key = _cache_key(args, table, may_get_more=may_get_more)

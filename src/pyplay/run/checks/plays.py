@@ -84,6 +84,7 @@ class EarlyCheck:
         context: CheckContext,
         *,
         missing_handlers_fail: bool = True,
+        compat: bool = False,
         inspector: Inspector | None = None,
         refusal: Callable[[Task], Diagnostic | None] = lambda _: None,
         unreachable: Callable[[Play, Task], Diagnostic | None] | None = None,
@@ -96,7 +97,7 @@ class EarlyCheck:
         self._unreachable = unreachable
         self._inspector, self._refusal = inspector, refusal
         self._tables, self._options, self._context = tables, options, context
-        self._missing_handlers_fail = missing_handlers_fail
+        self._missing_handlers_fail, self._compat = missing_handlers_fail, compat
         self._diagnostics: dict[tuple[Any, ...], Diagnostic] = {}
         self._earlier_plays: list[Play] = []
         self._may_have_new_files = False  # an earlier task may have created files on the controller
@@ -174,7 +175,7 @@ class EarlyCheck:
 
     def _check_task(self, task: Task, play: Play) -> None:
         table = self._tables.of(task)
-        diagnostics = option_diagnostics(task, table) if table is not None else []
+        diagnostics = option_diagnostics(task, table, compat=self._compat) if table is not None else []
         for diagnostic in diagnostics:
             self._record(diagnostic, task, uncertain=self._is_uncertain(task, play))
         if table is None and (refusal := self._refusal(task)) and not self._is_uncertain(task, play):

@@ -114,6 +114,7 @@ def _find_problems(
         project.options,
         play_info,
         missing_handlers_fail=project.settings.error_on_missing_handler,
+        compat=project.settings.compat is not None,
         inspector=inspector,
         refusal=lambda task: _plugin_refusal(project, task) if run else None,
         unreachable=play_info.route_check(plays) if routes else None,

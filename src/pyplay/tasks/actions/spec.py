@@ -29,6 +29,11 @@ def options_in(table: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     return _host_side.options_of(table)
 
 
+def with_old_forms(table: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a table that has the key `old` as it is under the setting `compat`."""
+    return _host_side.with_old_forms(table)
+
+
 def validate_args(
     table: Mapping[str, Any], args: ModuleOptions, dynamic: Callable[[Any], bool] | None = None
 ) -> ValidationResult:
