@@ -10,10 +10,9 @@ from pyplay.base.diagnostics.suggest import shell_word
 from pyplay.base.source import inputs
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.reserved import reserved_variables
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import is_map
 from pyplay.base.source.splitter import parse_kv
 from pyplay.base.source.text import SourceMap, Trusted
-from pyplay.base.source.vault import VaultText
 from pyplay.base.source.yaml import load_file, load_text
 
 if TYPE_CHECKING:
@@ -23,7 +22,6 @@ if TYPE_CHECKING:
 
 ORIGIN_NAME = "<extra vars>"
 _SYNTAX_HINT = "write -e 'name=value other=2', -e '{\"name\": 1}', or -e @file.yml"
-UNSAFE, VAULT = "__ansible_unsafe", "__ansible_vault"
 
 
 def parse_extra_vars(
@@ -54,21 +52,6 @@ def parse_extra_vars(
     return variables
 
 
-def _decode_markers(value: Any, vault: VaultSecrets | None) -> Any:
-    """Convert the JSON markers for unsafe and encrypted strings in `value` to their real types."""
-    decoded: Any = value
-    if is_list(value):
-        decoded[:] = [_decode_markers(item, vault) for item in decoded]
-    elif is_map(value):
-        if set(decoded) == {UNSAFE} and isinstance(decoded[UNSAFE], str):
-            return str.__str__(decoded[UNSAFE])
-        if set(decoded) == {VAULT} and isinstance(decoded[VAULT], str):
-            return VaultText(decoded[VAULT], Origin(ORIGIN_NAME), vault)
-        for key, item in decoded.items():
-            decoded[key] = _decode_markers(item, vault)
-    return decoded
-
-
 def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], object]) -> dict[str, Any]:
     if not text.strip():  # `-e "$NOTHING"`
         return {}
@@ -77,7 +60,7 @@ def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
             inputs.named_by_user(_require_file(text[1:])), vault=vault, on_warning=warn, duplicates="ignore"
         )
     elif text.lstrip()[:1] in ("{", "["):
-        value = _decode_markers(load_text(text, ORIGIN_NAME, vault=vault), vault)
+        value = load_text(text, ORIGIN_NAME, vault=vault)
     else:
         value = parse_kv(Trusted(text, Origin(ORIGIN_NAME, 1, 1)))
         stray = value.pop("_raw_params", None)

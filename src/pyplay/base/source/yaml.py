@@ -20,7 +20,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source import decoding, limits, scalars
 from pyplay.base.source.as_typed import restore_text
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceList, SourceMap, TemplateKey, Trusted, VaultPath
 from pyplay.base.source.vault import (
     SECRET_SCALARS,
@@ -128,6 +128,11 @@ def load_text(
     """
     check_value_count(text, name)
     text = check_characters(text, Origin(name, line), on_warning)
+    if text.lstrip()[:1] in ("{", "["):
+        from pyplay.base.source.json_events import JsonParser, is_json  # noqa: PLC0415  # most files are not JSON
+
+        if is_json(text):  # as in ansible-core, where a repeated key of JSON is no fault
+            parser, duplicates = JsonParser, "ignore"
     builder = _Builder(
         text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted, scorer=scorer, parser=parser
     )
@@ -187,13 +192,6 @@ class _Builder:
         try:
             return self._documents()
         except yaml.YAMLError as error:
-            if self.text.lstrip()[:1] in ("{", "["):
-                import json  # noqa: PLC0415  # only if YAML parsing fails
-
-                try:
-                    return [self._from_json(json.loads(self.text), 1)]
-                except (ValueError, RecursionError):
-                    pass  # not JSON either, so report the YAML error
             from pyplay.base.source.yaml_errors import explain  # noqa: PLC0415
 
             diagnostic = explain(error, self.text, self.name, self.first_line, scorer=self.scorer, secret=self.secret)
@@ -226,19 +224,6 @@ class _Builder:
                 self.starts.append(self._origin(event))
                 values.append(self._value(event, plain=self.plain))
                 self.next()  # the end of the document
-
-    def _from_json(self, value: Any, depth: int) -> Any:
-        """Convert the data of a JSON document that YAML could not parse. Its origins have no line numbers."""
-        origin = Origin(self.name)
-        if isinstance(value, str):
-            return value if self.plain else self.make_text(value, origin)
-        if depth > self.max_depth + 1:
-            raise limits.too_deep(origin._replace(line=self.first_line))
-        if is_list(value):
-            return SourceList([self._from_json(item, depth + 1) for item in value], origin)
-        if is_map(value):
-            return SourceMap({key: self._from_json(item, depth + 1) for key, item in value.items()}, origin)
-        return value
 
     def _origin(self, event: Any) -> Origin:
         mark = event.start_mark

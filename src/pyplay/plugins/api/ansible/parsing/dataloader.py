@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 from typing import TYPE_CHECKING, Any
 
@@ -11,6 +12,7 @@ import yaml
 
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.source import inputs
+from pyplay.base.source.json_events import is_json
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.base.source.vault import HEAD_SIZE, is_vault_text
 from pyplay.base.source.yaml import load_text
@@ -103,7 +105,9 @@ class DataLoader:
             raise AnsibleParserError(str(error)) from error
 
     def _parse(self, data: Any) -> Any:
-        return load_text(str.__str__(data), "<plugin>") if may_be_evaluated(data) else yaml.safe_load(data)
+        if may_be_evaluated(data):
+            return load_text(str.__str__(data), "<plugin>")
+        return json.loads(data) if isinstance(data, str) and is_json(data) else yaml.safe_load(data)
 
     def is_executable(self, path: str) -> bool:
         """Whether the file at a path can be run."""
