@@ -96,6 +96,8 @@ def test_asking_and_a_file_exclude_each_other(files: CommandLine, words: list[st
         (["-kK"], ["SSH password: ", "BECOME password[defaults to SSH password]: "]),
         (["-J"], ["Vault password: "]),
         (["--vault-id", "dev@prompt"], ["Vault password (dev): "]),
+        (["--vault-id=default@prompt"], ["Vault password (default): "]),
+        (["-K", "--become-method", "su"], ["SU password: "]),
     ],
 )
 def test_prompts_that_wrappers_wait_for(tmp_path: Path, words: list[str], prompts: list[str]) -> None:
@@ -103,6 +105,8 @@ def test_prompts_that_wrappers_wait_for(tmp_path: Path, words: list[str], prompt
     pid, terminal = pty.fork()
     if pid == 0:
         os.chdir(tmp_path)
+        os.environ["ANSIBLE_AGNOSTIC_BECOME_PROMPT"] = str("su" not in words)
+        os.dup2(os.open("errors", os.O_WRONLY | os.O_CREAT), 2)  # Semaphore looks for prompts only on the terminal
         os.execv(sys.executable, [sys.executable, "-m", "pyplay", *words, "site.yml"])
     written = b""
     for prompt in prompts:

@@ -41,7 +41,7 @@ def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # no
         from getpass import getpass  # noqa: PLC0415  # few runs ask
 
         try:
-            return getpass(prompt, stream=sys.stderr)
+            return getpass(prompt)  # on the terminal, where wrappers wait for it; they may pipe both outputs
         except (EOFError, KeyboardInterrupt):
             sys.stderr.write("\n")
             raise KeyboardInterrupt from None

@@ -73,7 +73,8 @@ def _read_passwords(request: RunRequest, settings: Settings, secrets: SecretText
     become_file = request.become_password_file or settings.become_password_file
     asks_login = (request.ask_pass or settings.ask_pass) and not login_file
     login = read_password(asks_login, login_file, "SSH password: ")
-    prompt = f"BECOME password{'[defaults to SSH password]' if asks_login else ''}: "
+    method = "become" if settings.agnostic_become_prompt else request.become_method or settings.become_method
+    prompt = f"{method.upper()} password{'[defaults to SSH password]' if asks_login else ''}: "
     become = read_password((request.ask_become_pass or settings.become_ask_pass), become_file, prompt)
     for text in (login, become, *settings.secret_texts()):
         if text:

@@ -447,10 +447,7 @@ class Settings:
         None, "File or program that supplies the become password.", kind=SettingKind.PATH
     )
     agnostic_become_prompt: bool = setting(
-        True,
-        "Use the same prompt for every become method.",
-        ini="privilege_escalation",
-        no_effect="-K always asks for the BECOME password",
+        True, "Ask for the BECOME password, rather than for that of the method.", ini="privilege_escalation"
     )
     become_pass: str | None = setting(None, "The become password.", ini="", secret=True)
     sudo_pass: str | None = setting(None, "Password for sudo.", ini="sudo_become_plugin.password", secret=True)

@@ -26,7 +26,8 @@ if TYPE_CHECKING:
 
     Ask = Callable[[str], str]
 
-PROMPTS = ("prompt", "prompt_ask_vault_pass")
+_UNNAMED_PROMPT = "prompt_ask_vault_pass"
+PROMPTS = ("prompt", _UNNAMED_PROMPT)
 
 
 def load_vault_secrets(
@@ -61,7 +62,7 @@ def load_vault_secrets(
     sources = [split_id(text, default_label) for text in ids]
     sources += [(default_label, path) for path in password_files]
     if ask:
-        sources.append((default_label, "prompt"))
+        sources.append((default_label, _UNNAMED_PROMPT))
     optional_sources = [split_id(text, default_label) for text in optional]
     secrets: list[VaultSecret] = []
     failures: list[AuthorError] = []
@@ -151,7 +152,7 @@ def _load(label: str, source: str, prompt: Ask | None, earlier_secrets: Sequence
         return VaultSecret(label, password)
     if prompt is None:
         raise OptionsError.of("no-vault-password", "cannot prompt for the vault password: no terminal")
-    question = "Vault password: " if label == DEFAULT_LABEL else f"Vault password ({label}): "
+    question = "Vault password: " if source == _UNNAMED_PROMPT else f"Vault password ({label}): "
     answer = prompt(question).strip()
     if not answer:
         raise OptionsError.of("no-vault-password", "the vault password you entered is empty")

@@ -116,9 +116,9 @@ class VaultCommand:
 
 def ask_twice(text: str) -> str:
     """Prompt twice for a new password. Raises OptionsError if the answers differ."""
-    shown = text.removesuffix(": ")
-    first = ask_hidden(f"New {shown}: ")
-    if first != ask_hidden(f"Confirm new {shown}: "):
+    new, shown = ("new", text.replace("V", "v", 1)) if "(" in text else ("New", text)  # as ansible-vault spells them
+    first = ask_hidden(f"New {shown}")
+    if first != ask_hidden(f"Confirm {new} {shown}"):
         raise OptionsError.of("no-vault-password", "the passwords do not match")
     return first
 
