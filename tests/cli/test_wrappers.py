@@ -182,3 +182,71 @@ def test_editors_find_the_options_of_built_in_modules(pyplay) -> None:
     place = pyplay.called("ansible", "--version").out.split("module location = ")[1].splitlines()[0]
     text = (pyplay.root / place / "modules/copy.py").read_text().split('"""')[1]
     assert (json.loads(text)["module"], json.loads(text)["options"]["dest"]["required"]) == ("copy", True)
+
+
+@pytest.mark.parametrize("option", ["--syntax-check", "--list-tasks", "--list-hosts"])
+def test_a_listing_gives_prompts_their_defaults(pyplay, option: str) -> None:
+    pyplay.write({"site.yml": """
+        - {hosts: "{{ where }}", serial: "{{ where }}", vars_prompt: [name: where]}
+        - {hosts: "{{ where }}", vars: {first: a}, vars_prompt: [{name: where, default: "{{ first }}"}]}
+    """})  # fmt: skip
+    done = pyplay("-i", "a,b", "site.yml", option)
+    assert done.code == 0, done.err
+    assert re.findall(r"play #\d (.*)\t", done.out) == ([] if option == "--syntax-check" else ["(): None", "(a): a"])
+
+
+def test_the_inventory_may_have_keys_of_mixed_types(pyplay) -> None:
+    pyplay.write({"hosts.yml": "all: {hosts: {a: {ports: {80: a, 443: b, ssh: c, null: d, 2020-01-02: e}}}}"})
+    done = pyplay.called("ansible-inventory", "-i", "hosts.yml", "--list")
+    assert list(json.loads(done.out)["_meta"]["hostvars"]["a"]["ports"]) == ["2020-01-02", "443", "80", "null", "ssh"]
+
+
+def test_ansible_doc_describes_roles_by_their_entry_points(pyplay) -> None:
+    pyplay.write({
+        "roles/web/meta/argument_specs.yml": "argument_specs: {main: {short_description: Serves}, stop: }",
+        "roles/bare/meta/main.yml": "dependencies: []",
+        "collections/ansible_collections/acme/c/roles/db/meta/main.yml":
+            "{galaxy_info: {author: me}, argument_specs: {main: {options: {size: {type: int}}}}}",
+    })  # fmt: skip
+    words = ("ansible-doc", "-t", "role", "-j", "--playbook-dir", ".")
+    assert json.loads(pyplay.called(*words, "-l").out) == {
+        "acme.c.db": {"author": "me", "collection": "acme.c", "entry_points": {"main": ""}},
+        "bare": {"description": "UNDOCUMENTED", "entry_points": {}},
+        "web": {"description": "UNDOCUMENTED", "entry_points": {"main": "Serves", "stop": ""}},
+    }
+    assert json.loads(pyplay.called(*words, "-e", "main", "web", "db", "bare", "absent").out) == {
+        "acme.c.db": {
+            "collection": "acme.c",
+            "entry_points": {"main": {"options": {"size": {"type": "int"}}}},
+            "path": f"{pyplay.root}/collections/ansible_collections/acme/c",
+        },
+        "web": {
+            "collection": None,
+            "entry_points": {"main": {"short_description": "Serves"}},
+            "path": f"{pyplay.root}/roles/web",
+        },
+    }
+
+
+def test_ansible_doc_returns_documentation_as_it_is_written(pyplay) -> None:
+    home = "collections/ansible_collections/acme/c/plugins"
+    pyplay.write({
+        f"{home}/modules/m.py": 'DOCUMENTATION = "{module: m, short_description: Does C(m)., notes: [own], '
+        'extends_documentation_fragment: acme.c.f, options: {url: {required: true}}}"\nEXAMPLES = "- m:"',
+        f"{home}/doc_fragments/f.py": "class ModuleDocFragment:\n"
+        '    DOCUMENTATION = "{notes: [shared], options: {url: {version_added: 1.0.0, description: U(x)}}}"',
+        "library/mine.py": "",
+    })  # fmt: skip
+    words = ("ansible-doc", "-j", "--playbook-dir", ".")
+    done = pyplay.called(*words, "acme.c.m", "absent")
+    assert (done.code, "[WARNING]: unknown module 'absent'" in done.err) == (0, True)
+    url = {"description": "U(x)", "required": True, "version_added": "1.0.0", "version_added_collection": "acme.c"}
+    doc = {
+        "collection": "acme.c", "filename": f"{pyplay.root}/{home}/modules/m.py", "has_action": False, "module": "m",
+        "notes": ["own", "shared"], "options": {"url": url}, "plugin_name": "acme.c.m", "short_description": "Does C(m).",
+    }  # fmt: skip
+    assert json.loads(done.out) == {"acme.c.m": {"doc": doc, "examples": "- m:", "metadata": None, "return": None}}
+    listed = json.loads(pyplay.called(*words, "-l").out)
+    assert (listed["acme.c.m"], listed["ansible.legacy.mine"]) == ("Does C(m)", "UNDOCUMENTED")
+    keyword = json.loads(pyplay.called(*words, "-t", "keyword", "register").out)["register"]
+    assert keyword["applies_to"] == ["Task", "Handler"]

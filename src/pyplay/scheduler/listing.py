@@ -53,8 +53,13 @@ _HOSTLESS_KEYWORDS = (
 
 
 def check_plays(plays: Iterable[Play], variables: TemplarSource) -> None:
-    """Render each play's host-independent keywords, as a run would. Raises AuthorError at the first error."""
+    """Render each play's host-independent keywords, as a run would. Raises AuthorError at the first error.
+
+    Nobody is asked, so from here on each variable of `vars_prompt` has its default, or else null.
+    """
     for play in plays:
+        if play.vars_prompt:
+            play.vars = {**play.vars, **{str(prompt["name"]): prompt.get("default") for prompt in play.vars_prompt}}
         renderer = Renderer(variables, play)
         for keyword in _HOSTLESS_KEYWORDS:
             for part in flattened(getattr(play, keyword)):
@@ -72,7 +77,7 @@ def list_plays(
         yield ListedPlay(
             number=number,
             pattern=pattern,
-            name=renderer.play_name(),
+            name=renderer.play_name() or "None",
             tags=tuple(sorted({tag for raw in play.tags for tag in renderer.tag_names(raw)})),
             hosts=tuple(host.name for host in select_hosts(inventory, ",".join(pattern), limit=options.limit)),
             tasks=tasks,

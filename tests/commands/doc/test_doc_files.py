@@ -122,11 +122,11 @@ def test_what_is_built_in_can_be_listed_by_its_collection(tree: CommandLine) -> 
 
 def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
     data = json.loads(tree.called("ansible-doc", "-j", "mine").out)["mine"]
-    assert data["doc"]["options"]["name"] == {"description": ["The name of it."], "required": True, "type": "str"}
+    assert data["doc"]["options"]["name"] == {"description": "The name of C(it).", "required": True, "type": "str"}
     assert data["doc"]["short_description"] == "do my thing"
     assert data["doc"]["filename"].endswith("library/mine.py")
     assert data["return"]["size"]["type"] == "int"
-    assert data["examples"] == "- mine: {name: x}"
+    assert data["examples"] == "\n- mine: {name: x}\n"
     assert json.loads(tree("doc", "-j", "mine").out)["mine"]["summary"] == "do my thing"
     assert json.loads(tree("doc", "-j", "-l", "ns").out) == {"ns.coll.theirs": "do my thing"}
 

@@ -16,6 +16,8 @@ from pyplay.cli.about import version_option
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.diagnostics.model import Diagnostic
+
 
 KINDS = (
     *("module", "keyword", "filter", "test", "lookup", "become", "cache", "callback", "cliconf", "connection"),
@@ -37,7 +39,7 @@ OUTPUT_OPTIONS = (
     o.option("-F", "--list_files", "as_files", is_flag=True, help="Like --list, with files instead of summaries."),
     o.option("-s", "--snippet", is_flag=True, help="Print a task or call with all options, ready to edit."),
     o.option("-j", "--json", "as_json", is_flag=True, help="Print JSON."),
-    o.option("-e", "--entry-point", metavar="NAME", default="main", help="The role entry point to describe."),
+    o.option("-e", "--entry-point", metavar="NAME", help="The role entry point to describe (default: main)."),
     o.option("--schema", is_flag=True, help="Print a JSON Schema of playbooks for editors."),
 )
 PATH_OPTIONS = (
@@ -87,19 +89,34 @@ def _text(params: Mapping[str, Any]) -> str:
     }
     doc_files, kind, names = files.DocFiles(settings, directory, **split), params["kind"], params["names"]
     core_form = o.running_program().is_ansible
+    if core_form and params["as_json"] and not params["as_files"]:
+        from pyplay.commands.doc import core_json  # noqa: PLC0415
+        from pyplay.language.inventory.export import json_text  # noqa: PLC0415
+
+        if params["as_list"]:
+            data = core_json.listing(doc_files, kind, names)
+        else:
+            data = core_json.descriptions(doc_files, kind, names, params["entry_point"], _warn)
+        return json_text(data, mark=False) + "\n"
+    entry_point = params["entry_point"] or "main"
     if params["as_files"]:
         paths = lookup.list_files(doc_files, kind, names)
         return json.dumps(paths, indent=4, default=str) + "\n" if params["as_json"] else text.format_file_list(paths)
     if params["as_list"]:
-        listed = lookup.list_entries(doc_files, kind, names, params["entry_point"], full_names=core_form)
+        listed = lookup.list_entries(doc_files, kind, names, entry_point, full_names=core_form)
         summaries = {name: entry.summary for name, entry in listed.items()}
         return json.dumps(summaries, indent=2) + "\n" if params["as_json"] else text.format_summary_list(listed)
     if params["snippet"] and kind not in SNIPPETS:
         raise OptionsError.of(
             "no-snippet", f"snippets are not available for -t {kind}", help=f"use -t {' or -t '.join(SNIPPETS)}"
         )
-    entries = lookup.find_entries(doc_files, kind, names, params["entry_point"], as_typed=core_form)
+    entries = lookup.find_entries(doc_files, kind, names, entry_point, as_typed=core_form)
     if params["snippet"] or not params["as_json"]:
         return "\n".join(map(text.snippet if params["snippet"] else text.format_entry, entries.values()))
-    data = {name: entry.as_core_data() if core_form else entry.as_data() for name, entry in entries.items()}
-    return json.dumps(data, indent=4 if core_form else 2, default=str) + "\n"
+    return json.dumps({name: entry.as_data() for name, entry in entries.items()}, indent=2, default=str) + "\n"
+
+
+def _warn(warning: Diagnostic) -> None:
+    from pyplay.base.source.diagnostic_text import render_core_form  # noqa: PLC0415  # rarely needed
+
+    click.echo(render_core_form(warning), err=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -66,6 +67,7 @@ def _options(kind: str, name: str) -> dict[str, dict[str, Any]]:
     }
 
 
+@cache
 def builtin_entries(kind: str) -> Mapping[str, DocEntry]:
     """Return the descriptions of the built-ins of `kind` by name."""
     if kind == "keyword":

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -49,8 +50,9 @@ class DocFiles:
         self._settings, self._directory = settings, Path(directory)
         self._module_path, self._roles_path = module_path, roles_path
         self._collections = Collections.of(settings, [directory])
+        self.paths = cache(self._paths)
 
-    def paths(self, kind: str) -> dict[str, Path]:
+    def _paths(self, kind: str) -> dict[str, Path]:
         """Map the name of each plugin of type `kind` to its file. A collection's plugins get their full names."""
         by_name: dict[str, Path] = {}
         for name, path in self._user_files(kind):
@@ -134,11 +136,11 @@ def _plugins(folder: Path, kind: str) -> Iterator[tuple[str, Path]]:
 
 
 def _roles(folder: Path) -> Iterator[tuple[str, Path]]:
-    """Yield the name of each role in `folder` that has `argument_specs`, and the file that contains them."""
+    """Yield the name of each role in `folder` that has metadata, and the file for its `argument_specs`."""
     if not folder.is_dir():
         return
     for role in sorted(folder.iterdir()):
         for file in (role / "meta" / name for name in _ROLE_SPEC_FILES):
-            if file.is_file() and role_entries(role.name, file):
+            if file.is_file():
                 yield role.name, file
                 break

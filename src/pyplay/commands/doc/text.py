@@ -14,7 +14,7 @@ from importlib.resources import files
 from textwrap import fill, indent, shorten
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook import keywords
 
@@ -39,6 +39,7 @@ class DocEntry:
         options: The options, in the format of a module's OPTIONS table.
         examples: YAML text.
         returns: The return values, in the format of Ansible's RETURN.
+        written: The documentation of a third-party file as it is written, with its fragments.
     """
 
     name: str
@@ -49,10 +50,11 @@ class DocEntry:
     options: Mapping[str, Mapping[str, Any]] = field(default_factory=dict[str, "Mapping[str, Any]"])
     examples: str = ""
     returns: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    written: Mapping[str, Any] = field(default_factory=dict[str, Any])
 
     def as_data(self) -> dict[str, Any]:
         """Return the description as data for `--json`, without its empty fields."""
-        return {key: value for key, value in asdict(self).items() if value or key == "summary"}
+        return {key: value for key, value in asdict(replace(self, written={})).items() if value or key == "summary"}
 
     def as_core_data(self) -> dict[str, Any]:
         """Return the description in the form of `ansible-doc --json`, as observed with ansible-core 2.21."""
@@ -63,14 +65,7 @@ class DocEntry:
             "plugin_name": self.name,
             "short_description": self.summary,
         }
-        file = self.facts.get("file")
-        examples = self.examples or None
-        return {
-            "doc": {**doc, **({"filename": file} if file else {})},
-            "examples": examples,
-            "metadata": None,
-            "return": dict(self.returns) or None,
-        }
+        return {"doc": doc, "examples": self.examples or None, "metadata": None, "return": dict(self.returns) or None}
 
 
 def _core_option(option: Mapping[str, Any]) -> dict[str, Any]:

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 SIDECAR_SUFFIXES = (".yml", ".yaml")
 _OPTION_KEYS = ("type", "elements", "required", "default", "choices", "aliases")
+_DATA_KEYS = ("default", "sample", "choices")
 _PARTS = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 
 
@@ -33,8 +34,8 @@ def third_party_entry(name: str, kind: str, path: Path, find_fragment: FindFragm
     attribute that holds its text.
     """
     parts = _read_documentation(path)
-    doc = _as_mapping(parts.get("DOCUMENTATION"))
-    options, missing = _with_fragments(doc, find_fragment)
+    collection = collection_of(name)
+    doc, missing = _with_fragments(_credited(_as_mapping(parts.get("DOCUMENTATION")), collection), find_fragment)
     facts = {"file": str(path)}
     if reason := unsupported_reason(kind, name):
         facts["not supported"] = reason
@@ -46,49 +47,85 @@ def third_party_entry(name: str, kind: str, path: Path, find_fragment: FindFragm
         plain_text(doc.get("short_description")),
         "\n".join(plain_text(line) for line in _as_list(doc.get("description"))),
         facts,
-        _options(options),
+        _options(_as_mapping(doc.get("options"))),
         examples=str(parts.get("EXAMPLES") or "").strip("\n"),
         returns=_as_mapping(parts.get("RETURN")),
+        written={
+            "doc": doc | {"filename": str(path)},
+            "examples": parts.get("EXAMPLES"),
+            "metadata": None,
+            "return": _credited(parts.get("RETURN"), collection),
+        },
     )
+
+
+def collection_of(name: str) -> str:
+    """Return the collection in the full name of a plugin or role, or "" for a short name."""
+    return ".".join(name.split(".")[:2]) if name.count(".") >= 2 else ""
+
+
+def _credited(value: Any, collection: str) -> Any:
+    """Return documentation in which each `version_added` has the `collection` that it refers to beside it."""
+    if isinstance(value, list):
+        return [_credited(item, collection) for item in _as_list(value)]
+    fields = {
+        key: item if key in _DATA_KEYS else _credited(item, collection) for key, item in _as_mapping(value).items()
+    }
+    if isinstance(fields.get("version_added"), str | float):
+        fields.setdefault("version_added_collection", collection)
+    return fields or value
 
 
 def declared_options(path: Path, find_fragment: FindFragment) -> dict[str, dict[str, Any]]:
     """Return the options that the plugin file `path` declares, including its fragments' options."""
-    options, _ = _with_fragments(_as_mapping(_read_documentation(path).get("DOCUMENTATION")), find_fragment)
-    return {str(name): _as_mapping(option) for name, option in options.items()}
+    doc, _ = _with_fragments(_as_mapping(_read_documentation(path).get("DOCUMENTATION")), find_fragment)
+    return {str(name): _as_mapping(option) for name, option in _as_mapping(doc.get("options")).items()}
 
 
 def _with_fragments(doc: Mapping[str, Any], find_fragment: FindFragment) -> tuple[dict[str, Any], list[str]]:
-    """Return the options of `doc` and of its fragments, and the names of fragments that are missing."""
-    options: dict[str, Any] = {}
-    missing: list[str] = []
-    for fragment in _as_names(doc.get("extends_documentation_fragment")):
+    """Return `doc` with the contents of its fragments, and the names of fragments that are missing."""
+    merged, missing = dict(doc), list[str]()
+    for fragment in _as_names(merged.pop("extends_documentation_fragment", None)):
         location = find_fragment(fragment)
         if built_in := builtin_fragment(fragment):
-            _merge_options(options, built_in)
+            _merge(merged, {"options": built_in})
         elif location is None:
             missing.append(fragment)
         else:
-            _merge_options(options, _as_mapping(_parse_yaml(_fragment(*location))).get("options"))
-    _merge_options(options, doc.get("options"))
-    return options, missing
+            _merge(merged, _credited(_as_mapping(_parse_yaml(_fragment(*location))), collection_of(fragment.strip())))
+    return merged, missing
 
 
-def _merge_options(options: dict[str, Any], more: Any) -> None:
-    """Merge `more` into `options`, key by key.
+def _merge(doc: dict[str, Any], fragment: Mapping[str, Any]) -> None:
+    """Add to `doc` what `fragment` has besides.
 
-    A plain update would lose data: one fragment may describe an option while another lists that option's variables.
+    Options are merged key by key: one fragment may describe an option while another lists that option's variables.
     """
-    for name, option in _as_mapping(more).items():
-        options[name] = {**options.get(name, {}), **_as_mapping(option)}
+    for key, value in fragment.items():
+        if key in ("options", "attributes"):
+            own = _as_mapping(doc.get(key))
+            doc[key] = own | {
+                name: _as_mapping(fields) | _as_mapping(own.get(name)) for name, fields in _as_mapping(value).items()
+            }
+        elif key in ("notes", "seealso"):
+            doc[key] = [*_as_list(doc.get(key)), *_as_list(value)]
+        elif key in doc and isinstance(value, list):
+            doc[key] = sorted({*map(str, _as_list(doc[key])), *map(str, _as_list(value))})
+        else:
+            doc.setdefault(key, value)
+
+
+def role_meta(file: Path) -> dict[str, Any]:
+    """Return the `argument_specs` in a role's `file`, and its `galaxy_info` if it has both."""
+    meta = _as_mapping(_parse_yaml(file.read_text(encoding="utf-8", errors="replace")))
+    specs = {str(name): _as_mapping(spec) for name, spec in _as_mapping(meta.get("argument_specs")).items()}
+    return {"argument_specs": specs, "galaxy_info": _as_mapping("argument_specs" in meta and meta.get("galaxy_info"))}
 
 
 def role_entries(name: str, file: Path) -> dict[str, DocEntry]:
     """Describe each entry point of a role, from the `argument_specs` in `file`."""
-    specs = _as_mapping(_as_mapping(_parse_yaml(file.read_text(encoding="utf-8"))).get("argument_specs"))
     entries: dict[str, DocEntry] = {}
-    for entry_point, spec in specs.items():
-        fields = _as_mapping(spec)
+    for entry_point, fields in role_meta(file)["argument_specs"].items():
         text = "\n".join(plain_text(line) for line in _as_list(fields.get("description")))
         facts = {"entry point": str(entry_point), "file": str(file)}
         summary = plain_text(fields.get("short_description"))

@@ -245,8 +245,19 @@ def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
 
 def json_text(data: Mapping[str, Any], *, reveal: bool = False, mark: bool = True) -> str:
     """Return `data` as `ansible-inventory` prints JSON: keys sorted, indented by four spaces. See also `plain`."""
-    converted = plain(data, mark=mark, reveal=reveal)
+    converted = _with_text_keys(plain(data, mark=mark, reveal=reveal))
     return json.dumps(converted, indent=4, sort_keys=True, ensure_ascii=False, default=_json_default)
+
+
+def _with_text_keys(value: Any) -> Any:
+    """Return `value` with the keys that JSON will show. Only those can be sorted: YAML's may be of mixed types."""
+    if (mapping := as_mapping(value)) is not None:
+        return {_key_text(key): _with_text_keys(item) for key, item in mapping.items()}
+    return value if (items := as_list(value)) is None else list(map(_with_text_keys, items))
+
+
+def _key_text(key: Any) -> str:
+    return json.dumps(key) if key is None or isinstance(key, int | float) else _json_default(key)
 
 
 def _json_default(value: Any) -> Any:
