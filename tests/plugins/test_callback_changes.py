@@ -1,8 +1,10 @@
-"""Callback plugins that set variables, and ARA's actions, which use the client of ARA's callback."""
+"""What callback plugins change in a run, and ARA's actions, which use the client of ARA's callback."""
 
 from __future__ import annotations
 
 import importlib.util
+import os
+import re
 import sqlite3
 from contextlib import closing
 from pathlib import Path
@@ -96,3 +98,138 @@ def test_a_callback_hears_of_tasks_once_it_has_a_method_for_them(pyplay, owner) 
     pyplay.write({"site.yml": play % "first" + play % "second"})
     done = pyplay("site.yml")
     assert (done.code, done.out.count("heard inner")) == (0, 1), done
+
+
+def hook(method: str, code: str) -> dict[str, str]:
+    head = "import sys\nfrom ansible.plugins.callback import CallbackBase\nclass CallbackModule(CallbackBase):\n"
+    return {"callback_plugins/hook.py": f"{head}  def {method}(self, it=None, *_, **__):\n    {code}\n"}
+
+
+TAGGED = {
+    "roles/base/tasks/main.yml": "- debug: {msg: ran-base}",
+    "roles/web/meta/main.yml": "dependencies: [base]",
+    "roles/web/tasks/main.yml": "- debug: {msg: ran-web}\n- include_tasks: more.yml",
+    "roles/web/tasks/more.yml": "- debug: {msg: ran-more}\n- fail:\n  when: \"'broken' is exists\"\n- debug: {msg: ran-rest}",
+    "roles/mail/tasks/main.yml": "- debug: {msg: ran-mail}",
+    "late.yml": "- debug: {msg: ran-late}",
+    "site.yml": """
+        - hosts: localhost
+          gather_facts: false
+          tags: [site]
+          roles: [web, mail]
+          tasks:
+            - debug: {msg: ran-first}
+            - {name: group, block: [debug: {msg: ran-inner}, include_tasks: late.yml]}
+            - include_tasks: late.yml
+    """,
+}
+START, PLAY = "v2_playbook_on_start", "v2_playbook_on_play_start"
+ROLES = hook(START, "for role in it.get_plays()[0].get_roles(): role.tags += [role._role_name]")
+TAGGINGS = {
+    "role": (ROLES, "--tags=web", "base web more rest"),
+    "skipped role": (ROLES, "--skip-tags=web", "mail first inner late late"),
+    "role as its play starts": (hook(PLAY, "it.get_roles()[1].tags = ['x']"), "--tags=x", "mail"),
+    "play": (hook(START, "it.get_plays()[0].tags += ['x']"), "--skip-tags=x", ""),
+    "block": (hook(START, "it.get_plays()[0].tasks[1].tags += ['x']"), "--tags=x", "inner late"),
+    "task": (hook(PLAY, "it.get_tasks()[0][0].tags = ['x']"), "--tags=x", "first"),
+    "include": (hook(PLAY, "it.get_tasks()[2][0].tags += ['x']"), "--tags=x", ""),
+}
+
+
+def ran(output: str) -> str:
+    return " ".join(re.findall(r'"msg": "ran-(\w+)"', output))
+
+
+@pytest.mark.sweep(3)
+@pytest.mark.parametrize(("plugin", "option", "expected"), TAGGINGS.values(), ids=TAGGINGS)
+def test_the_tags_of_a_callback_select_tasks(pyplay, plugin, option, expected) -> None:
+    pyplay.write(TAGGED | plugin)
+    done = pyplay("-i", "localhost,", "-c", "local", "site.yml", option)
+    assert (done.code, ran(done.out), done.err) == (0, expected, "")
+
+
+@pytest.mark.parity
+@pytest.mark.parametrize(("plugin", "option", "expected"), TAGGINGS.values(), ids=TAGGINGS)
+def test_they_select_the_same_in_core(pyplay, plugin, option, expected) -> None:
+    oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set")
+    pyplay.write(TAGGED | plugin)
+    done = pyplay._run([f"{oracle}/ansible-playbook", "-i", "localhost,", "-c", "local", "site.yml", option], "", {})
+    assert (done.code, ran(done.out)) == (0, expected), done.err
+
+
+@pytest.mark.long
+def test_the_tags_of_a_callback_hold_for_resume_plan_and_apply(pyplay) -> None:
+    copy = "\n- copy: {{dest: {0}.txt, content: x}}"
+    files = {name: TAGGED[name] + copy.format(name.split("/")[1]) for name in TAGGED if name.endswith("s/main.yml")}
+    pyplay.write(TAGGED | files | ROLES | {"broken": ""})
+    words = ("-i", "localhost,", "-c", "local", "site.yml", "--tags=web")
+    assert pyplay(*words).code == 2
+    (pyplay.root / "broken").unlink()
+    done = pyplay("resume")
+    assert (done.code, ran(done.out), "warning" in done.err) == (0, "rest", False), done.out + done.err
+    (pyplay.root / "web.txt").unlink()
+    done = pyplay("plan", *words, "--out", "site.plan")
+    assert (done.code, "web.txt" in done.out, "mail.txt" in done.out) == (0, True, False), done.out + done.err
+    done = pyplay("apply", "site.plan")
+    assert done.code == 0, done.out + done.err
+    assert sorted(path.name for path in pyplay.root.glob("*.txt")) == ["base.txt", "web.txt"]
+
+
+@pytest.mark.sweep(4)
+@pytest.mark.parametrize(
+    ("method", "code", "said"),
+    [
+        (PLAY, "it.vars['a'] = 1", "changes `vars`"),
+        (PLAY, "it.serial = [1]", "changes `serial`"),
+        (PLAY, "it.tags = []", "removes `tags`"),
+        (PLAY, "it.only_tags.add('x')", "changes `only_tags`"),
+        (PLAY, "it.get_roles()[0].become = True", "changes `become`"),
+        (PLAY, "it.tasks[1].block.pop()", "changes `block`"),
+        (PLAY, "it.get_variable_manager().extra_vars['a'] = 1", "changes `extra_vars`"),
+        (START, "it._entries.clear()", "changes `entries`"),
+        ("v2_playbook_on_task_start", "it.args['msg'] = 1", "changes `args`"),
+        ("v2_playbook_on_task_start", "it._no_log = True", "changes `no_log`"),
+        ("set_play_context", "it.check_mode = True", "changes `check_mode`"),
+        ("v2_runner_on_ok", "it._task.args = it._task.play.compile()[0].dump_attrs()", ""),
+    ],
+)
+def test_any_other_change_is_named_once(pyplay, method, code, said) -> None:
+    pyplay.write(TAGGED | hook(method, code))
+    done = pyplay("-i", "localhost,", "-c", "local", "site.yml")
+    assert (done.code, re.findall(r"plugin 'hook' (.*?), which", done.err)) == (0, [said] if said else []), done.err
+    assert bool(done.err) == bool(said)
+
+
+def test_a_callback_gets_the_play_context(pyplay) -> None:
+    pyplay.write(hook("set_play_context", "print('context', it.check_mode, it.diff, it.remote_user, it.connection)"))
+    assert "context True False al " in pyplay.play("- debug:", "--check", "-u", "al").out
+
+
+@pytest.mark.sweep(2)
+@pytest.mark.parametrize("method", ["__init__", PLAY, "v2_playbook_on_task_start", "v2_playbook_on_stats"])
+def test_a_callback_that_exits_stops_the_run(pyplay, method) -> None:
+    pyplay.write(hook(method, "sys.exit(7)"))
+    done = pyplay.play("- debug: {msg: ran-it}")
+    assert (done.code, ran(done.out)) == (7, "it" if method.endswith("stats") else ""), done.out + done.err
+    assert re.search(r"'hook' has stopped the run in .*exit\(7\) at .*hook.py:5", done.err)
+
+
+def test_a_filter_loads_a_lookup_by_name_alone(pyplay) -> None:
+    pyplay.write({
+        "lookup_plugins/safe.py": """
+            from ansible.plugins.lookup import LookupBase
+            class LookupModule(LookupBase):
+                def run(self, terms, field, variables=None):
+                    return [f"{variables['stage']}/{terms[0]}/{field}"]
+        """,
+        "filter_plugins/users.py": """
+            from ansible.plugins.loader import lookup_loader
+            def secret(name):
+                return lookup_loader.get("safe").run(terms=["users"], field=name, variables={"stage": "all"})[0]
+            class FilterModule:
+                def filters(self):
+                    return {"secret": secret}
+        """,
+    })  # fmt: skip
+    done = pyplay.play("- debug: {msg: \"{{ 'al' | secret }}\"}")
+    assert '"msg": "all/users/al"' in done.out, done.out + done.err

@@ -26,6 +26,7 @@ from pyplay.base.diagnostics.errors import (
     AuthorError,
     OptionsError,
     PlaybookError,
+    PluginExit,
     PyplayError,
     TemplateError,
     WorkerError,
@@ -131,7 +132,8 @@ def run_guarded(run: Callable[[], int], program: Program | None = None) -> int:
         return _exit_code_of(error)
     except PyplayError as error:
         _print_error(error_line(name, _code_of(error), str(error)))
-        return BUG if isinstance(error, WorkerError) and error.is_bug else 1
+        status = error.status if isinstance(error, PluginExit) else 1
+        return BUG if isinstance(error, WorkerError) and error.is_bug else status
     except BrokenPipeError:
         silence(sys.stdout)
         return 1

@@ -16,7 +16,7 @@ from pyplay.commands.plain_run import handlers_of_applies, run_loaded
 from pyplay.planning.file.overrides import absolute, request_of
 from pyplay.planning.modes import plain_mode
 from pyplay.run.extra_vars import parse_extra_vars
-from pyplay.run.opening import open_project, open_quietly
+from pyplay.run.opening import open_for_planning, open_project, open_quietly
 from pyplay.run.remembering import remembered
 from pyplay.run.resume import checkpoint_files, routes
 from pyplay.run.resume.checkpoint import open_file
@@ -136,7 +136,9 @@ def _request_of(file: CheckpointFile, overrides: Mapping[str, Any]) -> RunReques
 def _rehearse(earlier: Project, checkpoint: Checkpoint, choices: Choices) -> Rehearsal:
     """Return the concluded rehearsal. It reads the project anew, because a run changes what it has read."""
     request = replace(earlier.request, planning=True, executor="local")
-    project, console = open_quietly(request, replace(earlier.caller, reporters=(), on_start=None), earlier=earlier)
+    has_selection = earlier.options.tags != ("all",) or earlier.options.skip_tags  # callbacks may add tags
+    opened = open_for_planning if has_selection else open_quietly
+    project, console = opened(request, replace(earlier.caller, reporters=(), on_start=None), earlier=earlier)
     playbooks, rehearsals, variables_read = load(project), list[Rehearsal](), set(inputs.variables_read)
 
     @contextmanager

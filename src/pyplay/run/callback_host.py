@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.executor.shared_tasks import SharedTasks
     from pyplay.executor.wire import Define
+    from pyplay.plugins.callbacks.edits import Tagging
     from pyplay.plugins.callbacks.run_access import RunAccess
     from pyplay.plugins.isolation.forking import Parent
     from pyplay.plugins.loading.class_plugins import PluginFile
@@ -109,7 +110,12 @@ class CallbackHost:
         """Whether the plugin needs more than the events of playbooks and plays."""
         return self._callback.hears_of_tasks()
 
-    def take(self, encoded: bytes) -> list[Delta]:
+    def add_tags(self, taggings: Sequence[Tagging]) -> None:
+        """Add the tags that a plugin has given to this process's playbooks."""
+        for tagging in taggings:
+            tagging.apply(self._project.loader)
+
+    def take(self, encoded: bytes) -> tuple[list[Delta], list[Tagging]]:
         """Decode an `EventMessage`, update this process's state from it, and pass its event to the plugin.
 
         Return the changes that the plugin makes to the run. Raises AuthorError if the plugin cannot continue.
@@ -129,7 +135,8 @@ class CallbackHost:
         self._run.changes.clear()
         if message.name == "play_started" and (access := ara.access_of(self._plugin_reporter.play_uuid(message.event))):
             deltas.append(Delta("", "play", {ara.PLAY_VALUE: access}))
-        return deltas
+        taggings, self._run.edits.taggings = self._run.edits.taggings, []
+        return deltas, taggings
 
     def _add_role(self, path: str) -> None:
         self._project.plugins.add_base_directory(path)

@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import atexit
 import sys
+from contextlib import suppress
 from functools import partial, partialmethod
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Self
 
-from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError, PluginExit
 from pyplay.base.source import inputs
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.language.variables.codec import ValueCodec
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.variables.log import Delta, LogWriter
+    from pyplay.plugins.callbacks.edits import Tagging
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -118,6 +120,7 @@ class CallbackProcesses(Reporter):
         self._sends_tasks = False  # whether a plugin needs more than `_PLAY_EVENTS`; each event costs a round trip
         self._seen_paths: set[str] = set()
         self._warnings: list[Diagnostic] = []
+        self._exit: PluginExit | None = None
 
     def __enter__(self) -> Self:
         return self
@@ -128,6 +131,8 @@ class CallbackProcesses(Reporter):
         for process in processes:
             self._remove(process, self._run.settings.plugin_timeout)
         self._show_warnings()
+        if self._exit:
+            raise self._exit
 
     def add_named(self, name: str, *, stdout: bool) -> bool:
         """Start the plugin that the settings call `name`, and return whether it runs. A failure causes a warning."""
@@ -189,18 +194,33 @@ class CallbackProcesses(Reporter):
         sys.stdout.flush()
         for process in list(self.processes):
             try:
-                for delta in process.call(f"the event {name}", "take", message, seconds=seconds):
+                deltas, taggings = process.call(f"the event {name}", "take", message, seconds=seconds)
+                if taggings:
+                    self._add_tags(taggings)
+                for delta in deltas:
                     if delta.layer == "inventory" and not inputs.view().is_live:
                         self._compare_with_plan(process.file.name, delta)
                     self._project.store.apply(delta)
                     self._log.append(delta)
                 if not self._sends_tasks:  # a plugin may give itself a method at any of its calls
                     self._sends_tasks = process.call(f"the event {name}", "hears_of_tasks", seconds=seconds)
+            except PluginExit as request:
+                if name != "run_ended":
+                    raise
+                self._exit = request  # the run is over: let it be recorded first
             except AuthorError as error:
                 self.warning(as_warning(error, _CONTINUES_WITHOUT))
                 self.processes.remove(process)
                 self._remove(process, EXIT_SECONDS)
         self._show_warnings()
+
+    def _add_tags(self, taggings: Sequence[Tagging]) -> None:
+        """Add a plugin's tags to the run, and to the playbooks that the plugins see."""
+        for tagging in taggings:
+            tagging.apply(self._project.loader)
+        for process in self.processes:
+            with suppress(AuthorError):  # its next event reports the loss
+                process.call("an update of tags", "add_tags", taggings, seconds=self._run.settings.plugin_timeout)
 
     def _compare_with_plan(self, plugin: str, delta: Delta) -> None:
         """A plan records a digest of each variable that `plugin` sets. Its apply notes those that have no record."""

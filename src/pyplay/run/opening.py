@@ -59,7 +59,9 @@ def open_quietly(request: RunRequest, caller: Caller, *, earlier: Project | None
     return open_project(request, caller, choose_reporters=lambda _: ReporterChoice("null"), earlier=earlier)
 
 
-def open_for_planning(request: RunRequest, caller: Caller) -> tuple[Project, Console]:
+def open_for_planning(
+    request: RunRequest, caller: Caller, *, earlier: Project | None = None
+) -> tuple[Project, Console]:
     """Like `open_project`, for a plan. It reports no tasks, but needs the variables that callback plugins set."""
     from pyplay.report.names import ReporterChoice, select_reporters  # noqa: PLC0415  # listings have nothing to report
 
@@ -68,4 +70,4 @@ def open_for_planning(request: RunRequest, caller: Caller) -> tuple[Project, Con
             "null", names=select_reporters(settings.stdout_callback, settings.callbacks_enabled).names
         )
 
-    return open_project(replace(request, planning=True), caller, choose_reporters=choose)
+    return open_project(replace(request, planning=True), caller, choose_reporters=choose, earlier=earlier)

@@ -130,7 +130,8 @@ class PlayRun:
         files = VarsFiles(context, play, renderer)
         context.failed_hosts.failed.update(files.read(hosts))
         forced = self._forces_handlers(renderer)
-        blocks, handlers = self._compile(forced=forced)
+        blocks, handlers = self._selected(forced=forced), compile_handlers(play)
+        tag_changes = context.loader.tag_changes
         context.recorder.write("", "play", {"ansible_play_hosts_all": list(matched)})
         serial = [part for raw in play.serial for part in flattened(renderer.keyword(raw, "serial"))]
         renderer.number(play.max_fail_percentage, "max_fail_percentage")  # fail on a bad value before any task runs
@@ -147,6 +148,8 @@ class PlayRun:
             context.reporter.play_started(replace(start_event, hosts=tuple(active_hosts)), play.id)
             if not active_hosts:
                 continue
+            if tag_changes != context.loader.tag_changes:  # a callback has just added tags
+                blocks, tag_changes = self._selected(forced=forced), context.loader.tag_changes
             context.failed_hosts.ended.clear()
             batch = Batch(
                 context,
@@ -231,14 +234,14 @@ class PlayRun:
             return renderer.flag(self.play.force_handlers, "force_handlers")
         return self.context.options.force_handlers or self.context.settings.force_handlers
 
-    def _compile(self, *, forced: bool) -> tuple[list[Block], list[Block]]:
-        """Return the play's blocks filtered by tags, and its handler blocks."""
+    def _selected(self, *, forced: bool) -> list[Block]:
+        """Return the play's blocks filtered by tags."""
         context, play = self.context, self.play
         compiled = compile_play(play)
         if forced:
             compiled = force_handlers(compiled)
         empty_batch = Batch(context, play, (), (), Handlers((), lambda raw, _task: raw))
-        return select(compiled, empty_batch.is_selected), compile_handlers(play)
+        return select(compiled, empty_batch.is_selected)
 
     def _handlers(self, renderer: Renderer, blocks: Sequence[Block]) -> Handlers:
         return Handlers(blocks, lambda raw, task: renderer.value(raw, None, task), self.context.reporter.warn)

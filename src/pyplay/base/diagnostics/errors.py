@@ -11,6 +11,7 @@
     │   └── RunnerEnded        the Runner (pyplay's process on the host) exited; the host may still be up
     ├── BecomeError            becoming another user was refused
     ├── RunnerError            a host was reached but could not run our code (no usable Python, …)
+    ├── PluginExit             a callback plugin has called `exit` to stop the run
     └── WorkerError            a worker process could not be started
 
 A task that failed is not an exception: it is a `TaskResult`. Any other exception is a bug and is caught in `cli.edge`.
@@ -116,6 +117,14 @@ class BecomeError(PyplayError):
 
 class RunnerError(PyplayError):
     """The host was reached, but our code could not run there."""
+
+
+class PluginExit(PyplayError):  # noqa: N818  # named after SystemExit
+    """A callback plugin has stopped the run. pyplay exits with `status`."""
+
+    def __init__(self, message: str, status: int = 1) -> None:
+        super().__init__(message)
+        self.status = status
 
 
 class WorkerError(PyplayError):

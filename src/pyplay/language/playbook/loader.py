@@ -15,6 +15,7 @@ from pyplay.base.diagnostics.model import AD_HOC
 from pyplay.base.source import inputs, yaml
 from pyplay.base.source.text import SourceMap
 from pyplay.language.playbook.addresses import AddressScope
+from pyplay.language.playbook.context import accumulate
 from pyplay.language.playbook.model import Block
 from pyplay.language.playbook.objects import LIFECYCLE_VARIABLE, read_keywords
 from pyplay.language.playbook.playparse import PlayParser
@@ -24,7 +25,7 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.playbook.workspace import Workspace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
     from pyplay.base.config.settings import Settings
     from pyplay.base.source.shapes import ModuleOptions, Variables
@@ -58,6 +59,7 @@ class PlaybookLoader:
         self.rescues = self._workspace.rescues
         self.roles: dict[int, Role] = self._workspace.roles
         self.plays: dict[int, Play] = self._workspace.plays
+        self.tag_changes = 0  # the calls of `add_tags`
 
     def load_playbook(self, path: str) -> list[Play]:
         """Return the plays of the playbook at `path`, with imports expanded.
@@ -101,6 +103,17 @@ class PlaybookLoader:
         `fields` are attributes of `Task`. The task does not inherit the play's keywords, which are in `play.keywords`.
         """
         return self._plays.make_task(play, action, args, **fields)
+
+    def add_tags(self, tags: tuple[str, ...], ids: Iterable[int], *, play_id: int | None, is_inherited: bool) -> None:
+        """Add `tags` to the tasks `ids` and to a play. If `is_inherited`, what those tasks include gets them too."""
+        self.tag_changes += 1
+        contexts = self._tasks.contexts
+        for task in (self.tasks[number] for number in ids if number in self.tasks):
+            task.tags = accumulate(task.tags, tags)
+            if is_inherited and task.id in contexts:
+                contexts[task.id] = contexts[task.id].inherit({"tags": tags})
+        if play_id is not None:
+            self.plays[play_id].tags = accumulate(self.plays[play_id].tags, tags)
 
     def load_tasks(
         self,

@@ -99,6 +99,7 @@ class Role:
     # True for import_role and include_role. The tasks then run at that position, not with the play's `roles`.
     imported: bool = False
     origin: Origin | None = None
+    keywords: Mapping[str, Any] = field(default_factory=dict[str, Any])  # those of its entry, raw; for plugins
 
 
 @dataclass(slots=True, kw_only=True, eq=False, repr=False)
@@ -218,6 +219,7 @@ class Block:
     role: Role | None = None
     ends_role: bool = False  # the last block of a role: hosts that pass it have completed the role
     origin: Origin | None = None
+    keywords: Mapping[str, Any] = field(default_factory=dict[str, Any])  # its own, raw; for plugins
 
     @property
     def guarded(self) -> bool:

@@ -194,7 +194,7 @@ class RoleParser:
         role = Role(
             id=self.workspace.new_id(), name=home.name, fqcn=fqcn, path=path,
             entry=use.tasks_from, identity=_identity(path, use), params=use.params, parents=parents,
-            public=use.public, origin=use.origin,
+            public=use.public, origin=use.origin, keywords=use.values,
             allow_duplicates=self._allows_duplicates(use, meta, context), collections=_collections(meta, fqcn),
             imported=use.imported, entry_vars={} if resolved else use.variables,
             defaults=self._read_variables(home, "defaults", use.defaults_from, use),

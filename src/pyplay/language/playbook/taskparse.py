@@ -75,6 +75,7 @@ class TaskParser:
         return Block(
             tasks=lists["block"], rescue=lists["rescue"], always=lists["always"], name=values.get("name"),
             implicit=False, role=context.role, origin=raw.origin,
+            keywords={name: value for name, value in values.items() if name not in BLOCK_KEYS},
         )  # fmt: skip
 
     # one task

@@ -147,6 +147,9 @@ class CallbackBase(callback.CallbackBase):
         if path := task.get_path():
             self._display.display(f"task path: {path}", color=color)
 
+    def set_play_context(self, play_context: Any) -> None:
+        """Receive the options of the run, before each play starts."""
+
     def _process_items(self, result: Any) -> None:
         result.result.pop("results", None)
 

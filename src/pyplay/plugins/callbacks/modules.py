@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.config.fragments import builtin_fragment, callback_options
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.source.prefixes import short_name
-from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
 from pyplay.plugins.callbacks import builtin, views
 from pyplay.plugins.callbacks.base import CallbackBase, default_methods
@@ -20,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.plugins.adapters.user_plugins import UserPlugins
+    from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
     from pyplay.plugins.callbacks.console import Console
     from pyplay.plugins.callbacks.run_access import RunAccess
 
@@ -71,11 +71,7 @@ def register_modules(
 
 def _play_context(run: RunAccess, play: views.Play | None = None, *_: Any, **__: Any) -> PlayContext:
     """Implement `PlayContext(play, passwords)`, with the settings of the run and the connection of `play`."""
-    settings, options = run.settings, run.options
-    return PlayContext(
-        connection=play.connection if play else options.connection, timeout=settings.timeout,
-        check_mode=options.check, diff=options.diff, verbosity=options.verbosity,
-    )  # fmt: skip
+    return run.play_context(connection=play.connection) if play else run.play_context()
 
 
 def _get_shared_manager(manager: Any, *_: Any, **__: Any) -> Any:

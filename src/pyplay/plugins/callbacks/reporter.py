@@ -35,7 +35,7 @@ class CallbackReporter(Reporter):
     """Calls `callback` for each event of `run`."""
 
     def __init__(self, callback: Callback, run: RunAccess) -> None:
-        self._send, self._run = callback.send, run
+        self._send, self._call, self._run = callback.send, callback.call, run
         self._plays = {play.id: views.Play(play, run) for play in run.plays}
         self._playbooks = iter(run.playbooks)
         self._started_task_ids: set[int] = set()
@@ -71,6 +71,8 @@ class CallbackReporter(Reporter):
         view = self._plays[play.subject.play]
         view.begin(play)
         self._notified.clear()
+        if play.hosts:
+            self._call("set_play_context", self._run.play_context(_edits=self._run.edits))
         self._send("playbook_on_play_start", view)
 
     def play_uuid(self, play: events.PlayStart) -> str:

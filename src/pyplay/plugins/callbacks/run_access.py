@@ -16,9 +16,11 @@ from pyplay.base.source.text import origin_of
 from pyplay.base.source.yaml import load_file
 from pyplay.language.variables.changes import change_inventory
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
+from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.api.managers import VariableManager
 from pyplay.plugins.api.members import Host
 from pyplay.plugins.api.variables import for_plugin
+from pyplay.plugins.callbacks.edits import Edits, Watched
 from pyplay.plugins.isolation.confinement import confined
 from pyplay.scheduler.render import Renderer
 
@@ -51,6 +53,7 @@ class RunAccess:
     tasks: Mapping[int, Task]
     mask: Callable[[str], str]
     changes: list[Mapping[str, Any]] = field(default_factory=list[Any])
+    edits: Edits = field(default_factory=Edits)
 
     @cached_property
     def plays(self) -> list[Play]:
@@ -65,7 +68,21 @@ class RunAccess:
     @cached_property
     def variable_manager(self) -> VariableManager:
         """The `_variable_manager` of plays and tasks."""
-        return VariableManager(self._variables_of, self.inventory, self.options, self._change)
+        manager = _VariableManager(self._variables_of, self.inventory, self.options, self._change)
+        vars(manager)["_edits"] = self.edits
+        return manager
+
+    def play_context(self, **attributes: Any) -> PlayContext:
+        """Return a `PlayContext` with the options of the command line, or else with `attributes`."""
+        options, settings = self.options, self.settings
+        context = _PlayContext(
+            connection=options.connection or "ssh", remote_user=options.user or settings.remote_user,
+            private_key_file=options.private_key_file, timeout=options.timeout or settings.timeout,
+            check_mode=options.check, diff=options.diff, verbosity=options.verbosity,
+        )  # fmt: skip
+        context.deserialize({name: getattr(options, name) for name in ("force_handlers", "start_at_task", "step")})
+        context.deserialize(attributes)
+        return context
 
     def _change(self, change: Mapping[str, Any]) -> None:
         """Apply a plugin's change to this process's inventory, and keep it for the controller. Raises TypeError."""
@@ -107,6 +124,14 @@ class RunAccess:
             return Renderer(self.variables, play).value(raw)
         except AuthorError:
             return raw
+
+
+class _VariableManager(Watched, VariableManager):
+    pass
+
+
+class _PlayContext(Watched, PlayContext):
+    pass
 
 
 def _as_data(value: Any) -> Any:

@@ -1,7 +1,7 @@
 """Playbooks, plays, tasks and roles with the attributes and methods that callback plugins expect.
 
-Each of these *views* wraps one of pyplay's own objects, which is in the view's `source` attribute. A plugin that
-changes a view does not change the run.
+Each of these *views* wraps one of pyplay's own objects, which is in the view's `source` attribute. `edits` says what
+becomes of a plugin's changes to a view.
 
 Source: the attributes that published callbacks read, observed with ansible-core 2.21.
 """
@@ -9,18 +9,22 @@ Source: the attributes that published callbacks read, observed with ansible-core
 from __future__ import annotations
 
 import uuid
+from itertools import groupby
 from pathlib import Path
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook import model
-from pyplay.language.playbook.compile import compile_play
+from pyplay.language.playbook.compile import compile_play, compile_role, role_handlers
+from pyplay.language.playbook.walk import tasks_of
+from pyplay.plugins.api.ansible.playbook import block as block_api
 from pyplay.plugins.api.ansible.playbook import play as play_api
 from pyplay.plugins.api.ansible.playbook import role as role_api
 from pyplay.plugins.api.ansible.playbook import task as task_api
 from pyplay.plugins.api.ansible.playbook.base import ModelView
-from pyplay.plugins.api.ansible.playbook.block import Block
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
+from pyplay.plugins.callbacks.edits import Tagging, Watched
 from pyplay.report.masking import mask_value
 from pyplay.scheduler.render import flattened
 
@@ -33,7 +37,7 @@ if TYPE_CHECKING:
 _LOOP_CONTROL = ("break_when", "extended", "extended_allitems", "index_var", "label", "loop_var", "pause")
 
 
-class _View(ModelView):
+class _View(Watched, ModelView):
     """The base of all views. Keywords have their unrendered values, with secrets masked."""
 
     def __init__(self, source: Any, run: RunAccess) -> None:
@@ -44,13 +48,60 @@ class _View(ModelView):
     def _shown(self, value: Any) -> Any:
         return copy_as_plain(mask_value(value, self._run.mask))
 
+    def copy(self, **changes: Any) -> Any:
+        """Return another view of the same object. Changes to it are the plugin's own business."""
+        return super().copy(**changes, _edits=None)
 
-class Role(_View, role_api.Role):
+
+class _Part(_View):
+    """A role or a block of `play`."""
+
+    def __init__(self, source: model.Role | model.Block, play: Play, run: RunAccess) -> None:
+        super().__init__(source, run)
+        self._play, self._edits = play, run.edits
+
+    def taggings(self, tags: tuple[str, ...]) -> list[Tagging]:
+        """Give `tags` to all tasks inside."""
+        source = self.source
+        source.keywords = {**source.keywords, "tags": (*source.keywords.get("tags", ()), *tags)}
+        return [Tagging(tags, _ids(compile_role(source) if isinstance(source, model.Role) else [source]))]
+
+
+def _ids(blocks: Iterable[model.Block]) -> tuple[int, ...]:
+    return tuple(task.id for task in tasks_of(blocks))
+
+
+class Block(_Part, block_api.Block):
+    """A block, or the tasks between two blocks."""
+
+    __repr__ = object.__repr__
+
+    def _keyword(self, name: str) -> Any:
+        if name in ("block", "rescue", "always"):
+            return self._play.views_of(getattr(self.source, "tasks" if name == "block" else name))
+        if name == "tags":
+            return list(dict.fromkeys((*super()._keyword(name), *self.inherited_tags())))
+        return super()._keyword(name)
+
+    @property
+    def _role(self) -> Role | None:
+        return self.source.role and Role(self.source.role, self._play, self._run)
+
+    def inherited_tags(self) -> list[str]:
+        """Return the tags of the play and the roles around the block."""
+        return self._play.tags_within(self.source.role)
+
+    def has_tasks(self) -> bool:
+        """Whether the block is not empty."""
+        return bool(self.source.tasks or self.source.guarded)
+
+
+class Role(_Part, role_api.Role):
     """One use of a role."""
 
     def __init__(self, role: model.Role, play: Play, run: RunAccess) -> None:
-        super().__init__(role, run)
-        self._play, self._uuid = play, str(uuid.uuid5(uuid.UUID(play._uuid), str(role.id)))  # noqa: SLF001
+        super().__init__(role, play, run)
+        self._uuid = str(uuid.uuid5(uuid.UUID(play._uuid), str(role.id)))  # noqa: SLF001
 
     def get_direct_dependencies(self) -> list[Any]:
         """Return the dependencies listed in the role's `meta/main.yml`."""
@@ -58,7 +109,19 @@ class Role(_View, role_api.Role):
 
     def get_task_blocks(self) -> list[Block]:
         """Return the role's tasks."""
-        return self._play.views_of(self.source.tasks)
+        return list(self._task_blocks)
+
+    @cached_property
+    def _task_blocks(self) -> list[Block]:
+        return self._play.blocks_of(block for block in self.source.tasks if not block.ends_role)
+
+    def get_handler_blocks(self, *_: Any, **__: Any) -> list[Block]:
+        """Return the handlers of the role and of its dependencies."""
+        return self._play.blocks_of(role_handlers(self.source))
+
+    def compile(self, *_: Any, **__: Any) -> list[Block]:
+        """Return the tasks of the role's dependencies, and then its own."""
+        return self._play.blocks_of(compile_role(self.source))
 
 
 class Task(_View, task_api.Task):
@@ -76,6 +139,15 @@ class Task(_View, task_api.Task):
         self.poll = run.settings.poll_interval if task.poll is None else self._shown(task.poll)
         if task.origin == play.source.origin:  # an implicit task, such as fact gathering
             self.action = task.action.rpartition(".")[2]
+        self._edits = run.edits
+
+    def taggings(self, tags: tuple[str, ...]) -> list[Tagging]:
+        """Give `tags` to the task."""
+        return [Tagging(tags, (self.source.id,), is_inherited=False)]
+
+    def inherited_tags(self) -> list[str]:
+        """Return the tags of the play and the roles around the task."""
+        return self.play.tags_within(self.source.role)
 
     def __repr__(self) -> str:
         meta = f" ({self.args.get('_raw_params')})" if self.get_name() == "meta" else ""
@@ -149,6 +221,16 @@ class Play(_View, play_api.Play):
         self.strategy = str(play.strategy or run.settings.strategy)
         self.connection = play.keywords.get("connection") or run.options.connection or "ssh"
         self.only_tags, self.skip_tags = set(run.options.tags), set(run.options.skip_tags)
+        self._edits = run.edits
+
+    def taggings(self, tags: tuple[str, ...]) -> list[Tagging]:
+        """Give `tags` to the play and all its tasks."""
+        return [Tagging(tags, _ids(compile_play(self.source)), play=self.source.id)]
+
+    def tags_within(self, role: model.Role | None) -> list[str]:
+        """Return the tags of the play, of `role` and of its parents."""
+        roles = (role, *role.parents) if role else ()
+        return self._shown([*self.source.tags, *(tag for each in roles for tag in each.keywords.get("tags", ()))])
 
     def begin(self, event: PlayStart) -> None:
         """Update the name, hosts, strategy and check mode with their rendered values when the play starts."""
@@ -171,33 +253,35 @@ class Play(_View, play_api.Play):
 
     def get_handlers(self) -> list[Block]:
         """Return the play's own handlers."""
-        return self.handlers
+        return list(self.handlers)
 
     def compile(self) -> list[Block]:
         """Return all blocks in the order in which they run."""
-        return self.views_of(compile_play(self.source))
+        return self.blocks_of(compile_play(self.source))
 
     def get_roles(self) -> list[Role]:
         """Return the roles."""
-        return self.roles
+        return list(self.roles)
 
     def _keyword(self, name: str) -> Any:
         if name in ("pre_tasks", "tasks", "post_tasks", "handlers"):
-            return self.views_of(getattr(self.source, name))
+            return self.blocks_of(getattr(self.source, name))
         if name == "roles":
             return [Role(role, self, self._run) for role in self.source.roles]
         return super()._keyword(name)
 
     def views_of(self, items: Iterable[model.Task | model.Block]) -> list[Any]:
         """Return the views of blocks and tasks."""
-        return [
-            self.view_of(item)
-            if isinstance(item, model.Task)
-            else Block(
-                block=self.views_of(item.tasks), rescue=self.views_of(item.rescue), always=self.views_of(item.always)
-            )
-            for item in items
-        ]
+        return [self.view_of(item) if isinstance(item, model.Task) else Block(item, self, self._run) for item in items]
+
+    def blocks_of(self, sections: Iterable[model.Block]) -> list[Block]:
+        """Return the blocks in lists of tasks. As in ansible-core, the tasks between two blocks form one."""
+        blocks: list[Any] = []
+        for section in sections:
+            for is_task, group in groupby(section.tasks, lambda item: isinstance(item, model.Task)):
+                items = list(group)
+                blocks += [model.Block(tasks=items, role=section.role)] if is_task else items
+        return self.views_of(blocks)
 
 
 class Playbook(_View):
@@ -207,6 +291,7 @@ class Playbook(_View):
         super().__init__(None, run)
         self.name = self._file_name = name or "__adhoc_playbook__"
         self._basedir, self._entries = str(Path(name).parent.absolute()), plays
+        self._edits = run.edits
 
     __repr__ = object.__repr__
 

@@ -12,7 +12,7 @@ from contextlib import contextmanager, nullcontext, suppress
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError, PluginExit
 from pyplay.base.diagnostics.model import Severity
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.isolation.forking import exit_status
@@ -55,7 +55,9 @@ def contain_errors(file: PluginFile, step: str, seconds: float) -> Generator[Non
     except BaseException as error:
         if os.getpid() != pid:
             os._exit(exit_status(error))
-        if isinstance(error, AuthorError) and not isinstance(error, AnsibleError):  # it already has a location
+        if isinstance(error, AuthorError | PluginExit) and not isinstance(
+            error, AnsibleError
+        ):  # it already has a location
             raise
         message = f"the {file.kind} plugin '{file.name}' failed in {step}: {describe_exception(error)}"
         raise PluginError.of("plugin-failed", message, file.origin_of(error)) from None

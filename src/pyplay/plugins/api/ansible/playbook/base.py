@@ -10,7 +10,7 @@ from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 
 DEFAULTS = {
     **dict.fromkeys(("any_errors_fatal", "become", "delegate_facts", "ignore_errors", "ignore_unreachable"), False),
-    "run_once": False, "throttle": 0, "timeout": 0,
+    "run_once": False, "throttle": 0, "timeout": 0, "tags": (), "when": (), "vars": {},
 }  # fmt: skip
 """The values that plugins see for keywords that are not set."""
 
@@ -39,7 +39,8 @@ class ModelView:
         return self.get_name()
 
     def _keyword(self, name: str) -> Any:
-        value = getattr(self.source, name)
+        is_in_table = (name in INHERITED or name == "vars") and not hasattr(self.source, name)
+        value = self.source.keywords.get(name) if is_in_table else getattr(self.source, name)
         return DEFAULTS.get(name) if value is None else value
 
     def _shown(self, value: Any) -> Any:

@@ -5,18 +5,13 @@ from __future__ import annotations
 from typing import Any
 
 from pyplay.language.playbook.keywords import INHERITED
-from pyplay.plugins.api.ansible.playbook.base import DEFAULTS, ModelView
+from pyplay.plugins.api.ansible.playbook.base import ModelView
 
 
 class Play(ModelView):
     """A play."""
 
     FIELDS = (*INHERITED, "name", "hosts", "gather_facts", "serial", "strategy", "vars", "vars_files")
-
-    def _keyword(self, name: str) -> Any:
-        if name in INHERITED and not hasattr(self.source, name):
-            return self.source.keywords.get(name, DEFAULTS.get(name))
-        return super()._keyword(name)
 
     def get_vars_files(self) -> list[Any]:
         """Return the play's `vars_files`, not rendered."""

@@ -5,19 +5,21 @@ from __future__ import annotations
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.refusals import unsupported_reason
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.plugins.api.ansible.errors import AnsibleError, AnsiblePluginRemovedError
+from pyplay.plugins.api.ansible.errors import AnsiblePluginRemovedError
 from pyplay.plugins.api.ansible.plugins.action import MODULE_ACTIONS, builtin_action
 from pyplay.plugins.api.ansible.plugins.lookup import LookupObject
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from pyplay.plugins.api.run import PluginFinder, PluginRun
+    from pyplay.language.templating.lookups.base import LookupCall
+    from pyplay.plugins.api.run import PluginRun
 
 
 FUNCTIONS = ("filter", "test")
@@ -30,9 +32,9 @@ class PluginContext(SimpleNamespace):
 class PluginLoader:
     """The loader of one kind of plugins."""
 
-    def __init__(self, kind: str, finder: PluginFinder) -> None:
+    def __init__(self, kind: str, run: PluginRun) -> None:
         self.type = kind
-        self._finder = finder
+        self._run, self._finder = run, run.finder
 
     def find_plugin_with_context(self, name: str, *_: Any, collection_list: Any = None, **__: Any) -> PluginContext:
         """Search for the plugin `name`, and return a `PluginContext`. Raises AnsiblePluginRemovedError."""
@@ -78,7 +80,7 @@ class PluginLoader:
     def get(self, name: str, *args: Any, class_only: bool = False, **kwargs: Any) -> Any:
         """Return a plugin object, or None if there is no such plugin.
 
-        To get a lookup, the calling plugin must pass its own loader or templar among the arguments.
+        A lookup sees the task's variables only if the calling plugin passes its own loader or templar.
         """
         if self.type == "action":
             return self._action(name, args, kwargs, class_only=class_only)
@@ -97,9 +99,17 @@ class PluginLoader:
         call = next(
             (candidate for argument in (*args, *kwargs.values()) if (candidate := _call_of(argument)) is not None), None
         )
-        if call is None:
-            raise AnsibleError(f"the lookup {name} needs the loader of the plugin that calls it")
-        return LookupObject(function, call)
+        return LookupObject(function, call or self._call_without_task())
+
+    def _call_without_task(self) -> LookupCall:
+        from pyplay.language.templating.lookup_call import lookup_call  # noqa: PLC0415  # rarely needed
+        from pyplay.language.templating.scope import MapScope  # noqa: PLC0415
+        from pyplay.language.templating.templar import Templar  # noqa: PLC0415
+        from pyplay.plugins.api.standard import standard_environment  # noqa: PLC0415
+
+        run = self._run
+        call = lookup_call(Templar(standard_environment(run.settings, secrets=run.secrets), MapScope({})))
+        return replace(call, on_warning=lambda warning: run.display_class().warning(warning.message))
 
     def _action(self, name: str, args: Any, kwargs: dict[str, Any], *, class_only: bool) -> Any:
         classes, collections = getattr(self._finder, "classes", None), kwargs.pop("collection_list", None) or ()
@@ -146,4 +156,4 @@ def init_plugin_loader(*_: object) -> None:
 
 def members_for(run: PluginRun) -> Mapping[str, object]:
     """Return the loader of each kind of plugin."""
-    return {f"{kind}_loader": PluginLoader(kind, run.finder) for kind in LOADERS}
+    return {f"{kind}_loader": PluginLoader(kind, run) for kind in LOADERS}
