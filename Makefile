@@ -12,6 +12,8 @@ PYTEST = $(BIN)/python -m pytest
 ORACLE_PYTHON ?= $(PYTHON)
 ORACLE = .venvs/oracle
 ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
+OLD_ORACLE = .venvs/old-oracle
+OLD_ORACLE_BIN = $(or $(PYPLAY_OLD_ORACLE),$(CURDIR)/$(OLD_ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
 PURE_TESTS = $(addprefix tests/,base scheduler language/inventory language/playbook language/variables planning/model planning/file planning/render planning/snapshot test_layers.py)
 TIER = and not slow
@@ -57,8 +59,8 @@ test: $(VENV)/.installed-dev
 test-long: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(PLAIN)' $(PARALLEL)
 
-test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -q -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL) $(call marked,parity)
+test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed) $(if $(PYPLAY_OLD_ORACLE),,$(OLD_ORACLE)/.installed)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL) $(call marked,parity)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
 test-modules: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
@@ -173,6 +175,12 @@ $(ORACLE)/.installed:
 	$(ORACLE_PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 13) and "ansible-core needs Python 3.13 or newer: make ORACLE_PYTHON=/path/to/python3.13")'
 	$(ORACLE_PYTHON) -m venv $(ORACLE)
 	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.22.0' 'cryptography<51' paramiko ncclient jxmlease xmltodict redis python-memcached
+	touch $@
+
+# The other side of the tests of `compat = 2.16`. It supports Python up to 3.12.
+$(OLD_ORACLE)/.installed:
+	$(PYTHON) -m venv $(OLD_ORACLE)
+	$(OLD_ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.16.20' 'cryptography<51'
 	touch $@
 
 $(VENV)/.collections: $(VENV)/.created

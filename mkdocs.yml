@@ -58,6 +58,7 @@ nav:
       - reference/stored-files.md
       - reference/python-api.md
       - reference/differences.md
+      - reference/old-projects.md
       - reference/modules.md
       - reference/variables-and-templates.md
       - reference/facts.md

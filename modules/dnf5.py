@@ -67,6 +67,7 @@ OPTIONS = {
         "validate_certs": {"type": "bool", "default": True, "doc": "Check certificates, for packages given as URLs."},
     },
     "mutually_exclusive": [["name", "list"], ["autoremove", "list"], ["best", "nobest"]],
+    "old": {"options": {"install_repoquery": {"type": "bool", "doc": "No effect, as with dnf in every release."}}},
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "package", "identity": ["name"], "survey": "rpm.Packages"},

@@ -70,6 +70,7 @@ OPTIONS = {
     "mutually_exclusive": [["separate_git_dir", "bare"], ["accept_hostkey", "accept_newhostkey"]],
     "required_by": {"archive_prefix": ["archive"]},
     "required_if": [["clone", True, ["dest"]]],
+    "old": {"options": {"gpg_allowlist": {"aliases": ["gpg_whitelist"]}}},
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "checkout", "identity": ["dest"], "survey": "checkout.Git"},

@@ -101,6 +101,7 @@ OPTIONS = {
         ["state", "present", ["baseurl", "mirrorlist", "metalink"], True],
         ["state", "present", ["description"]],
     ],
+    "old": {"options": {"keepcache": {"type": "str", "choices": ["0", "1"], "doc": "Keep downloaded packages."}}},
     "check_mode": "full",
     "diff": True,
     "resource": {

@@ -2,11 +2,18 @@
 
 from __future__ import annotations
 
+import json
+import re
 from typing import TYPE_CHECKING
 
 import pytest
 
+from pyplay.base.config.settings import load_settings
+from pyplay.language.templating.omit import OMIT_TEXT
+
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from command_line import CommandLine
 
 OLD = {
@@ -130,3 +137,202 @@ def test_append_needs_no_groups(pyplay: CommandLine, append: str) -> None:
 def test_an_unknown_version_is_an_error(pyplay: CommandLine) -> None:
     done = pyplay.play("- debug:", PYPLAY_COMPAT="2.9")
     assert "PYPLAY_COMPAT must be one of 2.16, 2.18" in done.err
+
+
+def _messages(output: str) -> list[str]:
+    return re.findall(r'"msg": (.*?),?$', output, re.MULTILINE)
+
+
+VALUES = """
+    - vars: {n: 5, d: {port: 80, none: null}}
+      debug: {msg: "{{ [item] | to_json }}"}
+      loop: ["{{ n }}", "{{ d.port }}", "{{ d.none }}", "[{{ n }}]", "{{ [n] | to_json }}", "{{ ansible_version.minor }}"]
+"""
+
+
+@pytest.mark.parametrize(
+    ("settings", "values"),
+    [
+        ({"PYPLAY_COMPAT": "2.18"}, [5, 80, None, "[5]", "[5]", 22]),
+        ({"PYPLAY_COMPAT": "2.16"}, [5, "80", "", [5], "[5]", "16"]),
+        ({"PYPLAY_COMPAT": "2.16", "PYPLAY_COMPATIBLE_VERSION": "2.17.1"}, [5, "80", "", [5], "[5]", "17"]),
+        ({"PYPLAY_COMPAT": "2.16", "ANSIBLE_JINJA2_NATIVE": "1"}, [5, 80, None, [5], "[5]", 16]),
+    ],
+)
+def test_only_the_older_setting_changes_values(pyplay: CommandLine, settings: dict[str, str], values: object) -> None:
+    done = pyplay.play(VALUES, **settings)
+    assert [json.loads(json.loads(text))[0] for text in _messages(done.out)] == values
+    assert "deprecat" not in done.err
+
+
+def test_what_only_later_releases_ran_still_runs(pyplay: CommandLine) -> None:
+    tasks = """
+        - set_fact: {n: "{{ 1 + 1 }}", half: "{{ 1 / 2 }}"}
+        - vars: {partly: {good: 1, bad: "{{ missing }}"}}
+          assert: {that: [n == '2', n > 1, n + 1 == 3, n - half == 1.5, n is even, half | round(1) == 0.5, partly.good == 1]}
+    """
+    done = pyplay.play(tasks, PYPLAY_COMPAT="2.16")
+    assert done.code == 0, done.out
+
+
+@pytest.mark.parametrize(
+    "task",
+    [
+        '{debug: {msg: "{{ parsed[0] }}"}, vars: {parsed: "{{ said.stdout }}"}}',
+        '{debug: {msg: "{{ stored[0] }}"}}',
+        '{debug: {msg: "{{ item }}"}, loop: "{{ said.stdout }}"}',
+        "{debug: {msg: \"{{ lookup('vars', 'stored') | first }}\"}}",
+        """{debug: {msg: "{{ stored[0] }}"}, when: "'{{ stored[0] }}' != '42'"}""",
+    ],
+)
+def test_a_host_cannot_have_its_text_rendered(pyplay: CommandLine, task: str) -> None:
+    tasks = f"""
+        - {{command: {{argv: [echo, !unsafe '["{{{{ 6 * 7 }}}}"]']}}, register: said}}
+        - set_fact: {{stored: "{{{{ said.stdout }}}}"}}
+        - {task}
+    """
+    done = pyplay.play(tasks, PYPLAY_COMPAT="2.16")
+    assert _messages(done.out) == ['"{{ 6 * 7 }}"'], done.out
+
+
+@pytest.mark.parametrize("condition", ["{{ said.stdout }}", "not {{ stored }}", "{% if 1 %}{{ stored }}{% endif %}"])
+def test_a_host_cannot_have_its_text_evaluated(pyplay: CommandLine, condition: str) -> None:
+    tasks = f"""
+        - {{command: echo 1 == 1, register: said}}
+        - set_fact: {{stored: "{{{{ said.stdout }}}}"}}
+        - {{debug: {{msg: reached}}, when: "{condition}"}}
+    """
+    done = pyplay.play(tasks, PYPLAY_COMPAT="2.16")
+    assert done.code == 2
+    assert "data is never evaluated" in done.out
+
+
+def test_a_host_cannot_omit_an_argument(pyplay: CommandLine) -> None:
+    tasks = f"""
+        - {{command: echo {OMIT_TEXT}, register: said}}
+        - {{debug: {{msg: "{{{{ item.text }}}}"}}, loop: [text: "{{{{ said.stdout | string }}}}", text: "{{{{ omit }}}}"]}}
+    """
+    done = pyplay.play(tasks, PYPLAY_COMPAT="2.16")
+    assert _messages(done.out) == [f'"{OMIT_TEXT}"', '"Hello world!"']
+
+
+def test_the_parts_of_a_secret_that_is_read_as_a_mapping_stay_masked(pyplay: CommandLine) -> None:
+    tasks = """
+        - debug: {msg: "{{ login.password }}"}
+          vars: {login: "{{ text | register_secret }}", text: '{"password": "swordfish-canary"}'}
+    """
+    done = pyplay.play(tasks, PYPLAY_COMPAT="2.16")
+    assert done.code == 0, done.out
+    assert "canary" not in done.out + done.err
+
+
+@pytest.mark.long
+def test_a_saved_plan_applies_the_old_values(pyplay: CommandLine) -> None:
+    pyplay.write({
+        "ansible.cfg": "[pyplay]\ncompat = 2.16\n",
+        "site.yml": """
+            - hosts: localhost
+              gather_facts: false
+              vars: {d: {b: 1}}
+              tasks:
+                - set_fact: {dumped: "{{ d | to_nice_json }}"}
+                - {command: echo 2, register: said}
+                - copy: {dest: "{{ playbook_dir }}/{{ item.name }}", content: "{{ item.text }}", mode: "{{ item.mode }}"}
+                  loop:
+                    - {name: a, text: "{{ dumped }}", mode: "{{ omit }}"}
+                    - {name: b, text: "is {{ d | dictsort }}", mode: "0600"}
+                - copy: {dest: "{{ playbook_dir }}/c", content: "{{ said.rc + 1 }}"}
+                  when: "{{ said.rc }} < 1"
+            """,
+    })  # fmt: skip
+    planned = pyplay("plan", "site.yml", "--out", "saved")
+    assert planned.code == 0, planned.out + planned.err
+    done = pyplay("apply", "saved")
+    assert done.code == 0, done.out + done.err
+    assert [(pyplay.root / name).read_text() for name in "abc"] == ['{\n    "b": 1\n}', "is [('b', 1)]", "1"]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        pytest.param({"tasks": "{debug: null, when: \"'text'\"}"}, id="a condition that is no boolean"),
+        pytest.param({"tasks": "{debug: null, when: ''}"}, id="an empty condition"),
+        pytest.param({"tasks": "{debug: null, when: 1}"}, id="a number as a condition"),
+        pytest.param({"tasks": "{debug: null, when: '{{ 1 }} == 1'}"}, id="a template in a condition"),
+        pytest.param({"tasks": "debug: {msg: \"{{ 'a' | vault('p', vaultid='b') }}\"}"}, id="vaultid"),
+        pytest.param({"name": "{{ missing }}"}, id="an undefined variable in a play's name"),
+        pytest.param(
+            {"tasks": "debug: {msg: \"{{ lookup('template', 't.j2') }}\"}", "t.j2": "#jinja2: nothing: 1\ntext"},
+            id="an unknown option in a template's first line",
+        ),
+        pytest.param({"tasks": "{git: {repo: r, dest: d, gpg_whitelist: [a]}, when: missing is defined}"}, id="git"),
+        pytest.param({"tasks": "{yum: {name: a, install_repoquery: true}, when: missing is defined}"}, id="yum"),
+        pytest.param({"tasks": "{dnf5: {name: a, install_repoquery: true}, when: missing is defined}"}, id="dnf5"),
+    ],
+)
+def test_each_refusal_names_the_setting_that_lifts_it(pyplay: CommandLine, files: dict[str, str]) -> None:
+    play = f"- {{hosts: localhost, gather_facts: false, name: '{files.get('name', 'old')}', tasks: [{files.get('tasks', '')}]}}"
+    pyplay.write({"site.yml": play, "t.j2": files.get("t.j2", "")})
+    refused = pyplay("site.yml")
+    assert NOTE in refused.out + refused.err
+    for release in ("2.16", "2.18"):
+        done = pyplay("site.yml", PYPLAY_COMPAT=release)
+        assert done.code == 0, done.out + done.err
+        assert NOTE not in done.out + done.err
+
+
+def test_keepcache_reaches_the_file(pyplay: CommandLine) -> None:
+    task = "- yum_repository: {name: a, description: A, baseurl: 'file:///a', keepcache: '1', reposdir: '{{ playbook_dir }}'}"
+    assert NOTE in pyplay.play(task).err
+    assert pyplay.play(task, PYPLAY_COMPAT="2.18").code == 0
+    assert "keepcache = 1\n" in (pyplay.root / "a.repo").read_text()
+
+
+def test_settings_have_their_old_names_and_defaults(tmp_path: Path) -> None:
+    (tmp_path / "ansible.cfg").write_text("[defaults]\ncollections_paths = here\n")
+    environ = {"HOME": str(tmp_path), "ANSIBLE_GATHER_TIMEOUT": "7"}
+    new, old = (load_settings(environ | more, str(tmp_path)) for more in ({}, {"PYPLAY_COMPAT": "2.16"}))
+    assert (old.collections_path, old.gather_timeout, old.warnings) == ((str(tmp_path / "here"),), 7, ())
+    assert set(old.inventory_ignore_extensions) - set(new.inventory_ignore_extensions) == {".ini"}
+    assert new.gather_timeout is None
+    assert [NOTE in warning.notes[0] for warning in new.warnings] == [True, True]
+
+
+def test_plugins_and_modules_import_removed_names(pyplay: CommandLine) -> None:
+    pyplay.write({
+        "filter_plugins/old.py": """
+            from ansible.compat import selectors
+            from ansible.template import JINJA2_OVERRIDE, AnsibleEnvironment, recursive_check_defined
+            from ansible.utils.encrypt import passlib_or_crypt
+            from ansible.utils.native_jinja import NativeJinjaText
+            from ansible.utils.py3compat import environ
+
+            def old(value):
+                recursive_check_defined(value)
+                hashed = passlib_or_crypt("a", "sha512_crypt", salt="saltsalt", rounds=1000)
+                return NativeJinjaText([selectors.EVENT_READ, JINJA2_OVERRIDE, environ["PYPLAY_COMPAT"], hashed[:14]])
+
+            class FilterModule:
+                def filters(self):
+                    return {"old": old}
+            """,
+        "library/old.py": """
+            from ansible.module_utils.basic import *
+            from ansible.module_utils.urls import CertificateError, RequestWithMethod
+
+            try:
+                literal_eval("[")
+            except SyntaxError:
+                name = type(get_exception()).__name__
+            method = RequestWithMethod("http://localhost/", "put").get_method()
+            AnsibleModule({}).exit_json(text=shlex_quote("%s %s %d" % (name, method, datetime.MINYEAR)))
+            """,
+    })  # fmt: skip
+    done = pyplay.play(
+        '- {old: null, register: r}\n- debug: {msg: "{{ r.text }}"}\n- debug: {msg: "{{ 1 | old }}"}',
+        PYPLAY_COMPAT="2.16",
+    )
+    assert [*map(json.loads, _messages(done.out))] == [
+        "'SyntaxError PUT 1'",
+        "[1, '#jinja2:', '2.16', '$6$rounds=1000']",
+    ], done.out + done.err

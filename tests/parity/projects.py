@@ -18,6 +18,10 @@ if TYPE_CHECKING:
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
 needs_oracle = pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
+OLD_ORACLE = os.environ.get("PYPLAY_OLD_ORACLE")
+needs_old_oracle = pytest.mark.skipif(
+    not OLD_ORACLE, reason="PYPLAY_OLD_ORACLE names no directory of ansible-core 2.16"
+)
 LOCAL = "a ansible_connection=local\n"
 
 

@@ -8,13 +8,15 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.base.source.text import Trusted, origin_of
 from pyplay.base.source.vault import Secret
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import is_template
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, truth
 
 if TYPE_CHECKING:
@@ -179,7 +181,14 @@ class Renderer:
     def play_name(self) -> str:
         """Return the play's rendered name, or its hosts if it is unnamed. Raises TemplateError."""
         raw = self._play.name if self._play.name is not None else self._play.hosts
-        return comma_joined(self.keyword(raw, "name")).strip()
+        try:
+            return comma_joined(self.keyword(raw, "name")).strip()
+        except UndefinedError as error:
+            if self._play.name is None:
+                raise
+            if not self._variables.templar(None, self._play, None).environment.accepts_legacy_syntax:
+                raise UndefinedError(replace(each, notes=(COMPAT_NOTE,)) for each in error.diagnostics) from error
+            return str(raw).strip()  # as up to ansible-core 2.18
 
     def known_hosts(self, inventory: Inventory, limit: str | None) -> Sequence[str]:
         """Return the play's hosts before the run starts, or nothing if only the run can tell them."""

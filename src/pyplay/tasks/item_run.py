@@ -367,6 +367,7 @@ class ItemRun:
         evaluate = context.evaluator.run
         check_mode, diff, background = await evaluate(self._action_options, templar)
         keeps_invocation = await evaluate(_keeps_invocation, templar, context.settings)  # fail before the action runs
+        keeps_invocation |= context.settings.gives_old_values and self.task.loop is not None  # each item had it in 2.16
         self.outcome.diff, self.outcome.check_mode = diff, check_mode
         self._check_background(background)
         self.unexpected_facts = set[str]()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 import operator
 from dataclasses import field
 from functools import partial
@@ -21,7 +20,6 @@ from pyplay.language.playbook.model import LoopControl
 from pyplay.language.templating import field_reads
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.effects import effects_by_name
-from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.lazy import LazyMap
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import MISSING
@@ -37,8 +35,6 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
 
-_MAX_LITERAL_LENGTH = 200_000  # Python's parser takes up to 500 bytes per character, and other hosts wait for it
-_JSON_CONSTANTS = {"true": True, "false": False, "null": None}
 _STRING_AS_LIST_WARNING = (
     "{}: the template returns a string that looks like a list, and is treated as that list. Write a single "
     "expression that returns a list, without text around it"
@@ -223,26 +219,15 @@ def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     raise PlaybookError.of("loop-not-list", message, origin_of(task.loop) or task.origin, help=hint)
 
 
-class _JsonConstants(ast.NodeTransformer):
-    """Accepts JSON's constants in addition to Python's."""
-
-    def visit_Name(self, node: ast.Name) -> ast.expr:  # the name is fixed by ast.NodeTransformer
-        return ast.Constant(_JSON_CONSTANTS[node.id]) if node.id in _JSON_CONSTANTS else node
-
-
 def _parse_literal(text: str) -> list[Any] | dict[Any, Any] | None:
     """Parse `text` as a Python or JSON list or mapping; return None if it is neither, or is too long."""
     text = text.strip()
-    if text[:1] not in ("[", "{") or len(text) > _MAX_LITERAL_LENGTH:
+    if text[:1] not in ("[", "{"):
         return None
 
-    from pyplay.language.templating.filters.bounds import check_bounds  # noqa: PLC0415  # rarely needed
+    from pyplay.language.templating.literals import parse_literal  # noqa: PLC0415  # rarely needed
 
-    try:
-        value = ast.literal_eval(_JsonConstants().visit(ast.parse(text, mode="eval")))
-        check_bounds(value)  # the text may come from a host
-    except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError, FilterError):
-        return None
+    value = parse_literal(text)
     return value if isinstance(value, (list, dict)) else None  # pyright: ignore[reportUnknownVariableType]  # any
 
 

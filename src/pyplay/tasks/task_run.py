@@ -310,6 +310,8 @@ class TaskRun:
     async def finish(self, result: Result) -> TaskResult:
         """Return the `TaskResult` for `result` and the outcomes so far."""
         task = self.task
+        if self.context.settings.gives_old_values:
+            outcome.use_old_keys(result, looped=has_loop(task))
         failed, unreachable = bool(result.get("failed")), bool(result.get("unreachable"))
         merged = self.outcomes[0] if len(self.outcomes) == 1 else merge_outcomes(self.outcomes)
         private = merged.private or self.is_private_without_items()

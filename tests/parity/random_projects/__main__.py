@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 
 from random_projects.generate import project
+from random_projects.old_release import old_project
 from random_projects.runs import Pair
 from random_projects.shrink import shrink
 
@@ -36,14 +37,16 @@ def main() -> int:
     parser.add_argument(
         "--shrink", type=float, default=0, help="seconds to spend on making each differing project small"
     )
-    parser.add_argument("--oracle", default=os.environ.get("PYPLAY_ORACLE"), help="the directory with ansible-playbook")
+    parser.add_argument("--oracle", help="the directory with ansible-playbook")
     parser.add_argument("--show", action="store_true", help="print the files of each differing project")
     parser.add_argument(
         "--cache", type=Path, help="a directory that keeps ansible-core's outputs; one for each version"
     )
+    parser.add_argument("--old", action="store_true", help="compare compat = 2.16 with PYPLAY_OLD_ORACLE")
     options = parser.parse_args()
+    oracle = options.oracle or os.environ.get("PYPLAY_OLD_ORACLE" if options.old else "PYPLAY_ORACLE", "")
     directory = Path(tempfile.mkdtemp(prefix="random-projects-"))
-    pair = Pair(directory, options.oracle, options.cache)
+    pair = Pair(directory, oracle, options.cache, old=options.old)
     end = time.monotonic() + options.seconds
     compared = agreed = 0
     rows = Counter[str]()
@@ -51,7 +54,7 @@ def main() -> int:
         for seed in range(options.first, options.first + options.count):
             if time.monotonic() > end:
                 break
-            made = project(seed)
+            made = old_project(seed) if options.old else project(seed)
             difference = pair.difference(made)
             compared += 1
             agreed += difference is None

@@ -359,21 +359,21 @@ def _aligned(project: Project, core: Told, ours: Told, applies: Callable[[Partin
     return replace(core, lines=lines)
 
 
-def _partings(project: Project, core: Told, ours: Told) -> list[Parting]:
+def partings(project: Project, core: Told, ours: Told) -> list[Parting]:
     """Return the first difference of each host that is among the earliest; without lock-step, of every host."""
-    partings: list[tuple[int, Parting]] = []
+    found: list[tuple[int, Parting]] = []
     for host in sorted({*core.hosts, *ours.hosts}):
         for left, right in zip_longest(core.of_host(host), ours.of_host(host), fillvalue=NOTHING):
             if left != right:
                 pairs = [(left, right)] if left.banner == right.banner else []
                 if not pairs or left.position != right.position:
                     pairs += [(left, NOTHING), (NOTHING, right)]
-                partings += [
+                found += [
                     (min(a.position, b.position), Parting(project, core, ours, a, b)) for a, b in pairs if a is not b
                 ]
                 break
-    earliest = min((position for position, _ in partings), default=0)
-    return [parting for position, parting in partings if position == earliest or not project.ordered]
+    earliest = min((position for position, _ in found), default=0)
+    return [parting for position, parting in found if position == earliest or not project.ordered]
 
 
 def documented(project: Project, core: Told, ours: Told) -> str | None:
@@ -388,5 +388,5 @@ def documented(project: Project, core: Told, ours: Told) -> str | None:
         core = _aligned(project, core, ours, applies)
         if first_difference(core, ours, ordered=project.ordered) is None:
             return row
-    partings = _partings(project, core, ours)
-    return next((row for row, applies in COURSE.items() if any(map(applies, partings))), None)
+    earliest = partings(project, core, ours)
+    return next((row for row, applies in COURSE.items() if any(map(applies, earliest))), None)

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from random_projects.compare import Difference, first_difference, read
 from random_projects.documented import documented
+from random_projects.old_release import comparable, documented_for_old
 
 if TYPE_CHECKING:
     from random_projects.generate import Project
@@ -88,12 +89,16 @@ class Server:
 
 
 class Pair:
-    """Both implementations; `oracle` is the directory with ansible-playbook, and `cache` keeps its outputs between runs."""
+    """Both implementations; `oracle` is the directory with ansible-playbook, and `cache` keeps its outputs between runs.
 
-    def __init__(self, directory: Path, oracle: str, cache: Path | None = None) -> None:
+    If `old` is true, the oracle is ansible-core 2.16, and pyplay runs with `compat = 2.16`.
+    """
+
+    def __init__(self, directory: Path, oracle: str, cache: Path | None = None, *, old: bool = False) -> None:
         shebang = (Path(oracle) / "ansible-playbook").read_text(encoding="utf-8").partition("\n")[0]
         self.core = Server(shebang.removeprefix("#!").strip(), "core", directory, CHEAPER_CORE)
-        self.pyplay = Server(sys.executable, "pyplay", directory, {})
+        self.pyplay = Server(sys.executable, "pyplay", directory, {"PYPLAY_COMPAT": "2.16"} if old else {})
+        self._old = old
         self._cache = cache or directory / "cache"
         self._cache.mkdir(parents=True, exist_ok=True)
 
@@ -104,7 +109,10 @@ class Pair:
 
     def expected(self, project: Project) -> Output:
         """Return what ansible-core prints for `project`, from the cache if it is there."""
-        path = self._cache / hashlib.sha256(json.dumps([project.files, project.arguments]).encode()).hexdigest()
+        path = (
+            self._cache
+            / hashlib.sha256(json.dumps([project.files, project.arguments], default=str).encode()).hexdigest()
+        )
         if not path.exists():
             partial = path.with_suffix(f".{os.getpid()}")
             partial.write_text(json.dumps(self.core.run(project)), encoding="utf-8")
@@ -114,5 +122,8 @@ class Pair:
     def difference(self, project: Project) -> Difference | None:
         """Return where pyplay first differs from ansible-core on `project`."""
         core, ours = read(*self.expected(project)), read(*self.pyplay.run(project))
+        if self._old:
+            core, ours = comparable(core), comparable(ours)
         difference = first_difference(core, ours, ordered=project.ordered)
-        return difference and replace(difference, documented=documented(project, core, ours))
+        explain = documented_for_old if self._old else documented
+        return difference and replace(difference, documented=explain(project, core, ours))

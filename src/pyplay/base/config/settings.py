@@ -271,7 +271,10 @@ class Settings:
         choices="error ignore warning",
     )
     jinja2_native: bool = setting(
-        True, "Templates return native types.", ansible="DEFAULT_*", no_effect="templates always return native types"
+        True,
+        "Templates return native types.",
+        ansible="DEFAULT_*",
+        no_effect="templates always return native types, except under compat = 2.16",
     )
     ansible_managed: str = setting(
         "Ansible managed", "Value of the variable ansible_managed.", env="", ansible="DEFAULT_MANAGED_STR"
@@ -725,6 +728,17 @@ class Settings:
     def changed(self, **values: Any) -> Settings:
         """Return a copy with some values replaced."""
         return Settings(**{**self.__dict__, **values})
+
+    @property
+    def gives_old_values(self) -> bool:
+        """Whether templates and results have the values that they had in ansible-core 2.16."""
+        return self.compat == "2.16"
+
+    @property
+    def ansible_version(self) -> str:
+        """The version that playbooks see. Roles choose by it which values they expect from templates."""
+        is_old = self.gives_old_values and "compatible_version" not in self.origins
+        return "2.16.20" if is_old else self.compatible_version
 
     @property
     def reads_vars_files(self) -> bool:

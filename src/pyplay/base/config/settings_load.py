@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.setting import SettingKind
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.diagnostics.deprecated import SETTINGS, deprecated
+from pyplay.base.diagnostics.deprecated import SETTINGS, deprecated, old_form
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean, shell_word
@@ -32,6 +32,13 @@ _MACRO = r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}"
 _VERSION = r"\d{1,4}\.\d{1,4}\.\d{1,4}"
 _DELIMITER = r"[=:]"
 _VARIABLE = r"\$(?:\{(\w+)\}|(\w+))"
+_OLD_NAMES = {
+    "collections_path": ("ANSIBLE_COLLECTIONS_PATHS", "collections_paths"),
+    "fact_path": ("ANSIBLE_FACT_PATH", "fact_path"),
+    "gather_subset": ("ANSIBLE_GATHER_SUBSET", "gather_subset"),
+    "gather_timeout": ("ANSIBLE_GATHER_TIMEOUT", "gather_timeout"),
+}
+"""The environment variable and the key in `[defaults]` that a setting also has under `compat`."""
 
 
 class InvalidValueError(ValueError):
@@ -73,16 +80,20 @@ def read_settings(
     errors: list[Diagnostic] = []
     no_effect: list[str] = []
     parser = _ValueParser(environ, cwd, path)
+    compat = environ.get("PYPLAY_COMPAT", config.get(OWN_SECTION, {}).get("compat"))
     for row in table:
         try:
-            value, source = _read_setting(row, environ, config, parser)
+            value, source = _read_setting(_as_before(row, compat) if compat else row, environ, config, parser)
+            if not source and row.name in _OLD_NAMES:
+                ignored = _configured_values(_as_before(row, ""), environ, config)
+                warnings += (_ignored_old_name(name, row, path) for name, _, _ in ignored)
         except InvalidValueError as error:
             errors.append(_invalid_value_error(row, error, path))
             continue
         loaded.values[row.name] = value
         if source:
             loaded.origins[row.name] = source
-            if row.no_effect and value != row.default:
+            if row.no_effect and value != row.default and (row.name, compat) != ("jinja2_native", "2.16"):
                 no_effect.append(source)
         if row.name == "home":
             parser.home = value
@@ -90,8 +101,25 @@ def read_settings(
         errors += _unknown_key_errors(table, config, path)
     if errors:
         raise OptionsError(errors)
-    warnings += _deprecated_settings(environ, config, path)
+    warnings += _deprecated_settings(environ, config, path, compat)
     return replace(loaded, warnings=tuple(warnings), no_effect=tuple(no_effect))
+
+
+def _as_before(row: Setting, compat: str) -> Setting:
+    """Return `row` with the names that it has lost since ansible-core 2.16, and the default of the release `compat`."""
+    if row.name in _OLD_NAMES:
+        variable, key = _OLD_NAMES[row.name]
+        return replace(row, env=(variable, *row.env), ini=(("defaults", key), *row.ini))
+    if compat == "2.16" and row.name == "inventory_ignore_extensions":
+        return replace(row, default=(*row.default, ".ini"))
+    return replace(row, default=False) if (row.name, compat) == ("jinja2_native", "2.16") else row
+
+
+def _ignored_old_name(source: str, row: Setting, path: str | None) -> Diagnostic:
+    fields = {"name": source, "instead": row.name}
+    return replace(
+        old_form("old-setting", fields, *_locate_source(source, path), accepted=False), severity=Severity.WARNING
+    )
 
 
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:
@@ -157,12 +185,14 @@ def _world_writable_warning(path: str, directory: str) -> Diagnostic:
 
 
 def _deprecated_settings(
-    environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], path: str | None
+    environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], path: str | None, compat: str | None
 ) -> Iterator[Diagnostic]:
     """Yield a warning for each deprecated setting that is set, even if pyplay ignores the setting."""
-    for old in SETTINGS.values():
+    for name, old in SETTINGS.items():
+        if (name, compat) in (("DEFAULT_JINJA2_NATIVE", "2.16"), ("DEFAULT_MANAGED_STR", "2.16")):
+            continue  # the advice would change what the project does
         section = config.get(old.section, {})
-        sources = [name for name in old.env if name in environ]
+        sources = [variable for variable in old.env if variable in environ]
         sources += [f"[{old.section}] {key}" for key in old.keys if key in section]
         for source in sources[:1]:
             place, length = _locate_source(source, path)

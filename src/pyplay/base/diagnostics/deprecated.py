@@ -72,6 +72,9 @@ SPELLINGS: Mapping[str, tuple[str, str]] = {
 
 OLD_FORMS: Mapping[str, tuple[str, str, str]] = {
     "removed-include": ("2.16", "'{name}' has been removed{treatment}", "{instead}"),
+    "old-setting": ("2.19", "{name} is ignored", "write {instead}, as a setting or as a keyword of the play"),
+    "unknown-option": ("2.19", "unknown template option '{name}'", "{instead}"),
+    "vaultid": ("2.20", "the option 'vaultid' of the filters vault and unvault has been removed", "write vault_id"),
     "vars-list": ("2.18", "'vars' takes a mapping of variables, not a list", "remove the '- ' before each name"),
 }
 """For each code: the release of ansible-core that removed the form, the message and the advice. See `old_form`."""

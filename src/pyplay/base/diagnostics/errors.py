@@ -53,9 +53,10 @@ class AuthorError(PyplayError):
         label: str = "",
         help: str = "",  # noqa: A002  # named after `Diagnostic.help`
         length: int = 0,
+        notes: tuple[str, ...] = (),
     ) -> Self:
         """Create the error with a single diagnostic. The arguments are fields of `Diagnostic`."""
-        return cls([Diagnostic(code, message, origin, label=label, help=help, length=length)])
+        return cls([Diagnostic(code, message, origin, label=label, help=help, length=length, notes=notes)])
 
     def with_origin(self, origin: Origin | None) -> Self:
         """Return a copy of this error in which the diagnostics without a location point at `origin`."""

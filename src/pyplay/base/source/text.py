@@ -93,6 +93,12 @@ def _unpickle_computed(text: str, *origin_fields: Any) -> Computed:
     return self
 
 
+class Verbatim(MarkedText):
+    """Data that stays text under `compat = 2.16`, although it spells a list or mapping: the result of `to_json`."""
+
+    __slots__ = ()
+
+
 def may_be_evaluated(value: object) -> TypeGuard[Trusted]:
     """Whether `value` is text that may be evaluated as an expression."""
     return isinstance(value, Trusted) and not isinstance(value, Computed)

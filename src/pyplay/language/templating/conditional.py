@@ -7,6 +7,7 @@ must evaluate to a boolean. Some older forms are also accepted:
 - `when: "{{ a > 1 }}"` works, with a deprecation warning.
 - `when: "{{ check }}"` evaluates the expression that the user stored in the variable `check`.
 - With `compat = 2.18`, `when: "{{ a }} > 1"` is read as `(a) > 1`, with a warning.
+- With `compat = 2.16`, the text of `a` becomes part of the expression, if the user wrote it.
 
 Source: Ansible 2.19, "Broken conditionals"; observed in ansible-core 2.21.
 """
@@ -16,6 +17,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -24,15 +26,26 @@ from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.language.templating import errors
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
+from pyplay.language.templating.values import text_of
 from pyplay.language.templating.vault_values import Undecryptable
 from pyplay.language.templating.views import VIEW, View
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from pyplay.base.diagnostics.model import Origin
     from pyplay.language.templating.rendering import Renderer
 
-_EMBEDDED = re.compile(r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\{\{(.*?)\}\}""")
+_OLD = (COMPAT_NOTE,)
+_STRING = r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*\""""
+_EMBEDDED = re.compile(_STRING + r"|\{\{(.*?)\}\}")
+# Only `compat = 2.16` needs these, so they are not compiled at the start.
+_TEMPLATE = r"(?s)(\{\{.*?\}\}+)"
+_STRING_OR_GAP = _STRING + r"|\0"
+_CONSTANT = r"\s*(?:-?[0-9]{1,30}(?:\.[0-9]{1,30})?|[Tt]rue|[Ff]alse|[Nn]one)?\s*"
 
 
 class ConditionResult(NamedTuple):
@@ -71,11 +84,7 @@ def holds(templar: Renderer, condition: Any) -> bool:
     if not text:
         return _evaluate_empty(templar, condition)
     if not may_be_evaluated(condition):
-        raise TemplateError.of(
-            "untrusted-condition",
-            f"the condition '{_shorten(text)}' is an untrusted template or expression: data is never evaluated",
-            help="write the expression itself, without {{ }} or {% %} around its parts",
-        )
+        raise _untrusted(text, None)
     origin = origin_of(condition)
     try:
         result = _evaluate(templar, condition, text)
@@ -84,9 +93,66 @@ def holds(templar: Renderer, condition: Any) -> bool:
         return _to_boolean(templar, result, condition, origin)
     except UndefinedUse as error:
         raise errors.undefined_error(error.undefined, templar, origin) from error
+    except TemplateError as error:
+        if templar.environment.accepts_legacy_syntax or not has_template(text):
+            raise
+        raise TemplateError(with_compat_note(text, error.diagnostics)) from error
+
+
+def with_compat_note(condition: str, diagnostics: Iterable[Diagnostic]) -> list[Diagnostic]:
+    """Return the errors of `condition`. A syntax error names `compat` if there is a template inside the expression."""
+    is_old = not is_one_template(condition) and any(match[1] for match in _EMBEDDED.finditer(condition))
+    return [replace(each, notes=_OLD) if is_old and each.code == "template-syntax" else each for each in diagnostics]
+
+
+def _untrusted(text: str, origin: Origin | None) -> TemplateError:
+    return TemplateError.of(
+        "untrusted-condition",
+        f"the condition '{_shorten(text)}' is an untrusted template or expression: data is never evaluated",
+        origin,
+        help="write the expression itself, without {{ }} or {% %} around its parts",
+    )
+
+
+def _evaluate_spliced(templar: Renderer, text: str, origin: Origin | None) -> Any:
+    """Put the values of the templates in `text` into it, and evaluate the result, as ansible-core 2.16 did.
+
+    Only text that the user wrote, numbers and constants become code. Other values are passed as variables.
+    """
+    is_statement = text.startswith(("{{", "{%")) and "{%" in text
+    pieces = ["", text, ""] if is_statement else re.split(_TEMPLATE, text)
+    if len(pieces) == 1:
+        return templar.expression(Trusted(text, origin), is_condition=True)
+    _warn_broken(templar, f"the condition '{_shorten(text)}' has templates", origin, "remove the {{ }}")
+    values = [templar.render(Trusted(piece, origin)) for piece in pieces[1::2]]
+    variables: dict[str, Any] = {}
+
+    def quoted(string: str, value: Any) -> str:
+        name = f"__value_{len(variables)}__"
+        variables[name] = value if isinstance(value, Placeholder) else text_of(value)
+        return f"{string[0]} ~ {name} ~ {string[0]}"
+
+    def splice(match: re.Match[str]) -> str:
+        if match[0] != "\0":
+            string, count = re.subn("\0", lambda _: quoted(match[0], values.pop(0)), match[0])
+            return f"({string})" if count else string
+        value = values.pop(0)
+        if isinstance(value, (Undefined, Undecryptable)):
+            value.fail()
+        if not isinstance(value, str | int | float | None):
+            variables[name := f"__value_{len(variables)}__"] = value
+            return name
+        if not (may_be_evaluated(value) or re.fullmatch(_CONSTANT, text_of(value))):
+            raise _untrusted(text, origin)
+        return text_of(value)
+
+    spliced = re.sub(_STRING_OR_GAP, splice, "\0".join(pieces[::2])).strip()
+    return bool(spliced) and templar.with_vars(variables).expression(Trusted(spliced, origin), is_condition=True)
 
 
 def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
+    if templar.environment.old is not None and has_template(text):
+        return _evaluate_spliced(templar, text, origin_of(condition))
     if templar.environment.accepts_legacy_syntax and "{{" in text and not is_one_template(text):
         rewritten = _EMBEDDED.sub(lambda match: f"({match[1].strip()})" if match[1] else match[0], text)
         if rewritten != text:
@@ -114,7 +180,7 @@ def _to_boolean(templar: Renderer, result: Any, condition: Any, origin: Origin |
     message = f"the condition '{_shorten(condition)}' evaluates to {kind}; conditions must have a boolean result"
     if not templar.environment.allows_broken_conditionals:
         raise TemplateError.of(
-            "condition-not-boolean", message, origin, label=f"{kind} here", help=_hint(result, condition)
+            "condition-not-boolean", message, origin, label=f"{kind} here", help=_hint(result, condition), notes=_OLD
         )
     _warn_broken(templar, message, origin, _hint(result, condition))
     return bool(result)
@@ -158,16 +224,17 @@ def _evaluate_non_string(templar: Renderer, condition: Any) -> bool:
     if isinstance(condition, Placeholder):
         return bool(condition)  # raises, because it is unknown while planning
     message = f"a condition must be an expression or a boolean, not {_describe_type(condition)}"
+    hint = "write a boolean expression"
     if not templar.environment.allows_broken_conditionals:
-        raise TemplateError.of("not-a-condition", message, origin_of(condition), help="write a boolean expression")
-    _warn_broken(templar, message, origin_of(condition), "write a boolean expression")
+        raise TemplateError.of("not-a-condition", message, origin_of(condition), help=hint, notes=_OLD)
+    _warn_broken(templar, message, origin_of(condition), hint)
     return bool(condition)
 
 
 def _evaluate_empty(templar: Renderer, condition: str) -> bool:
     message, hint = "the condition is empty", "remove it, or add an expression"
     if not templar.environment.allows_broken_conditionals:
-        raise TemplateError.of("empty-condition", message, origin_of(condition), help=hint)
+        raise TemplateError.of("empty-condition", message, origin_of(condition), help=hint, notes=_OLD)
     _warn_broken(templar, message, origin_of(condition), hint)
     return True
 

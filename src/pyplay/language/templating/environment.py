@@ -19,7 +19,8 @@ from jinja2.sandbox import SandboxedEnvironment, safe_range
 from jinja2.utils import Namespace, missing
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.diagnostics.deprecated import deprecated
+from pyplay.base.diagnostics.deprecated import deprecated, old_form
+from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import BOM
 from pyplay.base.source.inputs import stat
@@ -44,12 +45,13 @@ from pyplay.language.templating.undefined import MissingElse, Undefined
 from pyplay.language.templating.values import concat, finish
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
+    from collections.abc import Callable, Iterable, Iterator, Mapping
 
     from jinja2 import nodes
     from jinja2.lexer import Lexer
 
     from pyplay.language.templating.compiler.calls import ShortNameFinder
+    from pyplay.language.templating.old_values import OldValues
     from pyplay.language.templating.rendering import Renderer
 
 MAX_COMPILED = 20_000
@@ -108,7 +110,12 @@ class JinjaEnvironment(SandboxedEnvironment):
             secrets=owner.secrets,
             tolerate=owner.state.tolerate,
             is_legacy=owner.accepts_legacy_syntax,
+            adapt=owner.old and owner.old.adapt,
         )
+        if owner.old is not None:
+            untyped_self.concat = owner.old.join
+            operate = owner.old.operate
+            self.binop_table = {name: partial(operate, operator) for name, operator in self.binop_table.items()}
         self.filters = table(
             "filter", filters, {**untyped_self.filters, **ENGINE_FILTERS}, short_name_finders.get("filter")
         )
@@ -121,6 +128,8 @@ class JinjaEnvironment(SandboxedEnvironment):
         """Return a copy for template files with Jinja's `options`."""
         copy = self.overlay(**options)
         copy.own_lexer, copy.checks_output, copy.options = TemplateLexer(copy, raw=False), True, dict(options)
+        if self.owner.old is not None:
+            cast("Any", copy).concat = self.owner.old.join_text
         return copy
 
     @property
@@ -178,6 +187,8 @@ class JinjaEnvironment(SandboxedEnvironment):
     @property
     def intercepted_binops(self) -> frozenset[str]:  # pyright: ignore[reportIncompatibleVariableOverride]
         """The operators that are compiled to `call_binop`. `+` is common, and stays inline in runs without secrets."""
+        if self.owner.old is not None:
+            return self.owner.old.operators
         secrets = self.owner.secrets
         return frozenset("%+*" if secrets or secrets.expects_short else "%*")
 
@@ -238,12 +249,13 @@ class Compiled:
     """A compiled template.
 
     `newlines` is the number of newlines at the end of its source, which are restored after rendering. `loads` says
-    whether it includes or imports other templates.
+    whether it includes or imports other templates. `join` makes its value from the output parts.
     """
 
     template: ScopedTemplate
     newlines: int = 0
     loads: bool = False
+    join: Callable[[Iterable[Any]], Any] = concat
 
     def parts(self, templar: Renderer) -> Iterator[Any]:
         """Render the template with the variables of `templar`, yielding the output part by part."""
@@ -255,10 +267,10 @@ class Compiled:
         The value may still hold undefined items and containers that render on access; `values.finish` resolves them.
         """
         if not self.loads:
-            value = concat(self.parts(templar))
+            value = self.join(self.parts(templar))
         else:
             with templar.environment.state.loading_for(templar):
-                value = concat(self.parts(templar))
+                value = self.join(self.parts(templar))
         if self.newlines and isinstance(value, str):
             return value + "\n" * max(0, self.newlines - (len(value) - len(value.rstrip("\n"))))
         return value
@@ -280,6 +292,10 @@ class PathTemplate:
             value = environment.undefined(name=self.name)
         for key in self.keys:
             value = environment.getattr(value, key)
+        old = templar.environment.old
+        # In 2.16, only a variable that itself holds a number or null kept its type.
+        if old is not None and (self.keys or not isinstance(templar.scope.get(self.name), int | float | None)):
+            value = old.convert(value)
         if self.newlines and isinstance(value, str) and not value.endswith("\n"):
             return value + "\n"
         return value
@@ -326,12 +342,20 @@ class TemplateEnvironment:
         self.state = RenderState()
         self.memo = Memo(self.secrets, self.state)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
+        self.old = self._old_values()
         self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})
         self._compiled: dict[str, Compiled | PathTemplate] = {}
         self._expressions: dict[tuple[str, bool], Compiled] = {}
         self._templates: dict[tuple[str, str | None, int], Compiled] = {}
         self._files: dict[tuple[str, int, int, int], jinja2.Template] = {}
         self._overlays: dict[tuple[tuple[str, Any], ...], JinjaEnvironment] = {}
+
+    def _old_values(self) -> OldValues | None:
+        if not getattr(self.settings, "gives_old_values", False):
+            return None
+        from pyplay.language.templating.old_values import OldValues  # noqa: PLC0415  # only under compat = 2.16
+
+        return OldValues(self.secrets, native=self.settings.jinja2_native)
 
     def _make_jinja(
         self, filters: Mapping[str, Any], tests: Mapping[str, Any], short_name_finders: Mapping[str, ShortNameFinder]
@@ -366,6 +390,15 @@ class TemplateEnvironment:
         notice = deprecated(code, details, origin_of(self.state.template))
         if notice not in sink:
             sink.append(notice)
+
+    def old_form(self, code: str) -> None:
+        """Record that the current template uses the removed form `code`. Raises TemplateError without `compat`."""
+        note_impure()
+        notice = old_form(code, {}, origin_of(self.state.template), accepted=self.accepts_legacy_syntax)
+        if not self.accepts_legacy_syntax:
+            raise TemplateError([notice])
+        if self.state.sink is not None:
+            self.state.sink.append(notice)
 
     @property
     def allows_broken_conditionals(self) -> bool:
@@ -443,7 +476,7 @@ class TemplateEnvironment:
         if match is None:
             return None
         name, *keys = match[1].split(".")
-        if name in _JINJA_KEYWORDS:
+        if name in _JINJA_KEYWORDS or "__class__" in keys:
             return None
         return PathTemplate(name, tuple(keys), text.endswith("\n"))
 
@@ -451,10 +484,10 @@ class TemplateEnvironment:
         tree = embed(environment.parse(text), text, everywhere=False)
         compiled = self._link(environment, tree, None)
         newlines = len(text) - len(text.rstrip("\n"))
-        return self.compiled_class(compiled.template, newlines, compiled.loads)
+        return self.compiled_class(compiled.template, newlines, compiled.loads, environment.concat)
 
     def _link(self, environment: JinjaEnvironment, tree: nodes.Template, path: str | None) -> Compiled:
         """Turn the syntax tree of a template into runnable code."""
-        code = environment.compile(tree, path, path)
+        code = environment.compile(tree if self.old is None else self.old.rewrite(tree), path, path)
         template = ScopedTemplate.from_code(environment, code, globals_of(environment))
         return self.compiled_class(template, 0, may_load(tree))

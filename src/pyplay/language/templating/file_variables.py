@@ -28,7 +28,7 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
     """Return the extra variables for rendering the template file at `path`. Raises OSError.
 
     `src` is the file's name as written in the task, and `dest` is the destination on the host. `ansible_managed` is
-    taken from `settings`, unless `scope` already defines it.
+    taken from `settings`, unless `scope` already defines it; in 2.16 the setting always won.
     """
     stat_result = inputs.stat(path)
     host, owner, mtime = inputs.constant(
@@ -44,7 +44,7 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
         "template_uid": owner,
         RUN_DATE: inputs.view().began or dt.datetime.now(),  # noqa: DTZ005  # local time, as documented
     }
-    if scope.get("ansible_managed") is MISSING:
+    if scope.get("ansible_managed") is MISSING or settings.gives_old_values:
         variables["ansible_managed"] = _expand_ansible_managed(settings.ansible_managed, stat_result.st_mtime)
     return variables
 

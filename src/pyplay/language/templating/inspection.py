@@ -14,6 +14,7 @@ from pyplay.base.source.text import Trusted, origin_of
 from pyplay.language.templating import errors
 from pyplay.language.templating.compiler.codegen import parse_expression
 from pyplay.language.templating.compiler.named_calls import named_calls
+from pyplay.language.templating.conditional import with_compat_note
 from pyplay.language.templating.scope import MapScope
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.templar import Templar
@@ -42,7 +43,7 @@ class Inspector:
             return []
         if has_template(condition) and (is_one_template(condition.strip()) or self._environment.accepts_legacy_syntax):
             return self.of_template(condition)
-        return self._check_text(condition, origin_of(condition), expression=True)
+        return with_compat_note(condition, self._check_text(condition, origin_of(condition), expression=True))
 
     def _check_text(self, text: str, origin: Origin | None, *, expression: bool) -> list[Diagnostic]:
         if (text, expression) in self._valid_texts:

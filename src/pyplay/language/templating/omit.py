@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Final, Self
 
+from pyplay.base.source.text import Verbatim
+
 
 class Omit:
     """The type of the singleton `OMIT`."""
@@ -26,3 +28,5 @@ class Omit:
 
 
 OMIT: Final = Omit()
+OMIT_TEXT: Final = Verbatim("__omit_place_holder__")
+"""`omit` in a loop item under `compat = 2.16`. Only its class makes it that, so a host's text never counts."""

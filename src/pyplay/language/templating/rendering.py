@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     import jinja2
 
     from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.base.source.shapes import Variables
     from pyplay.language.templating.secrets import SecretTexts
 
     Frame = tuple[int, int, str]  # (id of the scope, id of the template, the name to show in messages)
@@ -107,6 +108,20 @@ class CompiledFile(Protocol):
         ...
 
 
+class OldRules(Protocol):
+    """How ansible-core 2.16 made values from output. `old_values.OldValues` implements it."""
+
+    text_of: Callable[[Any], str]
+
+    def convert(self, value: Any) -> Any:
+        """Return what a template that outputs `value` gives."""
+        ...
+
+    def join_text(self, parts: Iterator[Any]) -> Any:
+        """Return the text of a template file."""
+        ...
+
+
 class RenderEnvironment(Protocol):
     """The state shared by all renderings in a process. `TemplateEnvironment` implements it."""
 
@@ -117,6 +132,11 @@ class RenderEnvironment(Protocol):
     read_bytes: Callable[[str], bytes] | None
     reader: Callable[[Any, Callable[[], Any]], Any]
     secrets: SecretTexts
+
+    @property
+    def old(self) -> OldRules | None:
+        """The rules of `compat = 2.16`, or None without that setting."""
+        ...
 
     @property
     def jinja(self) -> jinja2.Environment:
@@ -159,6 +179,10 @@ class Renderer(TemplarLike, Protocol):
 
     def expression(self, expression: str, *, is_condition: bool = False) -> Any:
         """Evaluate an expression written without `{{ }}`. Containers in the result may render on access."""
+        ...
+
+    def with_vars(self, extra: Variables) -> Renderer:
+        """Return a templar in which the unrendered variables `extra` take precedence over all others."""
         ...
 
     def with_search_directory(self, directory: str) -> Renderer:

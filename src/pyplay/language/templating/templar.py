@@ -17,7 +17,7 @@ from pyplay.base.diagnostics.errors import PyplayError, TemplateError, Undefined
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.base.source.read_log import READS
-from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted, may_be_evaluated, origin_of
+from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted, Verbatim, may_be_evaluated, origin_of
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.language.templating import conditional, errors, lookup_call, text_files
 from pyplay.language.templating.atoms import ATOMS, AtomList, Placeholder
@@ -27,7 +27,7 @@ from pyplay.language.templating.lazy import LazyCopy, LazyList, LazyMap
 from pyplay.language.templating.lookups.search import find_file, search_directories
 from pyplay.language.templating.memo import INPUTS, RawValues, note_hostvars, note_impure
 from pyplay.language.templating.noted_reads import NOTED_MAPS
-from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import MAY_HOLD_INTEGERS, check_integers
 from pyplay.language.templating.scope import MISSING, OverlayScope, SelfReference, unwrapped
 from pyplay.language.templating.secrecy.short import is_from_vault, is_short
@@ -100,14 +100,15 @@ class Templar:
             raise errors.template_error(error, text, origin_of(value), self) from error
 
     def resolve_listing(self, value: object, fields: Fields | None) -> Any:
-        """Like `resolve`, but set the reads of the values of mappings aside in `fields`. See `field_reads`."""
-        if fields is None:
+        """Like `resolve`, for a loop's items. Reads of their values are set aside in `fields`; see `field_reads`."""
+        keeps_omit = self.environment.old is not None
+        if fields is None and not keeps_omit:
             return self.resolve(value)
         try:
             lazy = (
                 self._render_template(value) if type(value) is Trusted and has_template(value) else self.render(value)
             )
-            return finish(lazy, cache_for(fields))
+            return finish(lazy, cache_for(fields, keeps_omit=keeps_omit))
         except jinja2.TemplateError as error:
             self._raise_error(error, value if isinstance(value, str) else "")
 
@@ -276,6 +277,8 @@ class Templar:
             return self._render_secret(value)
         if isinstance(value, Trusted):
             return self._render_template(value) if has_template(value) and may_be_evaluated(value) else value
+        if type(value) is Verbatim:
+            return OMIT if value == OMIT_TEXT else value
         if isinstance(value, SECRET_SCALARS):
             self.environment.secrets.add_scalar(as_plain(value))
             return as_plain(value)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import TemplateSyntaxError
 
+from pyplay.base.diagnostics.deprecated import old_form
 from pyplay.base.diagnostics.encodings import encoding_of
 from pyplay.base.diagnostics.errors import AuthorError, TemplateError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
@@ -68,9 +69,9 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     if content.startswith(BOM):
         warn_of_bom(templar.notices, path)
     set_options = {name: value for name, value in options.items() if value is not None}
-    body, header = split_header(content, path)
+    body, header = split_header(content, path, templar.notices if templar.environment.accepts_legacy_syntax else None)
     set_options.update(header)
-    line_offset = 1 if header else 0
+    line_offset = int(body is not content)
     if path:
         templar = templar.with_search_directory(os.path.dirname(inputs.abspath(path)))  # noqa: PTH120  # plain strings
     origin = Origin(path) if path else None
@@ -79,8 +80,9 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     try:
         compiled = templar.environment.compile_template(body, set_options, path)
         newline = str(options.get("newline_sequence") or "\n")
+        join = concat if templar.environment.old is None else templar.environment.old.join_text
         with state.loading_for(templar):
-            return _restore_newlines(concat(compiled.parts(templar)), content, newline)
+            return _restore_newlines(join(compiled.parts(templar)), content, newline)
     except UndefinedUse as error:
         place = errors.locate_in_files(path, error, line_offset) if path else None
         return error.undefined.with_origin("", place or origin)
@@ -116,10 +118,12 @@ def _to_text(value: Any, templar: Renderer, path: str | None) -> str:
         raise errors.undefined_error(error.undefined, templar, Origin(path) if path else None) from error
 
 
-def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, Any]]:
+def split_header(
+    content: str, path: str | None = None, notices: list[Diagnostic] | None = None
+) -> tuple[str, dict[str, Any]]:
     """Return the template without its `#jinja2:` line, and the options set in that line. A BOM is kept.
 
-    Raises TemplateError for an unknown or invalid option.
+    Raises TemplateError for an unknown or invalid option. With `notices`, an unknown one adds a warning there instead.
     """
     if not content.startswith((HEADER, BOM + HEADER)):
         return content, {}
@@ -135,18 +139,20 @@ def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, 
                 "bad-header", f"Missing key-value separator: the first line is not `{HEADER} name: value, …`", origin
             )
         name, value = match[1].strip(), match[2]
-        options[name] = _parse_option(name, value, origin)
+        if name in OPTIONS:
+            options[name] = _parse_option(name, value, origin)
+        else:
+            fields = {"name": name, "instead": did_you_mean(name, OPTIONS) or "remove it"}
+            unknown = old_form("unknown-option", fields, origin, accepted=notices is not None)
+            if notices is None:
+                raise TemplateError([unknown])
+            notices.append(unknown)
         position = match.end()
     return bom + body, options
 
 
 def _parse_option(name: str, value: str, origin: Origin | None) -> Any:
-    kind = OPTIONS.get(name)
-    if kind is None:
-        raise TemplateError.of(
-            "unknown-option", f"unknown template option '{name}'", origin, help=did_you_mean(name, OPTIONS)
-        )
-    if kind is bool:
+    if OPTIONS[name] is bool:
         word = value.strip("\"'").lower()
         if word not in ("true", "false", "yes", "no"):
             raise TemplateError.of("bad-option", f"{name} must be True or False, not {value}", origin)

@@ -21,12 +21,12 @@ from markupsafe import Markup
 
 from pyplay.base.source import limits
 from pyplay.base.source.read_log import READS
-from pyplay.base.source.text import Computed, TemplateKey, Trusted
+from pyplay.base.source.text import Computed, TemplateKey, Trusted, Verbatim
 from pyplay.language.templating.atoms import ATOMS, AtomList, Placeholder
 from pyplay.language.templating.field_reads import set_aside
 from pyplay.language.templating.identity import IDENTITIES
 from pyplay.language.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
-from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import PIECE_SIZE, TooLargeError, output_too_large
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import MissingElse, Undefined, is_failed
@@ -49,6 +49,8 @@ _FOR_TEXT = -2
 """A cache key that makes `finish` keep the pairs of `groupby` as tuples, which is how ansible-core prints them."""
 _FIELDS = -3
 """The cache key of `cache_for`."""
+_KEEPS_OMIT = -4
+"""A cache key that makes `finish` keep a mapping's values that are `omit`, as `OMIT_TEXT`."""
 _FEW_PIECES = 1 << 20  # allowed however low the limit on characters is
 _VIEWS = (Iterator, range, KeysView, ValuesView, AbstractSet)
 
@@ -60,9 +62,10 @@ class UnstorableError(jinja2.TemplateRuntimeError):
         super().__init__(f"the result is a {type(value).__name__}, which cannot be stored in a variable")
 
 
-def cache_for(fields: Fields | None) -> ConversionCache:
+def cache_for(fields: Fields | None, *, keeps_omit: bool = False) -> ConversionCache:
     """Return an empty cache. With it, a conversion sets the reads of fields aside in `fields`; see `field_reads`."""
-    return {} if fields is None else {_FIELDS: (None, fields)}
+    cache: ConversionCache = {_KEEPS_OMIT: (None, None)} if keeps_omit else {}
+    return cache if fields is None else cache | {_FIELDS: (None, fields)}
 
 
 def plain(value: Any, cache: ConversionCache | None = None) -> Any:
@@ -87,7 +90,7 @@ def plain_keeping_trust(value: Any, cache: ConversionCache | None = None) -> Any
     if value.__class__ in ATOMS or (value.__class__ in (Trusted, Computed) and not has_template(value)):
         return value
     if isinstance(value, str):
-        return value if value.__class__ is TemplateKey else plain(value)
+        return value if value.__class__ in (TemplateKey, Verbatim) else plain(value)
     return _plain_container(value, plain_keeping_trust, cache)
 
 
@@ -197,7 +200,10 @@ def finish(value: Any, cache: ConversionCache | None = None) -> Any:
     if isinstance(value, str):
         return str.__str__(value) if isinstance(value, Markup) else value
     if isinstance(value, dict):
-        return _without_omitted(_convert_items(cast("dict[Any, Any]", value), finish, {} if cache is None else cache))
+        items = _convert_items(cast("dict[Any, Any]", value), finish, {} if cache is None else cache)
+        if cache and _KEEPS_OMIT in cache:
+            items = [(key, OMIT_TEXT if member is OMIT else member) for key, member in items]
+        return _without_omitted(items)
     if kind is AtomList:
         return list(value)
     if isinstance(value, list):
@@ -244,7 +250,7 @@ def text_of(value: Any) -> str:
     return str(finish(value, {_FOR_TEXT: (None, None)}))
 
 
-def concat(parts: Iterable[Any]) -> Any:
+def concat(parts: Iterable[Any], text_of: Callable[[Any], str] = text_of) -> Any:
     """Join the output parts of a template.
 
     A single part is returned with its type. Several parts are joined into a string. If there are no parts, return None.

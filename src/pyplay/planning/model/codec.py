@@ -18,7 +18,7 @@ from enum import Enum
 from functools import cache
 from typing import Any
 
-from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
+from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted, Verbatim
 from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
 from pyplay.language.templating.secrecy.short import SecretPair
 from pyplay.language.templating.secrets import DerivedWord, SecretWord
@@ -38,7 +38,7 @@ _TAGS: Mapping[type, str] = {
     DecryptedText: "opened", SecretWord: "secret-word", DerivedWord: "secret-word", SecretPair: "secret-pair",
     SecretInt: "secret-int", SecretFloat: "secret-float", SecretDate: "secret-date", SecretDateTime: "secret-datetime",
     dt.date: "date", dt.datetime: "datetime", dt.time: "time", bytes: "bytes", set: "set", frozenset: "frozenset",
-    dict: "map", SourceList: "source-list", SourceMap: "source-map",
+    dict: "map", SourceList: "source-list", SourceMap: "source-map", Verbatim: "verbatim",
 }  # fmt: skip
 _TYPES: Mapping[type, tuple[str, ValueType]] = {
     **tagged(_TAGS),

@@ -105,10 +105,13 @@ class PluginTemplar:
         """Render a value recursively. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
         options: dict[str, Any] = {**self._options(), **(kwargs.get("overrides") or {})}
         is_text = may_be_evaluated(variable)
+        stays_text = kwargs.get("convert_data") is False and self._base.environment.old is not None
         try:
             if is_text and kwargs.get("convert_bare") and re.split(r"[.\[| ]", variable)[0] in self.available_variables:
                 value = self.evaluate_expression(variable)
-            elif is_text and (options or kwargs.get("escape_backslashes") is False or variable.startswith(HEADER)):
+            elif is_text and (
+                options or stays_text or kwargs.get("escape_backslashes") is False or variable.startswith(HEADER)
+            ):
                 value = self._render_with(lambda templar: templar.render_native(variable, **options))
             else:
                 value = self._render_with(lambda templar: templar.resolve(variable))

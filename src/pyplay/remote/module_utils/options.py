@@ -7,8 +7,8 @@ A table is literal data with these keys:
 - `required_if`: a list of [name, value, names]. With True as a fourth item, one of the names is enough.
 - `required_by`: {name: [names]}.
 - `file_options`: true adds the common `FILE_OPTIONS`, such as owner, group and mode.
-- `old`: what the setting `compat` changes. Its `options` are added to the table's, and its other keys replace those
-  of the table.
+- `old`: what the setting `compat` changes. Its `options` are merged into the table's, and its other keys replace
+  those of the table.
 
 An option has these keys:
 
@@ -499,7 +499,8 @@ class Validated:
 def with_old_forms(spec: dict) -> dict:
     """Return the table `spec` as it is under the setting `compat`."""
     old = spec["old"]
-    return dict(spec, **dict(old, options=dict(spec["options"], **old.get("options", {}))))
+    options = {name: dict(spec["options"].get(name, {}), **option) for name, option in old.get("options", {}).items()}
+    return dict(spec, **dict(old, options=dict(spec["options"], **options)))
 
 
 def validate(spec: dict, raw_args: dict, dynamic: object = _never, complete: bool = True) -> Validated:

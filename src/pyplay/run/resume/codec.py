@@ -18,7 +18,7 @@ from typing import Any
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Origin
-from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted, VaultPath
+from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted, VaultPath, Verbatim
 from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.templating.omit import OMIT
@@ -47,7 +47,7 @@ _TAGS: dict[type, str] = {
     DecryptedText: "decrypted", SecretWord: "secret word", DerivedWord: "derived word", SecretPair: "secret pair",
     SecretInt: "secret int", SecretFloat: "secret float", SecretDate: "secret date", SecretDateTime: "secret datetime",
     dt.date: "date", dt.datetime: "datetime", dt.time: "time", bytes: "bytes", set: "set", frozenset: "frozenset",
-    dict: "pairs", SourceList: "source list", SourceMap: "source map",
+    dict: "pairs", SourceList: "source list", SourceMap: "source map", Verbatim: "verbatim",
 }  # fmt: skip
 
 

@@ -114,3 +114,13 @@ def combine_items(results: Sequence[Result]) -> Result:
         if gathered:
             loop_result[key] = gathered
     return loop_result
+
+
+def use_old_keys(result: Result, *, looped: bool) -> None:
+    """Give a task's `result` the keys of ansible-core 2.16, in place. Playbooks test which of them are defined."""
+    items: list[Result] = result.get("results", []) if looped else []
+    for each in (result, *items):
+        if each.get("failed") is False and (each.get("skipped") is True or (looped and each is result)):
+            del each["failed"]
+    if items:
+        result.setdefault("skipped", False)

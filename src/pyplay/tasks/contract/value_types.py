@@ -17,7 +17,7 @@ from types import NoneType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
+from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted, Verbatim
 from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
 from pyplay.language.templating.secrecy.short import SecretPair
 from pyplay.language.templating.secrets import DerivedWord, SecretWord
@@ -72,6 +72,7 @@ VALUE_TYPES: Mapping[type, ValueType] = {
     Secret: ValueType(lambda value: [*_with_origin(value), value.literal], _secret),
     VaultText: ValueType(_with_origin, VaultText),  # without its passwords; see `makers_by_tag`
     DecryptedText: ValueType(lambda value: [str.__str__(value), value.ciphertext], DecryptedText),
+    Verbatim: ValueType(text_parts, Verbatim),
     SecretWord: ValueType(text_parts, SecretWord),
     DerivedWord: ValueType(text_parts, DerivedWord),
     SecretPair: ValueType(text_parts, SecretPair),

@@ -12,6 +12,7 @@ from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating.own_variables import read_option
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.hints import REPORTED_ONCE, hint_of
 
@@ -76,7 +77,7 @@ def explain_diagnostic(diagnostic: Diagnostic) -> str:
     text = diagnostic.message
     if diagnostic.origin is not None and diagnostic.origin.shown:
         text += f" ({diagnostic.origin})"
-    return f"{text}; {diagnostic.help}" if diagnostic.help else text
+    return "; ".join(filter(None, (text, diagnostic.help, COMPAT_NOTE in diagnostic.notes and COMPAT_NOTE)))
 
 
 def variable(templar: Templar, name: str) -> Any:

@@ -318,9 +318,10 @@ class CallTable(dict[str, Any]):
         secrets: SecretTexts,
         tolerate: Tolerate,
         is_legacy: bool,
+        adapt: Callable[[str, str, Function], Function] | None = None,
     ) -> None:
         super().__init__()
-        self._is_legacy = is_legacy
+        self._is_legacy, self._adapt = is_legacy, adapt
         self._secrets, self._tolerate = secrets, tolerate
         self._reader = reader
         self._kind, self._functions, self._fallback, self._find_short_name = kind, functions, fallback, find_short_name
@@ -336,7 +337,7 @@ class CallTable(dict[str, Any]):
         renders_all = self._is_legacy or not view().is_live or self.needs_whole_arguments
         short = name.rpartition(".")[2]
         call = wrap_function(self._kind, short, function, self._secrets, self._tolerate, renders_all=renders_all)
-        self[name] = call
+        call = self[name] = call if self._adapt is None else self._adapt(self._kind, name, call)
         return call
 
     def get(self, key: str, default: Any = None) -> Any:

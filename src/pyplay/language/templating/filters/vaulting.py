@@ -27,6 +27,7 @@ def vault(  # noqa: PLR0917  # Ansible's parameters
     salt: Any = None,
     vault_id: str = _LABEL,
     wrap_object: Any = False,  # noqa: FBT002
+    vaultid: str | None = None,
 ) -> Any:
     """Return a text encrypted with the password `secret`, as Ansible Vault text.
 
@@ -39,7 +40,7 @@ def vault(  # noqa: PLR0917  # Ansible's parameters
         raise FilterError(f"needs a string, not {type_name(value)}", help="value | to_json | vault(…)")
     password = _password(secret)
     _keep_secret(environment, value, secret)
-    label = str(vault_id)
+    label = str(_label(environment, vault_id, vaultid))
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     text = encrypt(
         data,
@@ -52,12 +53,12 @@ def vault(  # noqa: PLR0917  # Ansible's parameters
 @pure
 @lazy
 @pass_environment
-def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -> str:
+def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL, vaultid: str | None = None) -> str:
     """Decrypt Ansible Vault text with `secret`; other text is returned unchanged.
 
     The decrypted text is never shown, and templates in it are not evaluated.
     """
-    del vault_id  # labels select among passwords, but there is only one here
+    _label(environment, vault_id, vaultid)  # labels select among passwords, but there is only one here
     if isinstance(value, Undefined):
         raise_undefined(value)
     if isinstance(value, Undecryptable):
@@ -78,6 +79,12 @@ def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -
     text = data.decode("utf-8", "surrogateescape")
     _keep_secret(environment, text)
     return text
+
+
+def _label(environment: Any, vault_id: str, old_spelling: str | None) -> str:
+    if old_spelling is not None and (owner := getattr(environment, "owner", None)) is not None:
+        owner.old_form("vaultid")
+    return old_spelling if old_spelling is not None and vault_id == _LABEL else vault_id
 
 
 def _keep_secret(environment: Any, *values: str | bytes) -> None:

@@ -30,13 +30,15 @@ def template(
     """Render template files, searched in `templates/`. A template that is a single expression returns its value.
 
     `template_vars` adds variables. `variable_start_string` and related options set the delimiters; `trim_blocks` (true)
-    removes the newline after a block. `convert_data` and `jinja2_native` no longer have any effect.
+    removes the newline after a block. `convert_data` and `jinja2_native` matter only
+    under `compat = 2.16`.
     """
     if template_vars is not None and not isinstance(template_vars, dict):
         raise LookupFailed("lookup 'template': template_vars must be a mapping")
     warn_unknown(options.keys() - {*_DELIMITER_OPTIONS, "convert_data", "jinja2_native"}, "template", call)
+    old = call.templar.environment.old
     for option in ("convert_data", "jinja2_native"):
-        if option in options:
+        if option in options and old is None:
             call.deprecate("template-lookup-option", option=option)
     delimiters = {name: options[name] for name in _DELIMITER_OPTIONS if options.get(name) is not None}
     rendered: list[Any] = []
@@ -47,5 +49,10 @@ def template(
         templar = call.templar.with_vars({**extra_vars, **(template_vars or {})})
         source = decode_template(call.read_file(path), path)
         trim = boolean(trim_blocks, "template", "trim_blocks")
-        rendered.append(templar.resolve(templar.render_native(source, path=path, trim_blocks=trim, **delimiters)))
+        value = templar.resolve(templar.render_native(source, path=path, trim_blocks=trim, **delimiters))
+        if old is not None:
+            option = "jinja2_native" if old.native else "convert_data"
+            converts = boolean(options.get(option, not old.native), "template", option)
+            value = old.convert(value) if converts else old.verbatim(value)
+        rendered.append(value)
     return rendered

@@ -155,7 +155,8 @@ class _Compiled(Compiled):
         parts = [part for part in parts if part is not None] or parts
         if len(parts) < 2 or parts[0] is None:
             return iter(parts)
-        texts = [_text(part) for part in parts]
+        old = templar.environment.old
+        texts = [_text(part, text_of if old is None else old.text_of) for part in parts]
         unknown = first_unknown(texts)
         if unknown is None:
             return iter(texts)
@@ -163,7 +164,7 @@ class _Compiled(Compiled):
         return iter([unknown.derived(defined=True, text=partial_text)])
 
 
-def _text(part: Any) -> str | Unknown:
+def _text(part: Any, text_of: Callable[[Any], str]) -> str | Unknown:
     try:
         return part if isinstance(part, Unknown) else text_of(part)
     except UnknownUseError as use:

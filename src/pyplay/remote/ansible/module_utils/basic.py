@@ -1,6 +1,7 @@
 """`AnsibleModule`, the class through which modules written for Ansible get their arguments and return a result."""
 
 import atexit
+import datetime
 import json
 import locale
 import os
@@ -18,6 +19,7 @@ import time
 import traceback
 import types
 from itertools import chain, repeat
+from shlex import quote as shlex_quote
 
 from pyplay.remote.module_utils import edit_lock, host_log, process, scratch
 from pyplay.remote.module_utils.module import LACKS, read_arguments
@@ -86,6 +88,7 @@ _REEXPORTED = (
     b,
     binary_type,
     chain,
+    datetime,
     env_fallback,
     get_all_subclasses,
     get_best_parsable_locale,
@@ -103,6 +106,7 @@ _REEXPORTED = (
     platform,
     repeat,
     sanitize_keys,
+    shlex_quote,
     shutil,
     signal,
     stat,
@@ -184,6 +188,18 @@ def missing_required_lib(library, reason=None, url=None):
     sentences.append(" It is needed %s." % reason if reason else "")
     sentences.append(" See %s." % url if url else "")
     return "".join(sentences) + " Install it, or set ansible_python_interpreter to a Python that has it"
+
+
+def get_exception():
+    """Return the exception that is being handled. Modules could import this from here up to ansible-core 2.20."""
+    return sys.exc_info()[1]
+
+
+def literal_eval(text):
+    """Return the value of a Python literal. Modules could import this from here up to ansible-core 2.20."""
+    import ast  # noqa: PLC0415  # rarely needed on hosts
+
+    return ast.literal_eval(text)
 
 
 def get_platform():

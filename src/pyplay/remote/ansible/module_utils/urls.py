@@ -57,6 +57,17 @@ class MissingModuleError(Exception):
         self.module = module
 
 
+CertificateError = ssl.CertificateError
+
+
+class RequestWithMethod(urllib_request.Request):
+    """A request whose second argument is its method. ansible-core 2.17 has removed it."""
+
+    def __init__(self, url, method, data=None, headers=None, **options):
+        """Make the request."""
+        super().__init__(url, data, headers or {}, method=method.upper(), **options)
+
+
 class ParseResultDottedDict(dict):
     """The parts of a URL, as keys and as attributes."""
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
-from pyplay.base.source.text import may_be_evaluated
+from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.templating.errors import undefined_error
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.undefined import UndefinedUse
@@ -68,6 +68,13 @@ def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
             f"'var' contains an expression that is not trusted: '{expression}'; only playbooks, inventories and "
             "roles can supply templates and expressions, not results, lookups or `!unsafe` strings"
         )
+    if call.templar.environment.old is not None:  # 2.16 put the expression into a template
+        try:
+            value = call.templar.resolve(Trusted(f"{{{{ {text} }}}}", text.origin))
+        except UndefinedError:
+            value = "VARIABLE IS NOT DEFINED!"
+        if value is not OMIT and expression not in NOTICE_KEYS:
+            return {"failed": False, str(expression): value}
     try:
         # `failed` is explicit, so that showing a non-zero variable named `rc` does not fail the task.
         result = {"failed": False, str(expression): call.templar.evaluate(text)}

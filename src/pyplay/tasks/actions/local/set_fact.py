@@ -32,14 +32,19 @@ OPTIONS = {
     "returns": {"ansible_facts": "The variables that were set."},
 }
 _OPTIONS = Options("set_fact", OPTIONS)
+_OLD_BOOLEANS = {"true": True, "yes": True, "false": False, "no": False}  # the words that 2.16 stored as booleans
 
 
 async def run(call: ActionCall) -> Result:
     """Return the values as `ansible_facts`. Raises ActionRefused for invalid names."""
     args = _OPTIONS.check(call.args)
+    old = call.templar.environment.old
+    converts = old is not None and not old.native
     facts: dict[str, Any] = {}
     for name, value in args.items():
         if name != "cacheable":
+            if converts and isinstance(value, str):
+                value = _OLD_BOOLEANS.get(value.lower(), value)  # noqa: PLW2901  # the same value
             template = name if is_template(name) else None
             rendered = await call.render(call.templar.resolve, template) if template else name
             facts[str(rendered)] = await value_to_store(call, rendered, value, template)

@@ -24,3 +24,9 @@ def random_password(length: int = 20, chars: str | None = None, seed: Any = None
     """Return a new password."""
     spec = PasswordSpec(length, seed=None if seed is None else str(seed))
     return make_password(spec if chars is None else PasswordSpec(length, (chars,), seed=spec.seed))
+
+
+def passlib_or_crypt(secret: str, algorithm: str, *args: Any, **options: Any) -> str:
+    """Like `do_encrypt`, with `rounds` before `ident`. ansible-core 2.20 has removed it."""
+    named = dict(zip(("salt", "salt_size", "rounds", "ident"), args, strict=False), **options)
+    return passwords.password_hash(secret, algorithm, **named)

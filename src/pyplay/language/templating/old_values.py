@@ -1,0 +1,177 @@
+"""The values that templates had in ansible-core 2.16. Only `compat = 2.16` loads this module.
+
+A template gave text. Text that spelled a list, a mapping, `True` or `False` was then read back as that value, unless it
+came straight from a filter such as `to_json`. Here that is parsing of data: the strings in the result are not trusted,
+so they are never rendered. Lists and mappings skip the round trip.
+
+Where 2.16 failed and later releases did not, the later behaviour stays, so that their playbooks run too.
+Source: the changelog of ansible-core 2.19; observed with ansible-core 2.16.
+"""
+
+from __future__ import annotations
+
+import functools
+import re
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any, cast
+
+from jinja2 import nodes
+from jinja2.visitor import NodeTransformer
+
+from pyplay.base.source.text import Trusted, Verbatim
+from pyplay.language.templating.atoms import Placeholder
+from pyplay.language.templating.lazy import LazyList, LazyMap
+from pyplay.language.templating.literals import parse_literal
+from pyplay.language.templating.omit import OMIT, OMIT_TEXT
+from pyplay.language.templating.undefined import MissingElse, Undefined, is_failed
+from pyplay.language.templating.values import concat, finish, text_of
+from pyplay.language.templating.vault_values import Undecryptable
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.language.templating.secrets import SecretTexts
+
+_TEXT_FILTERS = frozenset({"string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "ppretty", "json"})
+_EXISTENCE = frozenset({"default", "d", "defined", "undefined"})
+_ORDERINGS = {"gt": ">", "gteq": ">=", "lt": "<", "lteq": "<="}
+_NUMERIC = frozenset({
+    *_ORDERINGS.values(), "gt", "ge", "lt", "le", "abs", "divisibleby", "even", "log", "odd", "pow", "root", "round",
+})  # fmt: skip
+_NUMBER = re.compile(r"-?(?:0|[1-9][0-9]{0,30})(\.[0-9]{1,30})?")
+_LITERAL = re.compile(r"[\[{]|(?:True|False)\Z")
+_NATIVE_LITERAL = re.compile(r"[\[{(\d.+-]|(?:True|False|None)\s*\Z")
+
+
+class OldValues:
+    """The rules of 2.16 for one environment. `native` is the setting `jinja2_native`, which was off by default."""
+
+    operators = frozenset({"+", "-", "*", "/", "//", "%", "**"})
+
+    def __init__(self, secrets: SecretTexts, *, native: bool) -> None:
+        self._secrets, self.native = secrets, native
+        self.text_of: Callable[[Any], str] = old_text
+        self._literal = _NATIVE_LITERAL if native else _LITERAL
+
+    def join(self, parts: Iterable[Any]) -> Any:
+        """Return the value of a template in a playbook or a variable, from its output `parts`."""
+        return self.convert(concat(parts, old_text))
+
+    @staticmethod
+    def join_text(parts: Iterable[Any]) -> Any:
+        """Return the text of a template file, or of a macro in it, from its output `parts`."""
+        value = concat(parts, old_text)
+        return value if isinstance(value, (str, Placeholder)) else old_text(value)
+
+    def convert(self, value: Any) -> Any:
+        """Return what a template that outputs `value` gives."""
+        if isinstance(value, str):
+            return self._parse(value) if type(value) is not Verbatim and self._literal.match(value) else value
+        if type(value) is MissingElse or (value is None and not self.native):
+            return ""
+        if isinstance(value, (bool, list, Mapping, Undefined, Undecryptable, Placeholder)) or value is OMIT:
+            return cast("Any", value)
+        if isinstance(value, Iterable) and not isinstance(value, (tuple, bytes)):
+            return list(cast("Iterable[Any]", value))
+        return cast("Any", value) if self.native else old_text(value)
+
+    def _parse(self, text: str) -> Any:
+        value = parse_literal(text, json=not self.native)
+        if value is text or isinstance(value, (str, bytes, complex)):
+            return text
+        self._secrets.derive((text,), value)
+        return value
+
+    def verbatim(self, value: Any) -> Any:
+        """Return `value` in a form that stays as it is when a template outputs it."""
+        return Verbatim(value) if isinstance(value, str) and self._literal.match(value) else value
+
+    def adapt(self, kind: str, name: str, call: Callable[..., Any]) -> Callable[..., Any]:
+        """Return the filter or test `call` as it behaved in 2.16. `name` is spelled as in the template."""
+        short = name.rpartition(".")[2]
+        first = int(hasattr(call, "jinja_pass_arg"))
+
+        @functools.wraps(call)
+        def adapted(*given: Any, **options: Any) -> Any:
+            args = list(given)
+            subject = args[first] if len(args) > first else ...
+            if short in _EXISTENCE and (member := _undefined_member(subject)) is not None:
+                args[first] = member
+            elif subject is OMIT and (kind == "filter" or short == "string"):
+                args[first] = OMIT_TEXT
+            elif short == "type_debug" and type(subject) is Trusted:
+                return "AnsibleUnicode"
+            result = call(*args, **options)
+            if short in _NUMERIC and is_failed(result):
+                result = call(*map(as_number, args), **options)
+            if subject is OMIT and isinstance(result, str) and result == OMIT_TEXT:
+                return OMIT
+            return self.verbatim(result) if name in _TEXT_FILTERS and kind == "filter" else result
+
+        return adapted
+
+    @staticmethod
+    def rewrite(tree: nodes.Template) -> nodes.Template:
+        """Return `tree` with the expressions replaced that need other code under these rules."""
+        _Rewriter().visit(tree)
+        tree.set_environment(cast("Any", tree.environment))
+        return tree
+
+    @staticmethod
+    def operate(operator: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
+        """Apply an arithmetic operator. Text that it refuses counts as the number that later releases would have."""
+        try:
+            return operator(left, right)
+        except TypeError:
+            return operator(as_number(left), as_number(right))
+
+
+class _Rewriter(NodeTransformer):
+    def visit_Compare(self, node: nodes.Compare) -> nodes.Node:  # noqa: N802  # Jinja's name
+        """Write `a > b` as a test, so that `adapt` applies to it."""
+        self.generic_visit(node)
+        if len(node.ops) != 1 or node.ops[0].op not in _ORDERINGS:
+            return node
+        return nodes.Test(node.expr, _ORDERINGS[node.ops[0].op], [node.ops[0].expr], [], None, None, lineno=node.lineno)
+
+    def visit_Getattr(self, node: nodes.Getattr) -> nodes.Node:  # noqa: N802  # Jinja's name
+        """Write `a.__class__.__name__`, which the sandbox refuses, as `a | type_debug`."""
+        self.generic_visit(node)
+        if node.attr == "__name__" and isinstance(inner := node.node, nodes.Getattr) and inner.attr == "__class__":
+            return nodes.Filter(inner.node, "type_debug", [], [], None, None, lineno=node.lineno)
+        return node
+
+
+def as_number(value: Any) -> Any:
+    """Return the number that the text `value` spells, or else `value`."""
+    match = _NUMBER.fullmatch(value) if isinstance(value, str) else None
+    return value if match is None else float(value) if match[1] else int(value)
+
+
+def old_text(value: Any) -> str:
+    """Return the text of one output part. Unlike in `text_of`, tuples keep their parentheses. Raises UndefinedUse."""
+    return str(_with_tuples(value)) if isinstance(value, Iterable) and _has_members(value) else text_of(value)
+
+
+def _has_members(value: Iterable[Any]) -> bool:
+    return not isinstance(value, (str, bytes, Undefined, Undecryptable, Placeholder))
+
+
+def _with_tuples(value: Any) -> Any:
+    if not (isinstance(value, Iterable) and _has_members(cast("Iterable[Any]", value))):
+        return finish(value)
+    if isinstance(value, Mapping):
+        pairs = cast("Mapping[Any, Any]", value).items()
+        return {key: _with_tuples(member) for key, member in pairs if member is not OMIT}
+    members = [_with_tuples(member) for member in cast("Iterable[Any]", value) if member is not OMIT]
+    return tuple(members) if isinstance(value, tuple) else members
+
+
+def _undefined_member(value: Any) -> Undefined | None:
+    """Return an undefined value inside the variable `value`. In 2.16, that made the whole variable undefined."""
+    if not isinstance(value, (LazyMap, LazyList)):
+        return value if type(value) is Undefined and not is_failed(value) else None
+    for member in value.values() if isinstance(value, LazyMap) else value:
+        if (undefined := _undefined_member(member)) is not None:
+            return undefined
+    return None
