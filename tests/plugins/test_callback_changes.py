@@ -186,6 +186,7 @@ def test_the_tags_of_a_callback_hold_for_resume_plan_and_apply(pyplay) -> None:
         (PLAY, "it.get_roles()[0].become = True", "changes `become`"),
         (PLAY, "it.tasks[1].block.pop()", "changes `block`"),
         (PLAY, "it.get_variable_manager().extra_vars['a'] = 1", "changes `extra_vars`"),
+        (PLAY, "it.get_tasks()[0][0].loop_control.label = 'x'", "changes `loop_control`"),
         (START, "it._entries.clear()", "changes `entries`"),
         ("v2_playbook_on_task_start", "it.args['msg'] = 1", "changes `args`"),
         ("v2_playbook_on_task_start", "it._no_log = True", "changes `no_log`"),
@@ -233,3 +234,28 @@ def test_a_filter_loads_a_lookup_by_name_alone(pyplay) -> None:
     })  # fmt: skip
     done = pyplay.play("- debug: {msg: \"{{ 'al' | secret }}\"}")
     assert '"msg": "all/users/al"' in done.out, done.out + done.err
+
+
+@pytest.mark.long
+def test_a_plan_says_that_it_has_not_asked_a_callback_for_tags(pyplay) -> None:
+    pyplay.write(TAGGED | {name: text + "  CALLBACK_TYPE = 'notification'" for name, text in ROLES.items()})
+    words = ("plan", "-i", "localhost,", "-c", "local", "site.yml")
+    assert "no task has the tag web yet, and a plan does not call the callback hook" in pyplay(*words, "-t", "web").err
+    assert "callback" not in pyplay(*words, "-t", "site").err
+
+
+def test_what_an_action_changes_in_vain_is_named(pyplay) -> None:
+    pyplay.write({"action_plugins/other.py": """
+        from ansible.plugins.action import ActionBase
+        from ansible.plugins.loader import filter_loader, shell_loader
+        class ActionModule(ActionBase):
+            def run(self, tmp=None, task_vars=None):
+                filter_loader.add_directory("more")
+                self._task.check_mode, self._task.become, self._task.become_user = True, False, "al"
+                self._play_context.remote_user = "al"
+                return {"shell": shell_loader.get("fish")}
+    """})  # fmt: skip
+    done = pyplay.play("- other:")
+    assert "the action plugin 'other' changes `become_user`, `remote_user`, which has no effect" in done.err
+    assert re.search(r"filter_loader.add_directory\('more'\) has no effect; it was called by .*other.py", done.err)
+    assert "shell_loader.get('fish') returns None" in done.err

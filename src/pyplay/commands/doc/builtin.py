@@ -10,6 +10,7 @@ import pyplay.tasks.actions
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.commands.doc.text import DocEntry, builtin_example, function_entry, keyword_entries, module_entry
+from pyplay.language.inventory.parsers import PARSERS
 from pyplay.language.playbook.action_table import DATA, SHORT_NAMES, traits_of
 from pyplay.language.playbook.builtin import resolve_action
 from pyplay.language.playbook.schema import playbook_schema
@@ -40,6 +41,8 @@ _BUILT_IN: Mapping[str, tuple[Collection[str], str]] = {
         {*KINDS.values(), *(engine.name for engine in ENGINES.values())},
         "select it with `connection: {name}` or the variable ansible_connection",
     ),
+    "inventory": (PARSERS, "list it in the setting `inventory_enabled`"),
+    "shell": (("sh",), "select it with the variable `ansible_shell_type: {name}`"),
     "strategy": (STRATEGIES, "select it with `strategy: {name}` in a play"),
     "vars": (("host_group_vars",), "it reads group_vars/ and host_vars/ beside the inventory and the playbook"),
 }

@@ -48,7 +48,7 @@ class _FunctionParser:
 def find_parser(name: str, context: ParseContext) -> SourceParser | None:
     """Return the parser called `name` (with or without `ansible.builtin.`), or None if there is none."""
     short = short_name(name)
-    return _PARSERS.get(short) or context.find_plugin(name)
+    return PARSERS.get(short) or context.find_plugin(name)
 
 
 def document(path: str, context: ParseContext) -> Any:
@@ -230,7 +230,7 @@ def _error(message: str, origin: Origin) -> InventoryError:
     return InventoryError([Diagnostic("inventory-source", message, origin)])
 
 
-_PARSERS: dict[str, SourceParser] = {
+PARSERS: dict[str, SourceParser] = {
     "host_list": _FunctionParser(_is_host_list, _parse_host_list),
     "advanced_host_list": _FunctionParser(_is_host_list, _parse_advanced_host_list),
     "script": _FunctionParser(_is_script, _parse_script),

@@ -5,10 +5,10 @@ They are copies in the plugin's process. Added tags are passed on to the run, an
 
 from __future__ import annotations
 
+import copy
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.keywords import KEYWORDS
 from pyplay.language.playbook.model import LoopControl
@@ -115,4 +115,4 @@ def _copy(value: Any) -> Any:
         return {key: _copy(member) for key, member in value.items()}
     if is_list(value):
         return list(map(_copy, value))
-    return replace(value) if isinstance(value, LoopControl) else value.copy() if type(value) is set else value
+    return copy.copy(value) if type(value) in (LoopControl, set) else value

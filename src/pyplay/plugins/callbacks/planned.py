@@ -13,6 +13,8 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.reserved import RESERVED_TAGS
+from pyplay.language.playbook.tags import ALWAYS, NEVER
 from pyplay.plugins.callbacks.dispatch import START_EVENTS, Callback
 from pyplay.plugins.isolation.confinement import Stopped, confine_new_threads, confined
 
@@ -42,7 +44,20 @@ class PlannedCallback(Callback):
 
     def _runs(self, cls: Any, *, named: bool, stdout: bool) -> bool:
         may_set_variables = getattr(cls, "CALLBACK_TYPE", None) in (None, "aggregate", "stdout")
-        return (may_set_variables or self._is_allowed) and super()._runs(cls, named=named, stdout=stdout)
+        is_enabled = super()._runs(cls, named=named, stdout=stdout)
+        if is_enabled and not (may_set_variables or self._is_allowed):
+            self._warn_of_missing_tags()
+            return False
+        return is_enabled
+
+    def _warn_of_missing_tags(self) -> None:
+        """Warn if the command line names a tag that only this plugin, which is not called, may give."""
+        run, plugin = self._run, self._file.name
+        known = {*RESERVED_TAGS, ALWAYS, NEVER, *(tag for task in run.tasks.values() for tag in map(str, task.tags))}
+        if missing := ", ".join(sorted({*run.options.tags, *run.options.skip_tags} - known)):
+            text = f"no task has the tag {missing} yet, and a plan does not call the callback {plugin}"
+            advice = f"if it adds tags, and reports to no other system, add {plugin} to the setting plan_callbacks"
+            self._warn(Diagnostic("stopped-callback", text, severity=Severity.WARNING, help=advice))
 
     def send(self, event_name: str, *args: Any, **kwargs: Any) -> None:
         """Pass on an event if it is the start of something."""

@@ -77,7 +77,7 @@ class RunAccess:
         options, settings = self.options, self.settings
         context = _PlayContext(
             connection=options.connection or "ssh", remote_user=options.user or settings.remote_user,
-            private_key_file=options.private_key_file, timeout=options.timeout or settings.timeout,
+            private_key_file=options.private_key_file, timeout=int(options.timeout or settings.timeout),
             check_mode=options.check, diff=options.diff, verbosity=options.verbosity,
         )  # fmt: skip
         context.deserialize({name: getattr(options, name) for name in ("force_handlers", "start_at_task", "step")})

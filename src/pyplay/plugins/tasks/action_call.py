@@ -25,6 +25,7 @@ from pyplay.plugins.loading.class_plugins import LoadedPlugin, describe_exceptio
 from pyplay.plugins.tasks.action_loader import ActionLoader
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
+from pyplay.scheduler.render import flattened
 from pyplay.tasks.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
 from pyplay.transport.shipping.sanitizer import sanitize
 
@@ -78,6 +79,7 @@ class PluginCall:
         connection = ConnectionView(host, action, templar)
         if action.device_options is not None:
             connection.lead_to_device(action.device_options)
+        ignored = task.ignored_changes = action.context.ignored_changes = set[str]()
         plugin = loaded.create(
             task=task,
             connection=connection,
@@ -104,7 +106,12 @@ class PluginCall:
                 host.keep_changed_variables(changed)
         if result is not None and not is_map(result):
             raise TypeError(f"run() must return a dict, not {type(result).__name__}")
-        return _sanitize(result or {})
+        result = _sanitize(result or {})
+        if ignored:
+            names = ", ".join(f"`{name}`" for name in sorted(ignored))
+            warning = f"the action plugin '{self._file.name}' changes {names}, which has no effect in pyplay"
+            result["warnings"] = [*flattened(result.get("warnings")), warning]
+        return result
 
     def _manager(self, host: TaskHost) -> VariableManager:
         variables: Any = self._run.variables

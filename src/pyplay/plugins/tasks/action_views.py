@@ -10,6 +10,7 @@ from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.keywords import TASK_FIELDS, Takes
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.api.ansible.playbook.play import Play
+from pyplay.plugins.api.ansible.playbook.play_context import NotesChanges
 from pyplay.plugins.api.ansible.playbook.role import Role
 from pyplay.plugins.api.ansible.playbook.task import Task
 from pyplay.plugins.api.ansible.plugins.become import BecomeBase
@@ -48,7 +49,7 @@ class _PlayView(Play):
         return ",".join(map(str, name)) if is_list(name) else str(name)
 
 
-class TaskView(Task):
+class TaskView(NotesChanges, Task):
     """A plugin's `self._task`. Keywords that `__init__` does not set are rendered when the plugin reads them."""
 
     def __init__(self, action: ActionInputs, templar: Templar, loader: Any, manager: VariableManager) -> None:

@@ -8,7 +8,7 @@ from typing import Any, ClassVar
 from pyplay.language.playbook.keywords import INHERITED
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 
-DEFAULTS = {
+DEFAULTS: dict[str, Any] = {
     **dict.fromkeys(("any_errors_fatal", "become", "delegate_facts", "ignore_errors", "ignore_unreachable"), False),
     "run_once": False, "throttle": 0, "timeout": 0, "tags": (), "when": (), "vars": {},
 }  # fmt: skip

@@ -6,10 +6,26 @@ import copy
 from typing import Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.language.playbook.keywords import TASK, keywords_of
+
+_FIXED = frozenset({*keywords_of(TASK), "become_pass", "executable", "password", "private_key_file", "remote_addr"}) - {
+    "action", "args", "async", "check_mode", "collections", "environment", "module_defaults", "name", "poll", "vars",
+}  # fmt: skip
+
+
+class NotesChanges:
+    """Adds each keyword that an action plugin changes without effect to `ignored_changes`, unless that is None."""
+
+    ignored_changes: set[str] | None = None
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        if self.ignored_changes is not None and name in _FIXED and getattr(self, name, None) != value:
+            self.ignored_changes.add(name)
+        super().__setattr__(name, value)
 
 
 @dataclass(kw_only=True, repr=False)
-class PlayContext:
+class PlayContext(NotesChanges):
     """The connection and task settings that plugins read. Changing it has no effect on pyplay."""
 
     connection: str | None = None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
@@ -18,6 +19,7 @@ from pyplay.plugins.api.ansible.plugins.lookup import LookupObject
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.templating.lookups.base import LookupCall
     from pyplay.plugins.api.run import PluginRun
 
@@ -88,6 +90,8 @@ class PluginLoader:
             from pyplay.plugins.api.ansible.plugins.connection.local import Connection  # noqa: PLC0415  # rarely needed
 
             return Connection if class_only else Connection(*args, **kwargs)
+        if self.type not in (*FUNCTIONS, "lookup"):
+            self._warn(f"get('{name}') returns None")
         function = self._function(name)
         if function is None:
             return None
@@ -109,7 +113,11 @@ class PluginLoader:
 
         run = self._run
         call = lookup_call(Templar(standard_environment(run.settings, secrets=run.secrets), MapScope({})))
-        return replace(call, on_warning=lambda warning: run.display_class().warning(warning.message))
+
+        def warn(warning: Diagnostic) -> None:
+            run.display_class().warning(warning.message)
+
+        return replace(call, on_warning=warn)
 
     def _action(self, name: str, args: Any, kwargs: dict[str, Any], *, class_only: bool) -> Any:
         classes, collections = getattr(self._finder, "classes", None), kwargs.pop("collection_list", None) or ()
@@ -133,8 +141,13 @@ class PluginLoader:
         """Return the built-in and the user's filters or tests. For other kinds of plugin, return nothing."""
         return (self.get(name) for name in self._finder.names(self.type) if self.type in FUNCTIONS)
 
-    def add_directory(self, *_: Any, **__: Any) -> None:
-        """Do nothing: the settings determine the plugin directories."""
+    def add_directory(self, directory: Any, *_: Any, **__: Any) -> None:
+        """Only warn: the settings determine the plugin directories."""
+        self._warn(f"add_directory('{directory}') has no effect")
+
+    def _warn(self, text: str) -> None:
+        caller = sys._getframe(2).f_code.co_filename  # pyright: ignore[reportPrivateUsage]  # documented
+        self._run.display_class().warning(f"in pyplay, {self.type}_loader.{text}; it was called by {caller}")
 
     def _function(self, name: str) -> Callable[..., Any] | None:
         return self._finder.function(self.type, name) if self.type in (*FUNCTIONS, "lookup") else None
