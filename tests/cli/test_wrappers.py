@@ -250,3 +250,13 @@ def test_ansible_doc_returns_documentation_as_it_is_written(pyplay) -> None:
     assert (listed["acme.c.m"], listed["ansible.legacy.mine"]) == ("Does C(m)", "UNDOCUMENTED")
     keyword = json.loads(pyplay.called(*words, "-t", "keyword", "register").out)["register"]
     assert keyword["applies_to"] == ["Task", "Handler"]
+
+
+def test_a_play_without_tasks_lists_its_own_tags(pyplay) -> None:
+    pyplay.write({"site.yml": "- {hosts: all, tags: [b]}"})
+    assert "TASK TAGS: [b]" in pyplay("-i", "a,", "site.yml", "--list-tags").out
+
+
+def test_the_inventory_leaves_out_magic_variables(pyplay) -> None:
+    pyplay.write({"hosts": "a inventory_hostname=b environment=test"})
+    assert json.loads(pyplay.called("ansible-inventory", "-i", "hosts", "--host", "a").out) == {"environment": "test"}

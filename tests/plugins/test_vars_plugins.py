@@ -118,3 +118,15 @@ def test_an_included_role_brings_its_vars_plugins(pyplay) -> None:
         - {name: "sum {{ first + second }}", assert: {that: first + second == two}}
     """)
     assert (done.code, "sum 2" in done.out) == (0, True), done.out + done.err
+
+
+def test_the_old_entry_points_need_the_setting_compat(pyplay) -> None:
+    pyplay.write({"vars_plugins/old.py": """
+        class VarsModule:
+            def get_host_vars(self, name): return {"x": name}
+            def get_group_vars(self, name): return {"y": name}
+    """})  # fmt: skip
+    task = "- debug: {msg: '{{ x }} of {{ y }}'}"
+    assert '"msg": "localhost of all"' in pyplay.play(task, PYPLAY_COMPAT="2.18").out
+    done = pyplay.play(task)
+    assert (done.code != 0, "set compat = 2.18" in done.out + done.err) == (True, True)

@@ -8,12 +8,18 @@ from typing import TYPE_CHECKING
 from pyplay.language.inventory.export import InventoryView
 from pyplay.language.inventory.patterns import names_within
 from pyplay.language.inventory.varfiles import VarsFiles
-from pyplay.language.variables.magic import may_be_injected
+from pyplay.language.variables.magic import HOST_MAGIC, MAGIC, may_be_injected
 from pyplay.language.variables.store import UNEXPECTED_PREFIX
 
 if TYPE_CHECKING:
     from pyplay.language.inventory.layers import Layer
     from pyplay.run.project import Project
+
+_HIDDEN = {*MAGIC, *HOST_MAGIC, "ansible_facts"} - {
+    "ansible_check_mode", "ansible_parent_role_names", "ansible_parent_role_paths", "ansible_play_name",
+    "ansible_search_path", "environment",
+}  # fmt: skip
+"""The magic variables that `ansible-inventory` leaves out even if the inventory sets them."""
 
 
 def view_of(project: Project, *, export: bool) -> InventoryView:
@@ -29,6 +35,7 @@ def view_of(project: Project, *, export: bool) -> InventoryView:
         inventory_vars=plugins.sources_for_inventory(project.inventory) if plugins else None,
         extra_vars=project.extra_vars,
         with_facts=partial(_with_facts, project),
+        hidden=_HIDDEN,
     )
 
 

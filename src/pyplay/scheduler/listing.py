@@ -33,7 +33,7 @@ class ListedTask:
 class ListedPlay:
     """One play: its host `pattern`, the matching `hosts`, and the `tasks` selected by tags.
 
-    `tags` holds the play's own tags, and `task_tags` the tags of the selected tasks. Both are sorted.
+    `tags` holds the play's own tags, and `task_tags` those and the tags of the selected tasks. Both are sorted.
     """
 
     number: int
@@ -74,14 +74,15 @@ def list_plays(
         renderer = Renderer(variables, play)
         pattern = tuple(str(part) for part in flattened(renderer.value(play.hosts)))
         tasks = tuple(_tasks(play, renderer, options))
+        own_tags = {tag for raw in play.tags for tag in renderer.tag_names(raw)}
         yield ListedPlay(
             number=number,
             pattern=pattern,
             name=renderer.play_name() or "None",
-            tags=tuple(sorted({tag for raw in play.tags for tag in renderer.tag_names(raw)})),
+            tags=tuple(sorted(own_tags)),
             hosts=tuple(host.name for host in select_hosts(inventory, ",".join(pattern), limit=options.limit)),
             tasks=tasks,
-            task_tags=tuple(sorted({tag for task in tasks for tag in task.tags})),
+            task_tags=tuple(sorted(own_tags.union(*(task.tags for task in tasks)))),
         )
 
 

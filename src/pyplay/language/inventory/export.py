@@ -20,7 +20,7 @@ from pyplay.language.inventory.layers import host_layers
 from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 
     from pyplay.base.source.shapes import Result, Variables
     from pyplay.language.inventory.layers import Layer, VarsSource
@@ -39,6 +39,7 @@ class InventoryView:
         inventory_vars: If given, these sources replace the `group_vars` and `host_vars` next to the inventory.
         extra_vars: Variables to show with every host.
         with_facts: A function that takes a host's name and layers of variables, and adds the host's cached facts.
+        hidden: The names of variables to leave out.
     """
 
     def __init__(
@@ -51,10 +52,12 @@ class InventoryView:
         inventory_vars: Sequence[VarsSource] | None = None,
         extra_vars: Variables | None = None,
         with_facts: Callable[[str, list[Layer]], list[Layer]] = lambda _, layers: layers,
+        hidden: Container[str] = (),
     ) -> None:
         self.inventory, self.export, self.with_facts = inventory, export, with_facts
         self.playbook_vars, self.extra_vars = playbook_vars, extra_vars or {}
         self.inventory_vars = inventory.vars_files if inventory_vars is None else inventory_vars
+        self._hidden = hidden
         self.allowed = None if hosts is None else frozenset(hosts)
 
     # -- variables
@@ -63,18 +66,16 @@ class InventoryView:
         """Return the variables to show for `host`."""
         if not self.export:
             layers = host_layers(self.inventory, host, self.playbook_vars, self.inventory_vars)
-            return combine_layers(
-                [*self.with_facts(host.name, layers), self.extra_vars], merging=self.inventory.merging
-            )
+            return self._combined([*self.with_facts(host.name, layers), self.extra_vars])
         files = [*self.inventory_vars, *self.playbook_vars]
         own_layers = [host.vars, *(values for source in files if (values := source.host(host.name)))]
-        return combine_layers(own_layers, merging=self.inventory.merging)
+        return self._combined(own_layers)
 
     def group_vars(self, group: Group) -> dict[str, Any]:
         """Return the variables set on `group` itself, including its priority unless that is the default."""
         files = [*self.inventory_vars, *self.playbook_vars]
         layers = [group.vars, *(layer for source in files if (layer := source.group(group.name)))]
-        values = combine_layers(layers, merging=self.inventory.merging)
+        values = self._combined(layers)
         if group.priority != 1:
             values["ansible_group_priority"] = group.priority
         return values
@@ -183,6 +184,12 @@ class InventoryView:
         return "\n".join(self._graph(self.inventory.groups[name], 0, show_vars=show_vars))
 
     # -- internals
+
+    def _combined(self, layers: list[Layer]) -> dict[str, Any]:
+        values = combine_layers(layers, merging=self.inventory.merging)
+        for name in [name for name in values if name in self._hidden]:
+            del values[name]
+        return values
 
     def _host_vars_once(self, name: str, seen: set[str]) -> dict[str, Any]:
         if name in seen:

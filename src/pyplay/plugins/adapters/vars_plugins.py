@@ -24,6 +24,7 @@ from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.members import Group, Host
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -113,7 +114,13 @@ class _VarsServer:
     def get_vars(self, directory: str, kind: type[Host | Group], name: str) -> Any:
         self._loader.set_basedir(directory)
         with contain_errors(self._file, f"get_vars for '{name}'", self._settings.plugin_timeout):
-            values = self._instance.get_vars(self._loader, directory, [kind(name, inventory=self.inventory)])
+            plugin, old_name = self._instance, "get_host_vars" if kind is Host else "get_group_vars"
+            if hasattr(plugin, "get_vars") or not hasattr(plugin, old_name):
+                values = plugin.get_vars(self._loader, directory, [kind(name, inventory=self.inventory)])
+            elif self._settings.compat:
+                values = getattr(plugin, old_name)(name)
+            else:
+                raise TypeError(f"it has no get_vars, and ansible-core 2.20 stopped calling {old_name}; {COMPAT_NOTE}")
             if values and not hasattr(values, "keys"):
                 raise TypeError("it must return a mapping")
             return values if is_map(values) else dict(values or {})

@@ -12,6 +12,7 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.refusals import unsupported_reason
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.plugins.api.ansible.errors import AnsibleError as AnsibleError
 from pyplay.plugins.api.ansible.errors import AnsiblePluginRemovedError
 from pyplay.plugins.api.ansible.plugins.action import MODULE_ACTIONS, builtin_action
 from pyplay.plugins.api.ansible.plugins.lookup import LookupObject
