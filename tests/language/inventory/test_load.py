@@ -86,6 +86,11 @@ def test_an_ini_may_refer_to_groups_of_earlier_sources(load: Any) -> None:
     assert load({"inv/a.ini": more, "inv/b.ini": "[g]\nh\n"}, ["inv"]).codes == ["unparsed-inventory"]  # as in core
 
 
+def test_a_child_from_an_earlier_source_keeps_its_place(load: Any) -> None:
+    loaded = load({"inv/a.ini": "[g]\nh\n", "inv/b.ini": "[k]\ni\n[p:children]\ng\nk\n"}, ["inv"])
+    assert loaded.inventory.hosts_in("p") == ["h", "i"]
+
+
 def test_ignored_names_can_be_set(load: Any) -> None:
     settings = Settings(inventory_ignore_extensions=(".ini",), inventory_ignore_patterns=("^x",))
     loaded = load({"inv/a.ini": "no\n", "inv/b.txt": "yes\n", "inv/x": "no\n"}, ["inv"], settings=settings)

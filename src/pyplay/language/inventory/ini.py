@@ -221,6 +221,8 @@ class _IniReader:
         if not match:
             raise self.error("ini-children", f"'{line}' is not a valid group name", origin, length=len(line))
         child = match[1]
+        if child in self.earlier:
+            self.define(child, origin)
         if child in self.result.groups:
             part.children[child] = origin
         else:
