@@ -23,6 +23,15 @@ def names(roles: list[Role]) -> list[str]:
     return [r.name for r in roles]
 
 
+@pytest.mark.parametrize("action", ["import_role", "include_role"])
+def test_a_role_s_name_may_be_written_like_an_item_of_roles(pyplay, action: str) -> None:
+    tasks = f"[{action}: {{name: {{role: r, word: yes-it-ran}}}}, {action}: {{name: {{name: r, when: false}}}}]"
+    pyplay.write({"site.yml": f"- {{hosts: localhost, gather_facts: false, tasks: {tasks}}}"})
+    pyplay.write(role("r", tasks="- debug: {var: word}"))
+    done = pyplay("site.yml")
+    assert (done.code, done.out.count('"yes-it-ran"'), done.out.count("skipping:")) == (0, 1, 1), done
+
+
 def test_a_role_s_files_are_read(project: Project) -> None:
     (play,) = project.load(
         "- hosts: all\n  roles: [{role: r, p: 1, vars: {v: 2}, tags: t, when: w, become: true}]\n",

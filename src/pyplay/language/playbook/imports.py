@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.cycles import cycle_notes, format_cycle
+from pyplay.base.source.text import SourceMap
 from pyplay.language.playbook import builtin, keywords
 from pyplay.language.playbook.arguments import RAW, check_options
 from pyplay.language.playbook.search import find_tasks_file, report_missing_tasks_file
@@ -15,7 +16,6 @@ if TYPE_CHECKING:
 
     from pyplay.base.diagnostics.model import Origin
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.base.source.text import SourceMap
     from pyplay.language.playbook.arguments import ActionUse
     from pyplay.language.playbook.context import Context
     from pyplay.language.playbook.model import Block, Task
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.workspace import Workspace
 
     ParseList = Callable[[Any, Context, str, Origin | None], list[Task | Block]]
-    ImportRole = Callable[[str, ModuleOptions, Mapping[str, Any], Context, Origin | None], list[Block]]
+    ImportRole = Callable[[str | SourceMap, ModuleOptions, Mapping[str, Any], Context, Origin | None], list[Block]]
     """See `RoleParser.import_role`."""
 
 
@@ -90,7 +90,8 @@ class StaticImports:
     ) -> list[Task | Block]:
         check_options(self.workspace, use, tuple(name for name in builtin.ROLE_OPTIONS if name != "apply"))
         options = dict(use.args)
-        name = self._render_target(options.pop("name", None) or options.pop("role", None), use, context)
+        written = options.pop("name", None) or options.pop("role", None)
+        name = written if isinstance(written, SourceMap) else self._render_target(written, use, context)
         if name is None:
             return []
         for option, raw_value in options.items():

@@ -190,10 +190,10 @@ class PlaybookLoader:
             context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
             variables = {**parent.vars, **(params or {})}
             use = self._roles.use_from_options(name, options, {}, variables, parent.origin, public=False)
-            parents = (context.role, *context.role.parents) if context.role else ()
+            written = parent.args.get("name") or parent.args.get("role")
             inner = context.enter_dynamic_include(parent.origin).with_collections(parent.collections)
             endless = self._is_endless(context, parent)
-            role = None if endless else self._roles.make(use, inner, parents, resolved=True)
+            role = None if endless else self._roles.make_imported(use, written, inner)
             if role is not None:
                 results.append((role, compile_role(role)))
         return results[0]

@@ -83,17 +83,31 @@ class RoleParser:
         return [role for use in uses if (role := self.make(use, context, ())) is not None]
 
     def import_role(
-        self, name: str, options: Mapping[str, Any], own: Mapping[str, Any], context: Context, origin: Origin | None
+        self,
+        name: str | SourceMap,
+        options: Mapping[str, Any],
+        own: Mapping[str, Any],
+        context: Context,
+        origin: Origin | None,
     ) -> list[Block]:
         """Return the blocks that an import_role expands to. `context` already has the import's keywords and vars."""
         values = {key: own[key] for key in ("when", "tags") if key in own}
-        use = self.use_from_options(name, options, values, own.get("vars") or {}, origin, public=True)
-        parents = (context.role, *context.role.parents) if context.role else ()
-        role = self.make(use, context, parents, resolved=True)
+        use = self.use_from_options(str(name), options, values, own.get("vars") or {}, origin, public=True)
+        role = self.make_imported(use, name, context)
         if role is None:
             return []
         context.play.roles.append(role)
         return compile_role(role)
+
+    def make_imported(self, use: RoleUse, written: object, context: Context) -> Role | None:
+        """Return the role of an import_role or include_role, whose name may be `written` like an item of `roles`."""
+        if isinstance(written, SourceMap):
+            entry = self._parse_entry(written, context, "name", use.origin)
+            if entry is None:
+                return None
+            use = replace(use, name=entry.name, params=entry.params)
+            context = context.inherit_entry(entry.values, entry.variables)
+        return self.make(use, context, (context.role, *context.role.parents) if context.role else (), resolved=True)
 
     def use_from_options(
         self, name: str, options: Mapping[str, Any], values: Mapping[str, Any], variables: Variables,
