@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.report.names import ReporterChoice
     from pyplay.run.request import Caller, RunRequest
 
@@ -22,10 +23,12 @@ def open_project(
     *,
     choose_reporters: Callable[[Settings], ReporterChoice] | None = None,
     earlier: Project | None = None,
+    on_warning: Callable[[Diagnostic], None] | None = None,
 ) -> tuple[Project, Console]:
-    """Return the project of `request`, and the console that shows its warnings. Raises AuthorError.
+    """Return the project of `request`, and its console. Raises AuthorError.
 
-    `Console` explains `choose_reporters`, and `Project` explains `earlier`.
+    `Console` explains `choose_reporters`, and `Project` explains `earlier`. Warnings go to `on_warning`, or else
+    to the console.
     """
     project = Project(request, caller, earlier)
     settings = project.settings
@@ -41,7 +44,7 @@ def open_project(
     console.project = project
     if caller.reporters:
         console.reporter.add(*caller.reporters)
-    project.send_warnings_to(console.warn)
+    project.send_warnings_to(on_warning or console.warn)
     if project.options.verbosity:
         path = settings.config_file
         console.remark(f"Using {path} as config file" if path else "No config file found; using defaults")
@@ -60,7 +63,11 @@ def open_quietly(request: RunRequest, caller: Caller, *, earlier: Project | None
 
 
 def open_for_planning(
-    request: RunRequest, caller: Caller, *, earlier: Project | None = None
+    request: RunRequest,
+    caller: Caller,
+    *,
+    earlier: Project | None = None,
+    on_warning: Callable[[Diagnostic], None] | None = None,
 ) -> tuple[Project, Console]:
     """Like `open_project`, for a plan. It reports no tasks, but needs the variables that callback plugins set."""
     from pyplay.report.names import ReporterChoice, select_reporters  # noqa: PLC0415  # listings have nothing to report
@@ -70,4 +77,6 @@ def open_for_planning(
             "null", names=select_reporters(settings.stdout_callback, settings.callbacks_enabled).names
         )
 
-    return open_project(replace(request, planning=True), caller, choose_reporters=choose, earlier=earlier)
+    return open_project(
+        replace(request, planning=True), caller, choose_reporters=choose, earlier=earlier, on_warning=on_warning
+    )

@@ -13,11 +13,16 @@ def section(done, title):
     return done.out.partition(f"{title}\n")[2].partition("\n\n")[0]
 
 
+def verdict(done):
+    return done.out.partition("\n")[0]
+
+
 def test_a_sound_project_passes_and_nothing_runs(pyplay):
     tasks = "[{command: touch ran}, {debug: {msg: \"{{ lookup('pipe', 'touch ran') }}\"}}]"
     pyplay.write({"site.yml": f"- {{hosts: all, connection: local, tasks: {tasks}}}"})
     done = pyplay("doctor", "-i", "one,", "site.yml", ANSIBLE_NOCOWS="1")
     assert (done.code, done.err, (pyplay.root / "ran").exists()) == (0, "", False)
+    assert verdict(done).startswith("Ready. ")
     assert "ANSIBLE_NOCOWS" in section(done, "Settings without effect")
 
 
@@ -45,24 +50,20 @@ def test_what_is_missing_or_unsupported(pyplay):
                 """,
         }
     )
-    done = pyplay("doctor", "-i", "hosts", "site.yml")
-    blockers = section(done, "In the way")
-    assert done.code == 1
-    for text in (
-        "'winrm' is not supported",
-        "host win",
-        "needs needed_lib,",
-        "needs cloud_lib",
-        "needs filter_lib",
-        "ipaddr",
-    ):
-        assert text in blockers, done.out
-    assert "portinstall" in section(done, "In the way only if a run gets there")
+    done = pyplay("doctor", "-v", "-i", "hosts", "site.yml")
+    assert (done.code, verdict(done)) == (1, "Blocked by this."), done.out
+    assert "winrm or psrp\n      host win\n" in section(done, "In the way")
     assert "site.yml:10" in section(done, "Not checked")
-    collections, libraries = section(done, "To install what is missing").splitlines()
-    assert collections == "  pyplay install ansible.utils community.general"
-    assert libraries.endswith(" cloud_lib filter_lib needed_lib")
-    assert "winrm" not in pyplay("doctor", "-i", "hosts", "-l", "linux", "site.yml").out
+    steps = section(done, "Steps")
+    assert steps.startswith("  pyplay install ansible.utils community.general  #")
+    for text in (
+        " cloud_lib filter_lib needed_lib  #",
+        "lookup acme.tools.ask",
+        "module acme.tools.cloud",
+        "filter own",
+    ):
+        assert text in steps, done.out
+    assert verdict(pyplay("doctor", "-i", "hosts", "-l", "linux", "site.yml")) == "Ready after these 2 steps."
 
 
 def test_an_unreadable_inventory_or_playbook_stands_in_the_way(pyplay):
@@ -88,12 +89,13 @@ def test_each_difference_is_found(pyplay):
                     - block: [include_tasks: more.yml]
                       rescue: [ping: ]
                     - mount: {path: swap, src: /swap, fstype: swap, state: present}
+                    - user: {name: a, password: "{{ word | password_hash('sha512', 'pepper') }}"}
                   handlers: [{name: h, include_tasks: guarded.yml}]
                 """,
             "guarded.yml": "- {block: [ping: ], rescue: [ping: ]}",
         }
     )
-    done = pyplay("doctor", "-i", "a,b,c,d,e,f", "site.yml", ANSIBLE_SKIP_TAGS="always")
+    done = pyplay("doctor", "-v", "-i", "a,b,c,d,e,f", "site.yml", ANSIBLE_SKIP_TAGS="always")
     found = section(done, "can change a host")
     assert [name for name, text in DIFFERENCES.items() if text not in found] == [], done.out
     assert "site.yml:7" not in found
@@ -125,7 +127,7 @@ def test_files_that_only_a_run_can_name(pyplay):
     )
     pyplay.write({"ansible.cfg": "[defaults]\nforkz = 3"})
     done = pyplay("doctor", "-i", "one,", "site.yml")
-    assert section(done, "only if a run gets there") == "  - the filter plugin 'nope' was not found\n      t.j2"
+    assert section(done, "only if a run gets there") == "  - the filter plugin 'nope' was not found (t.j2)"
     assert ("Debian.yml:1" in done.out, "no setting 'forkz'" in done.out) == (True, True)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 PLUGINS = "collections/ansible_collections/acme/shop/plugins"
+CLASS = "class ActionModule: pass"
 
 
 @pytest.mark.parametrize(("code", "name", "status"), [
@@ -16,7 +17,7 @@ PLUGINS = "collections/ansible_collections/acme/shop/plugins"
 ])  # fmt: skip
 def test_an_import_that_pyplay_lacks_is_named(pyplay, code: str, name: str, status: int) -> None:
     pyplay.write({
-        f"{PLUGINS}/action/probe.py": code,
+        f"{PLUGINS}/action/probe.py": f"{code}\n{CLASS}",
         f"{PLUGINS}/plugin_utils/deep.py": "from ansible.errors import Unheard",
         "site.yml": "- {hosts: localhost, tasks: [acme.shop.probe: ]}",
     })  # fmt: skip
@@ -24,16 +25,18 @@ def test_an_import_that_pyplay_lacks_is_named(pyplay, code: str, name: str, stat
     assert (done.code, f"probe uses {name}" in done.out) == (status, bool(name)), done.out
 
 
-@pytest.mark.parametrize(("code", "is_valid"), [("print 'hello'", False), ("\N{BOM}print('hello')", True)])
+@pytest.mark.parametrize(
+    ("code", "is_valid"), [("print 'hello'", False), ("continue", False), ("\N{BOM}print('hello')", True)]
+)
 def test_a_plugin_that_python_cannot_parse_is_a_blocker(pyplay, code, is_valid):
-    pyplay.write({"action_plugins/probe.py": code, "site.yml": "- {hosts: localhost, tasks: [probe: ]}"})
+    pyplay.write({"action_plugins/probe.py": f"{code}\n{CLASS}", "site.yml": "- {hosts: localhost, tasks: [probe: ]}"})
     done = pyplay("doctor", "site.yml")
     assert (done.code, "(probe.py, line 1)" in done.out) == ((0, False) if is_valid else (1, True)), done.out
 
 
 def test_a_mistyped_name_among_the_forked_plugins_is_pointed_out(pyplay):
     pyplay.write({
-        "action_plugins/probe.py": "",
+        "action_plugins/probe.py": CLASS,
         "site.yml": "- {hosts: localhost, tasks: [probe: ]}",
         "ansible.cfg": "[pyplay]\nforked_plugins = all, probe, porbe",
     })  # fmt: skip

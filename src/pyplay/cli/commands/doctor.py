@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
-import os
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
 
 
 @click.command(cls=o.Command)
@@ -18,15 +23,15 @@ from pyplay.cli import options as o
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check whether a project can switch to pyplay, without contacting a host."""
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.base.config.validation import unknown_in_file  # noqa: PLC0415  # --help needs none of it
-    from pyplay.commands.doc.plugin_settings import unknown_settings  # noqa: PLC0415
-    from pyplay.commands.doctor.examine import examine  # noqa: PLC0415
+    from pyplay.commands.doctor.examine import examine  # noqa: PLC0415  # --help needs none of it
 
-    findings = examine(o.request({**params, "verbose": 0}), o.caller(params), portable=params["portable"])
-    settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
-    config = settings.config_file
-    for unknown in unknown_settings(partial(unknown_in_file, config), settings) if config else ():
-        findings.add("setting", unknown.message, unknown.origin, unknown.help)
+    findings = examine(o.request({**params, "verbose": 0}), o.caller(params), _unknown, portable=params["portable"])
     click.echo(findings.as_text(verbose=bool(params["verbose"])), nl=False)
-    return 1 if findings.blockers else 0
+    return 0 if findings.is_ready else 1
+
+
+def _unknown(settings: Settings) -> Iterable[Diagnostic]:
+    from pyplay.base.config.validation import unknown_in_file  # noqa: PLC0415
+    from pyplay.commands.doc.plugin_settings import unknown_settings  # noqa: PLC0415
+
+    return unknown_settings(partial(unknown_in_file, settings.config_file), settings) if settings.config_file else ()

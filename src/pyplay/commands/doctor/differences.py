@@ -35,12 +35,10 @@ DIFFERENCES = {
     "git": "`git` without `force` fails on a branch with local commits; ansible-core discards them",
     "swap": "`mount` with `path: swap` keeps an entry for each `src`; ansible-core replaces the last one",
     "handler_rescue": "`rescue` runs in a file that a handler includes; ansible-core fails the host",
+    "salt": "`password_hash` uses its salt as given; ansible-core with libxcrypt encodes it, so the hash may change",
 }
 """The differences that can be seen in a project. The guide for those coming from Ansible lists them in this order."""
-UNSEEN = (
-    "what only a run shows: the libraries that modules need on hosts, loop items sent ahead when the network fails, "
-    "a fact that has the name of one of your variables, and the rarer differences that the manual lists"
-)
+UNSEEN = "what only a run shows, such as each host's Python and libraries, and the manual's rarer differences"
 SET_FILTERS = frozenset({"union", "intersect", "difference"})
 _CORE_FORKS = 5
 

@@ -3,52 +3,76 @@
 from __future__ import annotations
 
 import re
-from contextlib import closing, contextmanager, suppress
+import sys
+from contextlib import closing, contextmanager, nullcontext, redirect_stdout, suppress
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from jinja2 import nodes
+
 from pyplay.base.config.settings import SETTINGS
-from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.diagnostics.model import AD_HOC, Origin
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, PluginExit
+from pyplay.base.diagnostics.model import AD_HOC, Origin, Severity
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.paths import without_cwd
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.text import origin_of
 from pyplay.base.source.vault import is_vault_text
 from pyplay.commands.doctor import differences
-from pyplay.commands.doctor.findings import Findings
+from pyplay.commands.doctor.conditions import has_bare_template, is_literal_non_boolean, is_never_boolean, results
+from pyplay.commands.doctor.findings import SET_COMPAT, Finding, Findings
+from pyplay.commands.doctor.installs import add_installs
+from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.commands.doctor.plugins import PluginCheck
 from pyplay.commands.doctor.portable import PortableCheck
 from pyplay.commands.doctor.progress import Progress
 from pyplay.language.collections.refusals import diagnose_unsupported
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
+from pyplay.language.playbook.model import TaskKind
 from pyplay.language.playbook.places import search_path
 from pyplay.language.playbook.unused_plugins import unused_plugins
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template
+from pyplay.language.variables.log import LogWriter
+from pyplay.run.callbacks import add_callbacks
 from pyplay.run.checks.connections import first_defined
+from pyplay.run.checks.options import is_unknown, option_diagnostics
+from pyplay.run.checks.plays import registered_names
 from pyplay.run.checks.static import check_plays, check_syntax
 from pyplay.run.cluster import require_libraries
-from pyplay.run.opening import open_quietly
+from pyplay.run.opening import open_for_planning
 from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.graph.expressions import analyze_text
 from pyplay.scheduler.graph.variables import templates_in
 from pyplay.scheduler.render import comma_joined, flattened
 from pyplay.scheduler.strategy.registry import find_strategy
+from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.projections import projections
 from pyplay.transport.connection.kinds import DEVICE_KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
+    from collections.abc import Callable, Generator, Iterable, Sequence
 
+    from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Play, Task
+    from pyplay.language.templating.templar import Templar
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
 
+    UnknownSettings = Callable[[Settings], Iterable[Diagnostic]]
+
 _INVENTORY_PLUGIN = re.compile(r"""(?m)^plugin: *["']?([\w.]+)""")
 _ROUTE_CODES = ("connection-unknown", "unsupported-plugin")  # `PluginCheck` reports these for all hosts and tasks
+_TEMPLATE_CODES = ("template-syntax", "unknown-filter", "unknown-test")  # likewise
+_PLUGIN_CODES = ("broken-plugin", "plugin-failed", "plugin-timeout", "unsupported-plugin")
+_OPT_IN = re.compile(r"CALLBACK_NEEDS_(ENABLED|WHITELIST) *= *True")
+_ALLOW_CONDITIONS = Finding("set allow_broken_conditionals = true under [defaults] in ansible.cfg", "not boolean")
 _PLACE_VARIABLES = frozenset({
     "ansible_collection_name", "ansible_parent_role_names", "ansible_parent_role_paths", "ansible_role_name",
     "playbook_dir", "role_name", "role_path",
@@ -56,20 +80,41 @@ _PLACE_VARIABLES = frozenset({
 _ROUTE_VARIABLES = {"connection": "ansible_connection", "become": "ansible_become_method"}
 
 
-def examine(request: RunRequest, caller: Caller, *, portable: bool = False) -> Findings:
-    """Return the findings about the project of `request`. Raises AuthorError if its options or settings are invalid."""
-    project, _ = open_quietly(request, caller)
-    with closing(Progress(project.settings)) as progress:
-        return _Examination(project, progress).run(portable=portable)
+def examine(request: RunRequest, caller: Caller, unknown: UnknownSettings, *, portable: bool = False) -> Findings:
+    """Return the findings about the project of `request`. Raises AuthorError if its options or settings are invalid.
+
+    A project with old syntax is examined again with `compat`, because only then can all of it be read.
+    """
+    with redirect_stdout(sys.stderr):  # plugins may print
+        first = _Examination(request, caller)
+        findings = first.run(unknown, portable=portable)
+        if places := findings.places.get(SET_COMPAT):
+            caller = replace(caller, settings=first.project.settings.changed(compat="2.16"))
+            findings = _Examination(request, caller, first.project).run(unknown, portable=portable)
+            for place in places:
+                findings.add_step(SET_COMPAT, place, certain=True)
+    return findings
+
+
+def unserved_reason(variable: Callable[[str], object]) -> str:
+    """Return why pyplay cannot run tasks on a host with these variables, or "" if nothing says so."""
+    if short_name(str(variable("ansible_connection"))) in ("winrm", "psrp"):
+        return "pyplay does not connect with winrm or psrp"
+    if short_name(str(variable("ansible_shell_type"))) in ("powershell", "cmd"):
+        return "pyplay does not run PowerShell"
+    if re.search(r"python(2[.\d]*|3\.[0-5])$", str(variable("ansible_python_interpreter"))):
+        return "pyplay does not run on Python 2, or on one before 3.6"
+    return ""
 
 
 class _Examination(Reachable):
     """One examination. It takes every condition as unknown."""
 
-    def __init__(self, project: Project, progress: Progress) -> None:
+    def __init__(self, request: RunRequest, caller: Caller, earlier: Project | None = None) -> None:
+        self._findings = Findings()
+        project, self._console = open_for_planning(request, caller, earlier=earlier, on_warning=self._warn)
         super().__init__(project.loader)
-        self._progress = progress
-        self._project, self._findings = project, Findings()
+        self.project, self._progress = project, Progress(project.settings)
         self._plugins = PluginCheck(project, self._findings)
         self._checked: set[object] = set()  # template files and mappings of variables
         self._checked_values: dict[int, object] = {}  # by id
@@ -77,7 +122,12 @@ class _Examination(Reachable):
         self._action_names: set[str] = set()  # of the action plugins in use, both resolved and as tasks write them
         self._devices: set[str] = set()
         self._connections: dict[str, str] = {}  # those that variables choose, each with its first host
-        project.send_warnings_to(self._findings.add_diagnostic)
+        self._assigned: set[str] = set()  # the variables that the tasks so far may have set
+        self._tables = OptionTables(project.search)
+
+    def _warn(self, diagnostic: Diagnostic) -> None:
+        if diagnostic.code not in (*_ROUTE_CODES, *_TEMPLATE_CODES):
+            self._findings.add_diagnostic(diagnostic)
 
     @contextmanager
     def _noting_errors(self, but: Sequence[str] = ()) -> Generator[None]:
@@ -88,17 +138,23 @@ class _Examination(Reachable):
                 if diagnostic.code not in but:
                     self._findings.add_diagnostic(diagnostic)
 
-    def run(self, *, portable: bool) -> Findings:
-        project = self._project
+    def run(self, unknown: UnknownSettings, *, portable: bool) -> Findings:
+        with closing(self._progress):
+            return self._run(unknown, portable=portable)
+
+    def _run(self, unknown: UnknownSettings, *, portable: bool) -> Findings:
+        project = self.project
         with self._noting_errors():
             project.load_plays()
         project.services.add_role_plugins()
         plays = [play for play in project.loader.plays.values() if play.flush_points]  # those parsed to their end
-        self._settings()
+        self._settings(unknown)
         self._inventory_plugins()
         with self._noting_errors():
             self._plays(plays or [project.loader.empty_play(project.directory)])
         self._other_templates()
+        with self._noting_errors():
+            self._callbacks(plays)
         if project.request.executor not in (None, "", "local"):  # only on request: all else works offline
             with self._noting_errors():
                 require_libraries()
@@ -115,24 +171,57 @@ class _Examination(Reachable):
             self._plugins_in_settings()
         else:
             self._findings.add("not_checked", "tasks and roles, since no playbook was named")
+        add_installs(project, self._findings)
         self._findings.add("not_checked", differences.UNSEEN)
         if portable:
             PortableCheck(project, self._findings).run(self._connections)
         return self._findings
 
-    def _settings(self) -> None:
-        settings = self._project.settings
+    def _settings(self, unknown: UnknownSettings) -> None:
+        settings = self.project.settings
         for row in SETTINGS:
             source = settings.origins.get(row.name)
             if row.no_effect and source in settings.no_effect:
                 self._findings.add("setting", f"{source}: {row.no_effect}")
-        for name in (settings.stdout_callback, *settings.callbacks_enabled):  # a run goes on without a callback
-            self._plugins.named("callback", name.strip(), settings.config_file, certain=False)
+        for diagnostic in unknown(settings):
+            self._findings.add_diagnostic(replace(diagnostic, severity=Severity.WARNING), warning="setting")
         self._plugins.named("cache", settings.fact_caching, settings.origins.get("fact_caching"))
+
+    def _callbacks(self, plays: Sequence[Play]) -> None:
+        """Load the callbacks as a plan does, which stops them before any side effect.
+
+        A run goes on without a callback that fails, but then it lacks the plugin's effect.
+        """
+        project, named = self.project, self._console.choice.names
+        for name in named:
+            self._plugins.named("callback", name, project.settings.config_file)
+        files = project.plugins.classes.local("callback", project.automatic_folders("callback"))
+        idle = {file.path for file in files if file.name not in named and _OPT_IN.search(source_of(Path(file.path)))}
+        for file in files:
+            if file.name not in named:
+                subject = f"the callback plugin {file.name}"
+                self._plugins.imports("callback", subject, file.path, file.path, certain=file.path not in idle)
+
+        def note(warning: Diagnostic) -> None:
+            path = warning.origin and warning.origin.path
+            if warning.code in _PLUGIN_CODES and path not in self._plugins.reported:
+                self._findings.add_fault(warning.message, warning.origin, warning.help, certain=path not in idle)
+
+        project.send_warnings_to(note)
+        try:
+            with closing(LogWriter()) as log:
+                callbacks = add_callbacks(project, self._console, [("", plays)], LazyVariables(project, plays), log)
+                with callbacks or nullcontext():
+                    pass
+        except PluginExit as error:
+            hint = "if it checks Ansible's version, set compatible_version under [pyplay] to one that it accepts"
+            self._findings.add("blocker", without_cwd(str(error)), hint=hint)
+        finally:
+            project.send_warnings_to(self._warn)
 
     def _plugins_in_settings(self) -> None:
         """Report the names that match no task. A typo in `forked_plugins` would cost a plugin its isolation."""
-        settings = self._project.settings
+        settings = self.project.settings
         lists = {
             "forked_plugins": {*settings.forked_plugins} - {"all"},
             "unforked_plugins": {*settings.unforked_plugins},
@@ -145,7 +234,7 @@ class _Examination(Reachable):
                 self._findings.add("setting", message, settings.origins.get(setting), hint)
 
     def _inventory_plugins(self) -> None:
-        for source in map(Path, self._project.options.inventory_sources):
+        for source in map(Path, self.project.options.inventory_sources):
             with suppress(OSError):
                 for file in sorted(source.rglob("*.y*ml")) if source.is_dir() else [source]:
                     is_config = file.suffix in (".yml", ".yaml") and not {"group_vars", "host_vars"} & set(file.parts)
@@ -153,36 +242,45 @@ class _Examination(Reachable):
                         self._plugins.named("inventory", match[1], str(file))
 
     def _plays(self, plays: Sequence[Play]) -> None:
-        project = self._project
+        project = self.project
         variables = LazyVariables(project, plays)
         if not project.inventory.hosts:
             self._findings.add("not_checked", "connections, since the inventory has no hosts", hint="name it with -i")
         with self._noting_errors(but=_ROUTE_CODES):
             check_plays(project, plays, variables, run=True)
         for number, play in enumerate(plays, 1):
-            hosts = self._hosts(play)
+            hosts = self._served_hosts(play, variables)
             with self._noting_errors():
                 self._play(play, hosts, variables)
             for task, position in self.walk_play(play):
                 self._progress.show(f"checking play {number} of {len(plays)}", task.role.fqcn if task.role else "")
                 project.services.add_role_plugins()
-                self._task(play, task, certain=position.certain)
+                certain = position.certain and "never" not in task.tags and bool(hosts or not project.inventory.hosts)
+                self._task(play, task, certain=certain)
+                self._conditions(task, partial(variables.templar, next(iter(hosts), None), play, task), certain=certain)
                 self._find_devices(play, task, hosts, variables)
                 if self._runs_with_our_python(play, task, hosts, variables):
-                    self._module_libraries(task, certain=position.certain)
+                    self._module_libraries(task, certain=certain)
                 for name in differences.of_task(play, task, rescued=position.rescued):
                     self._findings.add("difference", differences.DIFFERENCES[name], task.origin)
-        if not self._findings.blockers:  # otherwise it would mostly repeat them in other words
-            with self._noting_errors():
-                check_syntax(project, plays, variables)
+        with self._noting_errors(but=_TEMPLATE_CODES if self._findings.of("blocker") else ()):
+            check_syntax(project, plays, variables)
 
-    def _hosts(self, play: Play) -> Sequence[str]:
+    def _served_hosts(self, play: Play, variables: LazyVariables) -> Sequence[str]:
+        """Return the hosts of `play` that pyplay can serve, and report the others."""
         pattern = comma_joined(play.hosts)
         pattern = "all" if has_template(pattern) else pattern
-        return select_names(self._project.inventory, pattern, limit=self._project.options.limit)
+        served: list[str] = []
+        for host in select_names(self.project.inventory, pattern, limit=self.project.options.limit):
+            if reason := unserved_reason(variables.templar(host, play, connected=False).scope.get):
+                hint = "leave such hosts out with --limit, and run them with ansible-core"
+                self._findings.add("blocker", reason, f"host {host}", hint)
+            else:
+                served.append(host)
+        return served
 
     def _play(self, play: Play, hosts: Sequence[str], variables: LazyVariables) -> None:
-        project = self._project
+        project = self.project
         strategy = str(play.strategy or project.settings.strategy)
         if not has_template(strategy):
             find = project.plugins.classes.find
@@ -207,7 +305,7 @@ class _Examination(Reachable):
         if (route := (id(play), str(task.connection))) in self._checked:
             return
         self._checked.add(route)
-        default = task.connection or self._project.options.connection or self._project.settings.transport
+        default = task.connection or self.project.options.connection or self.project.settings.transport
         for host in hosts:
             scope: Any = variables.templar(host, play, connected=False).scope
             if kind := DEVICE_KINDS.get(str(first_defined(scope.get("ansible_connection"), default))):
@@ -230,12 +328,12 @@ class _Examination(Reachable):
             self._plugins.named("become", task.become_method, origin_of(task.become_method), certain=certain)
         for values in (task.vars, *task.block_vars, *((task.role.vars, task.role.defaults) if task.role else ())):
             self._variables(values)
-        for text in templates_in([dict(task.args), task.loop, task.environment, task.delegate_to, projections(task)]):
+        keywords = task.loop, task.environment, task.delegate_to, task.become_user, projections(task)
+        for text in templates_in([dict(task.args), *keywords]):
             self._plugins.template(text, text.origin or task.origin, certain=certain)
-        conditions = [*task.when, *task.until, *task.changed_when, *task.failed_when]
-        conditions += flattened(task.args.get("that")) if short_name(task.resolved_action) == "assert" else ()
-        for text in (text for text in conditions if isinstance(text, str) and text.strip()):
-            self._plugins.template(text, origin_of(text) or task.origin, certain=certain, bare=not has_template(text))
+        if task.kind is not TaskKind.META and not is_unknown(task.action) and (table := self._tables.of(task)):
+            for diagnostic in option_diagnostics(task, table, compat=bool(self.project.settings.compat)):
+                self._findings.add_diagnostic(diagnostic, certain=False)  # `check_plays` finds those that are certain
         if task.loop_with:
             self._plugins.function("lookup", task.loop_with, task.origin, certain=certain)
         folders = [path for base in search_path(play, task) for path in (f"{base}/templates", base)]
@@ -247,12 +345,33 @@ class _Examination(Reachable):
                 self._checked.update(paths)
             for path in paths:
                 self._template_file(path, certain=certain)
-        if action := self._project.search.action_plugin(task):
+        if action := self.project.search.action_plugin(task):
             self._action_names |= {action.name, task.action}
             if refusal := diagnose_unsupported("action", action.name, task.origin):
                 self._findings.add_diagnostic(refusal, certain=certain)
             elif action.path:
                 self._plugins.imports("action", f"the action {task.action}", action.path, task.origin, certain=certain)
+
+    def _conditions(self, task: Task, templar: Callable[[], Templar], *, certain: bool) -> None:
+        """Check the conditions of `task`. A variable is judged by its literal value, unless a task may have set it."""
+        action = short_name(task.resolved_action)
+        self._assigned.update(registered_names(task), map(str, task.args) if action == "set_fact" else ())
+        conditions = [*task.when, *task.until, *task.changed_when, *task.failed_when]
+        conditions += flattened(task.args.get("that")) if action == "assert" else ()
+        for text in (text for text in conditions if text is not None and not isinstance(text, bool)):
+            place = origin_of(text) or task.origin
+            tree: nodes.Node | None = nodes.Const(text)
+            if isinstance(text, str) and text.strip():
+                tree = self._plugins.template(text, place, certain=certain, bare=not has_template(text))
+                if has_bare_template(text) and not self.project.settings.compat:
+                    self._findings.add_step(SET_COMPAT, place, certain=True)
+            if tree is None or self.project.environment.allows_broken_conditionals:
+                continue
+            parts = list(results(tree)) if not has_template(str(text)) else []
+            names = {part.name for part in parts if isinstance(part, nodes.Name)} - self._assigned
+            is_proved = any(map(is_never_boolean, parts))
+            if is_proved or any(is_literal_non_boolean(templar().scope.get(name)) for name in names):
+                self._findings.add_step(_ALLOW_CONDITIONS, place, certain=is_proved)
 
     def _template_file(self, path: str, *, certain: bool) -> None:
         if path not in self._checked:
@@ -274,7 +393,7 @@ class _Examination(Reachable):
     def _runs_with_our_python(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> bool:
         """Whether the module of `task` runs for a device or on the implicit localhost, with pyplay's Python."""
         targets = [str(task.delegate_to)] if task.delegate_to else hosts
-        is_implicit = any(name in LOCALHOST_NAMES and name not in self._project.inventory.hosts for name in targets[:3])
+        is_implicit = any(name in LOCALHOST_NAMES and name not in self.project.inventory.hosts for name in targets[:3])
         if is_implicit and variables.templar(None, play, task).scope.get("ansible_python_interpreter") is MISSING:
             return True
         return not self._devices.isdisjoint(targets)
@@ -282,13 +401,13 @@ class _Examination(Reachable):
     def _module_libraries(self, task: Task, *, certain: bool) -> None:
         roles = task.role_paths
         with suppress(AuthorError):  # the loader has reported an unknown module
-            file = self._project.search.find(task.action, roles=roles, collections=task.collections)
+            file = self.project.search.find(task.action, roles=roles, collections=task.collections)
             if not file.builtin:
-                self._plugins.libraries(f"the module {task.action}", file.place, task.origin, certain=certain)
+                self._plugins.libraries(f"the module {task.action}", file.place, certain=certain)
 
     def text(self, template: str, task: Task) -> str | None:
         """Render a template that reads only where its task stands. Any other variable may differ in a run."""
-        project = self._project
+        project = self.project
         if _PLACE_VARIABLES.issuperset(analyze_text(project.environment.jinja, template).names):
             with suppress(AuthorError):
                 return str(project.services.render(template, project.loader.plays[task.play_id], task))
@@ -300,4 +419,5 @@ class _Examination(Reachable):
             return
         for diagnostic in error.with_origin(include.origin).diagnostics:
             self._findings.add_diagnostic(diagnostic, certain=certain)
-        self._findings.add("not_checked", "the rest of what an include with an error brings in", include.origin)
+        if error.diagnostics[0].code != "missing-role":  # `add_installs` says that
+            self._findings.add("not_checked", "the rest of what an include with an error brings in", include.origin)

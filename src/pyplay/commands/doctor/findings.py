@@ -1,100 +1,155 @@
-"""What the doctor has found, and its text."""
+"""What the doctor has found, its verdict, and its text."""
 
 from __future__ import annotations
 
 import re
+from textwrap import shorten
 from typing import TYPE_CHECKING, Literal
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.diagnostics.libraries import library_command
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.paths import without_cwd
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Sequence
 
     from pyplay.base.diagnostics.model import Diagnostic, Origin
 
-Section = Literal["cluster", "blocker", "unportable", "if_reached", "difference", "setting", "warning", "not_checked"]
+Section = Literal[
+    "blocker", "unportable", "step", "step_if_reached", "if_reached", "cluster", "difference", "setting", "warning",
+    "not_checked",
+]  # fmt: skip
 _TITLES: dict[Section, str] = {
-    "cluster": "The cluster",
     "blocker": "In the way",
     "unportable": "ansible-core would refuse",
+    "step": "Steps",
+    "step_if_reached": "Steps that only some tasks need",
     "if_reached": "In the way only if a run gets there",
+    "cluster": "The cluster",
     "difference": "Differences from ansible-core that can change a host",
     "setting": "Settings without effect",
     "warning": "Warnings",
     "not_checked": "Not checked",
 }
-_INSTALL = re.compile(r"pyplay install (\w+\.\w+)")
-_SHOWN_PLACES = 5
+"""The sections, the most serious first."""
+_SHOWN_FINDINGS: dict[Section, int] = {"blocker": 8, "if_reached": 4, "setting": 3, "warning": 4}
+_HINT_WIDTH = 160
+_COLLECTION = re.compile(r"pyplay install (\w+\.\w+)")
+_NOT_FOUND = re.compile(r"(role|module) '(.*)' not found")
 
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """One message, however many places it concerns."""
+    """One message, however many places it concerns. A step has a command as `message`, and its reason as `help`."""
 
-    section: Section
     message: str
     help: str = ""
 
 
+SET_COMPAT = Finding(
+    "set compat = 2.16 under [pyplay] in ansible.cfg (2.18 if you come from 2.19 or newer)", "old syntax"
+)
+
+
 class Findings:
-    """The findings, each with its places. `libraries` are the missing Python packages."""
+    """The findings, each in the most serious section that it was added to.
+
+    `missing` holds what is not installed, by kind and name, with whether every run needs it. `installs` turns these
+    into steps.
+    """
 
     def __init__(self) -> None:
+        self.sections: dict[Finding, Section] = {}
         self.places: dict[Finding, dict[str, None]] = {}
-        self.libraries: dict[str, None] = {}
+        self.missing: dict[str, dict[str, bool]] = {"role": {}, "module": {}, "collection": {}, "library": {}}
+        self.not_found: dict[tuple[str, str], Diagnostic] = {}  # the first error for each missing role and module
+        self.library_users: dict[str, None] = {}
 
     def add(self, section: Section, message: str, place: Origin | str | None = None, hint: str = "") -> None:
-        """Add a finding, or another place to an equal one."""
-        places = self.places.setdefault(Finding(section, message, hint), {})
-        if place:
-            places[place if isinstance(place, str) else str(place._replace(column=0))] = None
-
-    def add_diagnostic(self, diagnostic: Diagnostic, *, certain: bool = True) -> None:
-        """Add an error or a warning. `certain` is whether every run would meet it."""
-        if diagnostic.severity is Severity.ERROR or diagnostic.code == "unparsed-inventory":
-            section = "blocker" if certain else "if_reached"
-        elif diagnostic.severity is Severity.WARNING:
-            section = "warning"
+        """Add a finding, or another place to an equal one. The places of its most serious section come first."""
+        finding = Finding(message, hint)
+        earlier, places = self.sections.setdefault(finding, section), self.places.setdefault(finding, {})
+        new = dict.fromkeys([shown_place(place)] if place else ())
+        if min(earlier, section, key=list(_TITLES).index) != earlier:
+            self.sections[finding], self.places[finding] = section, new | places
         else:
-            return
-        self.add(section, diagnostic.message, diagnostic.origin, diagnostic.help)
+            places |= new
+
+    def add_fault(self, message: str, place: Origin | str | None, hint: str = "", *, certain: bool) -> None:
+        """Add something that fails. `certain` is whether every run would meet it."""
+        if match := _COLLECTION.search(hint):
+            self.add_missing("collection", match[1], certain=certain)
+        else:
+            self.add("blocker" if certain else "if_reached", message, place, hint)
+
+    def add_missing(self, kind: str, name: str, *, certain: bool) -> None:
+        """Note a role, module, collection or library that is not installed."""
+        self.missing[kind][name] = certain or self.missing[kind].get(name, False)
+
+    def add_step(self, step: Finding, place: Origin | str | None, *, certain: bool) -> None:
+        """Add a command to run or a setting to make."""
+        self.add("step" if certain else "step_if_reached", step.message, place, step.help)
+
+    def add_diagnostic(self, diagnostic: Diagnostic, *, certain: bool = True, warning: Section = "warning") -> None:
+        """Add an error, or a warning to the section `warning`."""
+        if COMPAT_NOTE in (diagnostic.help, *diagnostic.notes):  # the team's Ansible takes it, so it counts anywhere
+            self.add_step(SET_COMPAT, diagnostic.origin, certain=True)
+        elif (match := _NOT_FOUND.fullmatch(diagnostic.message)) and (
+            match[1] == "role" or not _COLLECTION.search(diagnostic.help)
+        ):
+            self.add_missing(match[1], match[2], certain=certain)
+            self.not_found.setdefault((match[1], match[2]), diagnostic)
+        elif diagnostic.severity is Severity.ERROR or diagnostic.code == "unparsed-inventory":
+            self.add_fault(diagnostic.message, diagnostic.origin, diagnostic.help, certain=certain)
+        elif diagnostic.severity is Severity.WARNING:
+            self.add(warning, diagnostic.message, diagnostic.origin, diagnostic.help)
+
+    def of(self, *sections: Section) -> list[Finding]:
+        """Return the findings of `sections`."""
+        return [finding for finding, section in self.sections.items() if section in sections]
 
     @property
-    def blockers(self) -> int:
-        """How many findings stand in the way."""
-        return sum(finding.section in ("blocker", "unportable") for finding in self.places)
+    def is_ready(self) -> bool:
+        """Whether every run can start as things are."""
+        return not self.of("blocker", "unportable", "step")
 
     def as_text(self, *, verbose: bool) -> str:
-        """Return the report. Unless `verbose`, a finding lists only its first places."""
-        return "".join(f"{line}\n" for line in self._lines(verbose=verbose))
+        """Return the report, whose first line is the verdict. Unless `verbose`, long lists are cut."""
+        parts = [[self._verdict()], *(list(self._lines(section, verbose=verbose)) for section in _TITLES)]
+        return "\n".join("".join(f"{line}\n" for line in lines) for lines in parts if lines)
 
-    def _lines(self, *, verbose: bool) -> Iterator[str]:
-        for section, title in _TITLES.items():
-            findings = [finding for finding in self.places if finding.section == section]
-            yield from [title] if findings else ()
-            for finding in findings:
-                places = list(self.places[finding])
-                shown = places if verbose else places[:_SHOWN_PLACES]
-                yield f"  - {finding.message}"
-                yield from (f"      {without_cwd(place)}" for place in shown)
-                if len(shown) < len(places):
-                    yield f"      and {len(places) - len(shown)} more; -v lists them"
-                yield from [f"    {finding.help}"] if finding.help else ()
-            yield from [""] if findings else ()
-        if commands := list(self._commands()):
-            yield from ("To install what is missing", *(f"  {command}" for command in commands), "")
-        if self.blockers:
-            yield f"{self.blockers} thing{'s stand' if self.blockers > 1 else ' stands'} in the way."
-        else:
-            may_be = any(finding.section == "if_reached" for finding in self.places)
-            yield f"Nothing that {'every run needs' if may_be else 'was checked'} stands in the way."
-            yield "Preview the first run with --check --diff."
+    def _verdict(self) -> str:
+        if count := len(self.of("blocker", "unportable")):
+            return f"Blocked by {f'these {count} things' if count > 1 else 'this'}."
+        if count := len(self.of("step")):
+            return f"Ready after {f'these {count} steps' if count > 1 else 'this step'}."
+        if self.of("step_if_reached", "if_reached"):
+            return "Ready, except for tasks that a run may never reach."
+        return "Ready. Preview the first run with --check --diff."
 
-    def _commands(self) -> Iterator[str]:
-        if collections := sorted({name for finding in self.places for name in _INSTALL.findall(finding.help)}):
-            yield f"pyplay install {' '.join(collections)}"
-        if self.libraries:
-            yield library_command(*sorted(self.libraries))
+    def _lines(self, section: Section, *, verbose: bool) -> Iterator[str]:
+        findings, is_step = self.of(section), section.startswith("step")
+        shown = findings if verbose else findings[: _SHOWN_FINDINGS.get(section)]
+        yield from [_TITLES[section]] if findings else ()
+        for finding in shown:
+            places = list(self.places[finding])
+            listed = "" if verbose else _some(places, 2 if is_step else 1)
+            if is_step:
+                yield f"  {finding.message}  # {finding.help}: {listed}".rstrip()
+            else:
+                yield f"  - {finding.message}" + (listed and f" ({listed})")
+            yield from (f"      {place}" for place in places if verbose)
+            if finding.help and not is_step:
+                yield f"    {finding.help if verbose else shorten(finding.help, _HINT_WIDTH, placeholder=' …')}"
+        if len(shown) < len(findings):
+            yield f"  and {len(findings) - len(shown)} more; -v lists them"
+
+
+def shown_place(place: Origin | str) -> str:
+    """Return a place as the report shows it."""
+    return without_cwd(place if isinstance(place, str) else str(place._replace(column=0)))
+
+
+def _some(names: Sequence[str], count: int) -> str:
+    return ", ".join(names[:count]) + (f" and {len(names) - count} more" if len(names) > count else "")

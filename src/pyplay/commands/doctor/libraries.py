@@ -20,30 +20,44 @@ _PACKAGES = {
     "gitlab": "python-gitlab", "github": "PyGithub", "google": "google-auth", "jenkins": "python-jenkins",
     "ldap": "python-ldap", "consul": "py-consul", "memcache": "python-memcached", "OpenSSL": "pyOpenSSL",
     "openstack": "openstacksdk", "psycopg2": "psycopg2-binary", "pyVim": "pyvmomi", "pyVmomi": "pyvmomi",
+    "ruamel": "ruamel.yaml",
 }  # fmt: skip
 """The packages whose name differs from the one that is imported."""
 _REQUIREMENTS = re.compile(r"(?m)^ *requirements:(.*(?:\n +-.*|\n-.*)*)")
 _FRAGMENTS = re.compile(r"(?m)^ *extends_documentation_fragment:(.*(?:\n *-.*)*)")
+_ENTRY_START = re.compile(r"(?m)^ *-|[\[\]]")
+_CONDITION = re.compile(
+    r"\b(when|if|only|optional\w*|unless|either|for (?!python:)|with|on|python_version|python ?2)\b"
+)
 _SUPPLIED = ("ansible", "ansible_collections", "__main__")
 
 
-def missing_libraries(path: str, collections: Collections) -> list[str]:
-    """Return the packages that the plugin or module at `path` needs and cannot import.
+def missing_libraries(path: str, collections: Collections, failed: str = "") -> dict[str, bool]:
+    """Return what the plugin or module at `path` needs and cannot import, each with whether it is a package's name.
 
     Plugins catch the failure of both optional and required imports. So a caught import counts only if the plugin's
-    documentation lists it as a requirement.
+    documentation lists it as a requirement, without a condition, or if it is the module `failed`, for lack of which
+    the plugin did not load. The first part of a dotted name may be a namespace,
+    whose name belongs to another package.
     """
-    required = " ".join(_requirements(Path(path), collections)).lower()
-    missing: dict[str, None] = {}
-    imports = outside_imports(Path(path), collections)
-    for name, need in dict.fromkeys((each.module.partition(".")[0], each.need) for each in imports):
-        if name in _SUPPLIED or name in sys.stdlib_module_names:
+    entries = _ENTRY_START.split("\n".join(_requirements(Path(path), collections)).lower())
+    required = {word for entry in entries if not _CONDITION.search(entry) for word in re.findall(r"[\w.-]*\w", entry)}
+    missing: dict[str, tuple[str, bool]] = {}  # by the first part of the name
+    for module, member, written, _ in outside_imports(Path(path), collections):
+        name = module.partition(".")[0]
+        if name in _SUPPLIED or name in sys.stdlib_module_names or find_spec(name) is not None:
             continue
-        package = _PACKAGES.get(name, name)
-        is_listed = any(re.search(rf"\b{re.escape(word.lower())}\b", required) for word in (name, package))
-        if (is_listed or need is Need.ALWAYS) and find_spec(name) is None:
-            missing[package] = None
-    return list(missing)
+        package, need = _PACKAGES.get(name, name), Need.ALWAYS if name == failed else written
+        dotted = ".".join(f"{module}.{member}".split(".")[:2])
+        if dotted.lower() in required:
+            missing[dotted] = dotted, True
+        elif {name.lower(), package.lower()} & required or (
+            need is Need.ALWAYS and (module == name or name in _PACKAGES)
+        ):
+            missing[name] = package, True
+        elif need is Need.ALWAYS:
+            missing.setdefault(name, (module, False))
+    return dict(missing.values())
 
 
 def _requirements(path: Path, collections: Collections) -> Iterator[str]:

@@ -58,24 +58,21 @@ def outside_imports(path: Path, collections: Collections) -> Iterator[Import]:
 
 @cache
 def syntax_error(path: Path) -> str:
-    """Return why Python cannot parse the file `path`, with the line, or "" if it can."""
+    """Return why Python cannot compile the file `path`, with the line, or "" if it can."""
     try:
-        _parse(path)
+        with warnings.catch_warnings(action="ignore"):
+            compile(source_of(path), path.name, "exec", dont_inherit=True)  # the parser misses a misplaced `continue`
     except (SyntaxError, ValueError) as error:
         return str(error)
     return ""
-
-
-def _parse(path: Path) -> ast.Module:
-    with warnings.catch_warnings(action="ignore"):
-        return ast.parse(source_of(path), path.name)
 
 
 @cache
 def _imports(path: Path) -> list[Import]:
     """Return the imports in a file. Reading an attribute of `ansible.constants` counts as importing it."""
     try:
-        tree = _parse(path)
+        with warnings.catch_warnings(action="ignore"):
+            tree = ast.parse(source_of(path), path.name)
     except (SyntaxError, ValueError):  # a module in another language
         return []
     imports: list[Import] = []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -13,6 +14,7 @@ from jinja2 import nodes
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.source.prefixes import short_name
 from pyplay.commands.doctor.differences import DIFFERENCES, SET_FILTERS
+from pyplay.commands.doctor.findings import Finding
 from pyplay.commands.doctor.libraries import missing_libraries
 from pyplay.commands.doctor.plugin_imports import Need, outside_imports, syntax_error
 from pyplay.language.collections.finder import split_name
@@ -21,6 +23,8 @@ from pyplay.language.collections.refusals import diagnose_unsupported
 from pyplay.language.templating.compiler.codegen import parse_expression
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.syntax import has_template
+from pyplay.plugins.isolation.containment import contain_errors
+from pyplay.plugins.loading.class_plugins import PluginFile
 from pyplay.report.names import has_builtin_reporter
 from pyplay.transport.connection.containers.registry import ENGINES, unsupported_kind_hint
 from pyplay.transport.connection.kinds import BECOME_METHODS, KINDS
@@ -29,7 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.base.diagnostics.model import Origin
-    from pyplay.commands.doctor.findings import Findings, Section
+    from pyplay.commands.doctor.findings import Findings
     from pyplay.run.project import Project
 
 _LOOKUP_CALLS = ("lookup", "query", "q")
@@ -39,8 +43,9 @@ class _Uses(NamedTuple):
     """What a template uses. Each of the `calls` is a kind, a name, and whether every rendering makes that call."""
 
     calls: Sequence[tuple[str, str, bool]]
-    depends_on_set_order: bool
+    differences: Sequence[str]
     reads_version: bool
+    tree: nodes.Node
 
 
 class PluginCheck:
@@ -48,9 +53,11 @@ class PluginCheck:
 
     def __init__(self, project: Project, findings: Findings) -> None:
         self._project, self._findings = project, findings
-        self._missing: dict[str, list[str]] = {}  # libraries, by the file that needs them
+        self._missing: dict[str, dict[str, bool]] = {}  # libraries, by the file that needs them
         self._unavailable: dict[str, dict[str, Need]] = {}  # names in `ansible.*`, likewise
+        self._load_errors: dict[str, AuthorError | None] = {}  # likewise
         self._files: dict[tuple[str, str], str | None] = {}  # of filters, tests and lookups
+        self.reported: set[str] = set()  # the files that are known to fail
         self._templates: dict[tuple[str, bool], _Uses] = {}
 
     def named(self, kind: str, name: object, place: Origin | str | None, *, certain: bool = True) -> None:
@@ -60,12 +67,12 @@ class PluginCheck:
         try:
             file = self._project.plugins.classes.find(kind, name)
         except AuthorError as error:
-            self._findings.add(_section(certain=certain), error.diagnostics[0].message, place)
+            self._findings.add_fault(error.diagnostics[0].message, place, certain=certain)
             return
         refusal = diagnose_unsupported(kind, file.name if file else name, installed=file is not None)
         if refusal is not None:
             hint = (kind == "connection" and unsupported_kind_hint(name)) or refusal.help
-            self._findings.add(_section(certain=certain), refusal.message, place, hint)
+            self._findings.add_fault(refusal.message, place, hint, certain=certain)
         elif file is None:
             self._not_found(kind, name, place, certain=certain)
         else:
@@ -85,17 +92,39 @@ class PluginCheck:
             self.named("terminal" if kind == "network_cli" else kind, name, place)
 
     def imports(self, kind: str, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> bool:
-        """Check all that the plugin in the file `path` imports. Return whether it can be loaded."""
-        if error := syntax_error(Path(path)):
-            self._findings.add(_section(certain=certain), f"{subject} is not valid Python: {error}", place)
+        """Check the plugin in the file `path`, and all that it imports. Return whether it can be loaded."""
+        if reason := syntax_error(Path(path)):
+            self.reported.add(path)
+            self._findings.add_fault(
+                f"{subject} is not valid Python: {reason}", place, "correct or remove it", certain=certain
+            )
             return False
-        self.libraries(subject, path, place, certain=certain)
         if path not in self._unavailable:
+            self._load_errors[path] = self._load_error(kind, path)  # first, because it may extend `sys.path`
             self._unavailable[path] = self._unavailable_names(kind, path)
+            self._missing[path] = missing_libraries(
+                path, self._project.collections, _failed_import(self._load_errors[path])
+            )
+        self.libraries(subject, path, certain=certain)
         for name, need in self._unavailable[path].items():
             message = f"{subject} uses {name}, a part of ansible-core that pyplay does not provide"
-            self._findings.add(_section(certain=certain and need is Need.ALWAYS), message, place)
-        return not self._missing[path] and Need.ALWAYS not in self._unavailable[path].values()
+            self._findings.add_fault(message, place, certain=certain and need is Need.ALWAYS)
+        if self._missing[path] or Need.ALWAYS in self._unavailable[path].values():
+            self.reported.add(path)
+        elif error := self._load_errors[path]:
+            self._findings.add_fault(error.diagnostics[0].message, place, certain=certain)
+        return path not in self.reported
+
+    def _load_error(self, kind: str, path: str) -> AuthorError | None:
+        """Load a plugin of the project's own, and return why that fails. Other kinds are loaded as in a run."""
+        if kind in ("action", "become", "cache", "connection", "lookup") and "/ansible_collections/" not in path:
+            file = PluginFile(kind, Path(path).stem, path)
+            try:
+                with contain_errors(file, "its import", self._project.settings.plugin_timeout):
+                    self._project.plugins.classes.load(file)
+            except AuthorError as error:
+                return error
+        return None
 
     def _unavailable_names(self, kind: str, path: str) -> dict[str, Need]:
         from pyplay.plugins.callbacks.modules import added_names  # noqa: PLC0415  # only if there are plugins
@@ -111,28 +140,31 @@ class PluginCheck:
                         names[lacking] = max(need, names.get(lacking, need))
         return names
 
-    def libraries(self, subject: str, path: str, place: Origin | str | None, *, certain: bool) -> None:
+    def libraries(self, subject: str, path: str, *, certain: bool) -> None:
         """Check the libraries of the file `path`, which runs with pyplay's own Python."""
         if path not in self._missing:
             self._missing[path] = missing_libraries(path, self._project.collections)
-        if missing := self._missing[path]:
-            self._findings.libraries |= dict.fromkeys(missing)
-            message = f"{subject} needs {' and '.join(missing)}, which pyplay's Python lacks"
-            self._findings.add(_section(certain=certain), message, place)
+        for name, is_package in self._missing[path].items():
+            if is_package:
+                self._findings.add_missing("library", name, certain=certain)
+                self._findings.library_users[subject] = None
+            else:
+                step = Finding(f"add the package that provides {name} to {sys.executable}", "needed by")
+                self._findings.add_step(step, subject, certain=certain)
 
-    def template(self, text: str, place: Origin | None, *, certain: bool, bare: bool = False) -> None:
-        """Check the filters, tests and lookups of a template, or of an expression if `bare` is true."""
+    def template(self, text: str, place: Origin | None, *, certain: bool, bare: bool = False) -> nodes.Node | None:
+        """Check the filters, tests and lookups of a template, or of an expression if `bare`. Return its syntax tree."""
         uses = self._templates.get((text, bare))
         if uses is None:
             jinja: Any = self._project.environment.jinja
             try:
                 tree = parse_expression(jinja, text) if bare else jinja.parse(text)
             except jinja2.TemplateSyntaxError as error:
-                self._findings.add(_section(certain=certain), f"a template cannot be parsed: {error.message}", place)
-                return
+                self._findings.add_fault(f"a template cannot be parsed: {error.message}", place, certain=certain)
+                return None
             uses = self._templates[text, bare] = _uses_of(tree)
-        if uses.depends_on_set_order:
-            self._findings.add("difference", DIFFERENCES["set_order"], place)
+        for name in uses.differences:
+            self._findings.add("difference", DIFFERENCES[name], place)
         settings = self._project.settings
         if uses.reads_version and "compatible_version" not in settings.origins:
             message = f"the project reads ansible_version, which is {settings.compatible_version} under pyplay"
@@ -140,6 +172,7 @@ class PluginCheck:
             self._findings.add("warning", message, place, hint)
         for kind, name, is_certain in uses.calls:
             self.function(kind, name, place, certain=certain and is_certain)
+        return uses.tree
 
     def function(self, kind: str, name: str, place: Origin | None, *, certain: bool) -> None:
         """Check a filter, test or lookup."""
@@ -154,12 +187,12 @@ class PluginCheck:
             if name not in table and short_name(name) not in table:
                 self._not_found(kind, name, place, certain=certain)
         except PyplayError as error:
-            self._findings.add(_section(certain=certain), str(error), place)
+            self._findings.add_fault(str(error), place, certain=certain)
 
     def _not_found(self, kind: str, name: str, place: Origin | str | None, *, certain: bool) -> None:
         parts = split_name(full_name(kind, name) or name)
         hint = "" if parts and self._project.collections.find(parts[0]) else home_hint(kind, name)
-        self._findings.add(_section(certain=certain), f"the {kind} plugin '{name}' was not found", place, hint)
+        self._findings.add_fault(f"the {kind} plugin '{name}' was not found", place, hint, certain=certain)
 
     def _file_of(self, kind: str, name: str) -> str | None:
         """Return the file of a third-party filter, test or lookup. A file may hold several filters or tests."""
@@ -174,8 +207,11 @@ class PluginCheck:
         return next((str(file) for file in files if key.search(file.read_text(errors="replace"))), None)
 
 
-def _section(*, certain: bool) -> Section:
-    return "blocker" if certain else "if_reached"
+def _failed_import(error: BaseException | None) -> str:
+    """Return the name of the module whose absence has led to `error`, or ""."""
+    while error is not None and not isinstance(error, ModuleNotFoundError):
+        error = error.__context__
+    return (error and error.name) or ""
 
 
 def _is_built_in(kind: str, name: str) -> bool:
@@ -204,4 +240,7 @@ def _uses_of(tree: nodes.Node) -> _Uses:
     sorted_inputs = [node.node for node in filters if node.name in ("sort", "length", "count")]
     unsorted_sets = (node for node in filters if short_name(node.name) in SET_FILTERS and node not in sorted_inputs)
     reads_version = any(node.name == "ansible_version" for node in tree.find_all(nodes.Name))
-    return _Uses(list(dict.fromkeys(calls)), any(unsorted_sets), reads_version)
+    hashes = (node for node in filters if short_name(node.name) == "password_hash")
+    salted = (node for node in hashes if node.args[1:] or any(each.key == "salt" for each in node.kwargs))
+    met = {"set_order": any(unsorted_sets), "salt": any(salted)}
+    return _Uses(list(dict.fromkeys(calls)), [name for name in met if met[name]], reads_version, tree)

@@ -31,6 +31,7 @@ CLASS_NAMES = MappingProxyType({
     "action": "ActionModule", "become": "BecomeModule", "cache": "CacheModule", "callback": "CallbackModule",
     "connection": "Connection", "shell": "ShellModule", "strategy": "StrategyModule", "vars": "VarsModule",
     "cliconf": "Cliconf", "httpapi": "HttpApi", "netconf": "Netconf", "terminal": "TerminalModule",
+    "lookup": "LookupModule",
 })  # fmt: skip
 """The class that a plugin file of each kind defines."""
 

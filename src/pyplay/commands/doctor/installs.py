@@ -1,0 +1,93 @@
+"""Turn what is not installed into the commands that install it, from the project's own sources where it has any."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.libraries import library_command
+from pyplay.base.diagnostics.suggest import shell_word
+from pyplay.base.source.paths import without_cwd
+from pyplay.commands.doctor.findings import Finding, shown_place
+from pyplay.commands.doctor.plugin_imports import source_of
+from pyplay.galaxy.requirements import read_requirements
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from pyplay.commands.doctor.findings import Findings
+    from pyplay.run.project import Project
+
+_REQUIREMENT_FILES = ("*requirements*.y*ml", "*/*requirements*.y*ml", "requirements/*.y*ml")
+_SUBMODULE = re.compile(r"(?m)^\s*path *= *(.*\S)")
+_UPDATE_SUBMODULES = "git submodule update --init"
+
+
+def add_installs(project: Project, findings: Findings) -> None:
+    """Add a step for each source of what is missing, and report the roles and modules that no source lists."""
+    missing = {
+        (kind, name): certain for kind in ("collection", "module") for name, certain in findings.missing[kind].items()
+    }
+    for name, certain in findings.missing["role"].items():
+        collection = ".".join(name.split(".")[:2]) if name.count(".") > 1 and "/" not in name else ""
+        key = ("collection", collection) if collection and not project.collections.find(collection) else ("role", name)
+        missing[key] = certain or missing.get(key, False)
+    empty_roles = [("role", Path(role.path).name) for role in project.loader.roles.values() if _is_empty(role.path)]
+    sources = dict(_sources(project)) if missing or empty_roles else {}
+    missing |= {key: True for key in empty_roles if key in sources[_UPDATE_SUBMODULES]}
+    count = len(missing)
+    while missing and sources:
+        offers = {command: [key for key in missing if _supplies(names, *key)] for command, names in sources.items()}
+        command = max(offers, key=lambda each: len(offers[each]))
+        _add_step(findings, command, {key[1]: missing.pop(key) for key in offers[command]})
+        del sources[command]
+    has_sources = len(missing) < count
+    collections = {key[1]: missing.pop(key) for key in sorted(missing) if key[0] == "collection"}
+    _add_step(findings, f"pyplay install {' '.join(collections)}", collections)
+    if has_sources or collections:
+        findings.add("not_checked", "what the steps install; run doctor again after them")
+    for (kind, name), certain in missing.items():  # no advice to fetch a role by name: Galaxy may have a stranger's
+        error = findings.not_found[kind, name]
+        if error.help.startswith("did you mean"):
+            findings.add_fault(error.message, error.origin, error.help, certain=certain)
+        elif has_sources:
+            findings.add("not_checked", f"whether they bring the {kind}s that no requirements file lists", name)
+        else:
+            message = f"{kind}s are missing, which Ansible needs too, and no requirements file lists them"
+            findings.add_fault(message, f"{name} in {shown_place(error.origin or 'a play')}", certain=certain)
+    libraries = findings.missing["library"]
+    step = Finding(library_command(*sorted(libraries)), "needed by")
+    for user in findings.library_users:
+        findings.add_step(step, user, certain=any(libraries.values()))
+
+
+def _add_step(findings: Findings, command: str, names: dict[str, bool]) -> None:
+    for name in names:
+        findings.add_step(Finding(command, "Ansible needs these too"), name, certain=any(names.values()))
+
+
+def _supplies(names: set[tuple[str, str]], kind: str, name: str) -> bool:
+    """Whether a source with these `names` has a role or collection. That of a git repository has no name yet."""
+    return any((kind, part) in names for part in (*name.split("/"), ""))
+
+
+def _sources(project: Project) -> Iterator[tuple[str, set[tuple[str, str]]]]:
+    """Yield each command that installs something for the project, with the kinds and names that it installs."""
+    starts = [Path(path).absolute() for path in (".", *project.directories)]
+    top = next((path for path in (starts[0], *starts[0].parents) if (path / ".git").exists()), starts[0])
+    folders = dict.fromkeys(
+        path for start in starts for path in (start, *start.parents) if path == start or path.is_relative_to(top)
+    )
+    for file in (file for each in _REQUIREMENT_FILES for folder in folders for file in sorted(folder.glob(each))):
+        with suppress(AuthorError):  # another kind of file
+            names = {(each.kind.value, each.name) for each in read_requirements(file)}
+            yield f"pyplay install -r {shell_word(without_cwd(str(file)))}", names
+    paths = [path for folder in folders for path in _SUBMODULE.findall(source_of(folder / ".gitmodules"))]
+    yield _UPDATE_SUBMODULES, {("role", Path(path).name) for path in paths}
+
+
+def _is_empty(folder: str) -> bool:
+    return not any(Path(folder).glob("*"))
