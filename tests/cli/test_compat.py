@@ -336,3 +336,27 @@ def test_plugins_and_modules_import_removed_names(pyplay: CommandLine) -> None:
         "'SyntaxError PUT 1'",
         "[1, '#jinja2:', '2.16', '$6$rounds=1000']",
     ], done.out + done.err
+
+
+def test_a_plugin_is_called_with_an_undefined_argument(pyplay: CommandLine) -> None:
+    pyplay.write({
+        "filter_plugins/old.py": """
+            import jinja2
+            from ansible import __version__
+
+            def lenient(value, other):
+                return f"{isinstance(other, jinja2.Undefined)} in {__version__}"
+
+            class FilterModule:
+                def filters(self):
+                    return {"lenient": lenient, "strict": lambda value: bytes.hex(value)}
+            """
+    })  # fmt: skip
+    tasks = """- debug: {msg: "{{ 1 | lenient(missing) | default('no call') }}, {{ missing | strict | default('none') }}"}"""
+    assert _messages(pyplay.play(tasks, PYPLAY_COMPAT="2.16").out) == ['"True in 2.16.20, none"']
+    assert _messages(pyplay.play(tasks, PYPLAY_COMPAT="2.18").out) == ['"no call, none"']
+
+
+def test_broken_conditions_can_still_be_refused(pyplay: CommandLine) -> None:
+    done = pyplay.play("- {debug: null, when: 1 + 1}", PYPLAY_COMPAT="2.16", ANSIBLE_ALLOW_BROKEN_CONDITIONALS="0")
+    assert "must have a boolean result" in done.out

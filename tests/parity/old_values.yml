@@ -116,6 +116,7 @@ conditions:
   - "indirect == '5'"
   - "partly is undefined"
 files:
+  partly.yml: 'late: "{{ missing }}"'
   json.j2: '{"n": {{ n }}}'
   number.j2: "{{ n }}"
   text.j2: |
@@ -123,6 +124,8 @@ files:
     {{ ansible_managed }} {{ d | dictsort }} {{ nothing }} {{ indirect | to_json }}
   macro.j2: "{% macro m() %}{{ d.a }}{% endmacro %}{{ m() | length }} {{ d.z }}{{ flag }}"
 tasks:
+  - include_vars: partly.yml
+  - debug: {msg: ["{{ (hostvars.a | to_json | from_json).late }}", "{{ (hostvars.a | dict2items | items2dict).late }}"]}
   - {template: {src: macro.j2, dest: "{{ playbook_dir }}/made"}, no_log: true}
   - debug: {msg: "U:{{ lookup('file', 'made') }}"}
   - debug: {msg: "{{ item.msg }}"}

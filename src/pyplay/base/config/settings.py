@@ -735,12 +735,6 @@ class Settings:
         return self.compat == "2.16"
 
     @property
-    def ansible_version(self) -> str:
-        """The version that playbooks see. Roles choose by it which values they expect from templates."""
-        is_old = self.gives_old_values and "compatible_version" not in self.origins
-        return "2.16.20" if is_old else self.compatible_version
-
-    @property
     def reads_vars_files(self) -> bool:
         """Whether `group_vars` and `host_vars` are read."""
         return any(name.rpartition(".")[2] == "host_group_vars" for name in self.vars_plugins_enabled)

@@ -23,7 +23,7 @@ from pyplay.base.source.decoding import INI_COMMENT, decode, decode_utf8
 from pyplay.base.source.ownership import is_world_writable, other_owner
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.base.config.setting import Setting
 
@@ -39,6 +39,13 @@ _OLD_NAMES = {
     "gather_timeout": ("ANSIBLE_GATHER_TIMEOUT", "gather_timeout"),
 }
 """The environment variable and the key in `[defaults]` that a setting also has under `compat`."""
+_OLD_DEFAULTS: Mapping[str, Callable[[Any], Any]] = {
+    "allow_broken_conditionals": lambda _: True,
+    "compatible_version": lambda _: "2.16.20",
+    "inventory_ignore_extensions": lambda default: (*default, ".ini"),
+    "jinja2_native": lambda _: False,
+}
+"""Each setting's default under `compat = 2.16`, from its present one."""
 
 
 class InvalidValueError(ValueError):
@@ -93,7 +100,7 @@ def read_settings(
         loaded.values[row.name] = value
         if source:
             loaded.origins[row.name] = source
-            if row.no_effect and value != row.default and (row.name, compat) != ("jinja2_native", "2.16"):
+            if row.no_effect and value != row.default and not (compat == "2.16" and row.name in _OLD_DEFAULTS):
                 no_effect.append(source)
         if row.name == "home":
             parser.home = value
@@ -110,9 +117,8 @@ def _as_before(row: Setting, compat: str) -> Setting:
     if row.name in _OLD_NAMES:
         variable, key = _OLD_NAMES[row.name]
         return replace(row, env=(variable, *row.env), ini=(("defaults", key), *row.ini))
-    if compat == "2.16" and row.name == "inventory_ignore_extensions":
-        return replace(row, default=(*row.default, ".ini"))
-    return replace(row, default=False) if (row.name, compat) == ("jinja2_native", "2.16") else row
+    old_default = _OLD_DEFAULTS.get(row.name) if compat == "2.16" else None
+    return row if old_default is None else replace(row, default=old_default(row.default))
 
 
 def _ignored_old_name(source: str, row: Setting, path: str | None) -> Diagnostic:

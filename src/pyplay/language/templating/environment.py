@@ -403,7 +403,8 @@ class TemplateEnvironment:
     @property
     def allows_broken_conditionals(self) -> bool:
         """Whether a non-boolean condition is only a warning instead of an error."""
-        return bool(getattr(self.settings, "allow_broken_conditionals", False)) or self.accepts_legacy_syntax
+        allowed = getattr(self.settings, "allow_broken_conditionals", False)
+        return bool(allowed) or getattr(self.settings, "compat", None) == "2.18"  # under 2.16, true is its default
 
     @property
     def accepts_legacy_syntax(self) -> bool:

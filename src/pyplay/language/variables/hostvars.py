@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.language.templating.context import NameView, VarsView
+from pyplay.language.templating.undefined import UndefinedUse, is_failed
+from pyplay.language.templating.values import finish, plain
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, ItemsView, Iterator
 
     from pyplay.language.inventory.model import Inventory
     from pyplay.language.templating.templar import Templar
@@ -27,6 +29,22 @@ class HostTemplars(Protocol):
         Raises KeyError for an unknown host.
         """
         ...
+
+
+class _OldHostView(VarsView):
+    """A host's variables under `compat = 2.16`, where listing them all does not fail if one is undefined."""
+
+    def items(self) -> ItemsView[str, Any]:
+        """Return the variables. One that cannot be rendered is given as it was written, and is data."""
+        return {name: self._value_or_text(name) for name in self}.items()
+
+    def _value_or_text(self, name: str) -> Any:
+        try:
+            return finish(self[name])
+        except UndefinedUse as error:
+            if is_failed(error.undefined):
+                raise
+            return plain(self.templar.scope.get(name))
 
 
 class HostVars(NameView):
@@ -50,7 +68,8 @@ class HostVars(NameView):
 
     def __getitem__(self, name: str) -> VarsView:
         templar = self._manager.host_templar(name, self._basedir)
-        return VarsView(templar if self._wrap is None else self._wrap(templar))
+        view = VarsView if templar.environment.old is None else _OldHostView
+        return view(templar if self._wrap is None else self._wrap(templar))
 
     def __contains__(self, name: object) -> bool:
         return isinstance(name, str) and self._manager.inventory.get_host(name) is not None

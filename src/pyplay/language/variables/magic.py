@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 def _version(scope: LookupContext) -> dict[str, Any]:
-    text = scope.manager.settings.ansible_version
+    text = scope.manager.settings.compatible_version
     major, minor, revision = map(int, text.split("."))
     return {"string": text, "full": text, "major": major, "minor": minor, "revision": revision}
 

@@ -138,12 +138,14 @@ def wrap_function(
     tolerate: Tolerate = deferred_error,
     *,
     renders_all: bool = False,
+    passes_undefined: bool = False,
 ) -> Function:
     """Wrap the filter or test `function`, so that it gets plain values and its errors include its name.
 
     `kind` is "filter" or "test". Values that a filter derives from secrets are added to `secrets`. If the function
     raises, `tolerate` turns the exception into an undefined value that fails when it is used. `renders_all` is
-    passed to the `Guard` of a plugin's arguments.
+    passed to the `Guard` of a plugin's arguments. With `passes_undefined`, a plugin is called even if an argument is
+    undefined, as it was up to ansible-core 2.18.
     """
     derives_secrets = kind == "filter" and not (name in _NON_DERIVING_FILTERS and is_builtin_function(function))
     is_marked_lazy = is_lazy(function)
@@ -162,10 +164,11 @@ def wrap_function(
             secrets.derive(map(prepare, (*args, *kwargs.values())), result)
 
     def call_guarded(guard: Guard, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-        result = run(
-            *[guard.prepare(_require_defined(arg)) for arg in args],
-            **{key: guard.prepare(_require_defined(arg)) for key, arg in kwargs.items()},
-        )
+        def guarded(arg: Any) -> Any:
+            is_missing = passes_undefined and type(arg) is Undefined and not is_failed(arg)
+            return arg if is_missing else guard.prepare(_require_defined(arg))
+
+        result = run(*map(guarded, args), **{key: guarded(arg) for key, arg in kwargs.items()})
         if isinstance(result, Iterator):
             result = list(cast("Iterator[Any]", result))
         guard.has_returned = True
@@ -201,6 +204,8 @@ def wrap_function(
         except (PyplayError, jinja2.UndefinedError, CallFailedError):
             raise
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
+            if passes_undefined and args and type(args[0]) is Undefined:
+                return args[0]
             hint = _SUBCLASS_HINT if guard and guard.has_passed_subclass else ""
             return tolerate(CallFailedError(kind, name, error, hint))
 
@@ -336,7 +341,15 @@ class CallTable(dict[str, Any]):
         # Up to ansible-core 2.18, plugins got real dicts. A plan knows a recorded call by its whole arguments.
         renders_all = self._is_legacy or not view().is_live or self.needs_whole_arguments
         short = name.rpartition(".")[2]
-        call = wrap_function(self._kind, short, function, self._secrets, self._tolerate, renders_all=renders_all)
+        call = wrap_function(
+            self._kind,
+            short,
+            function,
+            self._secrets,
+            self._tolerate,
+            renders_all=renders_all,
+            passes_undefined=self._adapt is not None,
+        )
         call = self[name] = call if self._adapt is None else self._adapt(self._kind, name, call)
         return call
 

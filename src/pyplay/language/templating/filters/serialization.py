@@ -49,7 +49,7 @@ def _json_default(value: Any) -> Any:
     if isinstance(value, (datetime, date)):
         return value.isoformat()
     if is_mapping(value):
-        return dict(value)
+        return dict(value.items())
     if is_lazy_sequence(value):
         return list(value)
     if isinstance(value, bytes):

@@ -70,7 +70,7 @@ def _represent_decrypted(dumper: Any, value: DecryptedText) -> Any:
 
 
 def _represent_mapping(dumper: Any, value: Mapping[Any, Any]) -> Any:
-    return dumper.represent_dict(dict(value))
+    return dumper.represent_dict(dict(value.items()))
 
 
 def _represent_sequence(dumper: Any, value: Any) -> Any:
