@@ -17,7 +17,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from benchmarks.plugins.verdicts import CORE_FAILS, DIFFERS, SAME, verdict
-from pyplay.language.collections.refusals import unsupported_reason
 
 from pyplay.base.config.options import RunOptions
 from pyplay.base.config.settings import Settings
@@ -39,15 +38,17 @@ from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter
 from pyplay.report.output import Output
 from pyplay.transport.connection.containers.registry import ENGINES
+from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS
 from pyplay.transport.connection.kinds import KINDS as CONNECTIONS
+from pyplay.transport.shipping.search import WINDOWS_COLLECTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
 KINDS = ("action", "become", "cache", "callback", "connection", "inventory", "shell", "strategy", "vars",
          "cliconf", "httpapi", "netconf", "terminal")  # fmt: skip
-FAR, UNTRIED = "needs an account or a device", "not compared"
-STATES = (SAME, DIFFERS, CORE_FAILS, UNTRIED, FAR, "does not load", "refused")
+FAR, UNTRIED, HANDED_OVER = "needs an account or a device", "not compared", "handed over"
+STATES = (SAME, DIFFERS, CORE_FAILS, UNTRIED, FAR, "does not load", HANDED_OVER)
 NEEDS_ACCOUNT_OR_DEVICE = re.compile(
     r"aws|azure|cisco|cloudscale|cloudstack|dellemc|google|hetzner|hrobot|infoblox|microsoft|openstack|vmware|vultr"
     r"|community\.dns|linode|loganalytics|online|scaleway|ovirt|opennebula|xen_orchestra|proxmox_qemu"
@@ -87,7 +88,7 @@ def main() -> None:
     files = [file for kind in KINDS for file in plugins.classes.in_collections(kind)]
     states = {file: verdicts.get(f"{file.kind} {file.name}") or state(file, plugins) for file in files}
     actions = [
-        file for file in files if file.kind == "action" and states[file][0] != "refused" and not is_built_in(file)
+        file for file in files if file.kind == "action" and states[file][0] != HANDED_OVER and not is_built_in(file)
     ]
     print(*figures(states), "", *names(states), "", *members(actions), sep="\n")  # a command
 
@@ -106,8 +107,9 @@ def is_built_in(file: PluginFile) -> bool:
 
 def state(file: PluginFile, plugins: UserPlugins) -> tuple[str, str]:
     """Return the state of a plugin that was not run, and the reason for it."""
-    if reason := unsupported_reason(file.kind, file.name):
-        return "refused", reason
+    is_for_windows = file.kind == "action" and file.name.startswith(WINDOWS_COLLECTIONS)
+    if is_for_windows or file.name.rpartition(".")[2] in (*CORE_KINDS, *CORE_METHODS):
+        return HANDED_OVER, ""
     try:
         if file.kind == "inventory":
             plugins.plugin_env().importer.import_module(file.module)
@@ -140,7 +142,7 @@ def names(states: dict[PluginFile, tuple[str, str]]) -> Iterator[str]:
     yield from ("| kind | state | plugins |", "|---|---|---|")
     for (kind, word, reason), homes in sorted(groups.items()):
         cells = (
-            f"`{home}`: {len(short) if word == 'refused' or len(short) > 40 else ', '.join(sorted(short))}"
+            f"`{home}`: {len(short) if word == HANDED_OVER or len(short) > 40 else ', '.join(sorted(short))}"
             for home, short in homes.items()
         )
         yield f"| {kind} | {word}{': ' if reason else ''}{reason} | {'; '.join(cells)} |"

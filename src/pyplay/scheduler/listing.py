@@ -33,7 +33,7 @@ class ListedTask:
 class ListedPlay:
     """One play: its host `pattern`, the matching `hosts`, and the `tasks` selected by tags.
 
-    `tags` holds the play's own tags, and `task_tags` the tags of the selected tasks. Both are sorted.
+    `tags` holds the play's own tags, and `task_tags` those and the tags of the selected tasks. Both are sorted.
     """
 
     number: int
@@ -53,8 +53,13 @@ _HOSTLESS_KEYWORDS = (
 
 
 def check_plays(plays: Iterable[Play], variables: TemplarSource) -> None:
-    """Render each play's host-independent keywords, as a run would. Raises AuthorError at the first error."""
+    """Render each play's host-independent keywords, as a run would. Raises AuthorError at the first error.
+
+    Nobody is asked, so from here on each variable of `vars_prompt` has its default, or else null.
+    """
     for play in plays:
+        if play.vars_prompt:
+            play.vars = {**play.vars, **{str(prompt["name"]): prompt.get("default") for prompt in play.vars_prompt}}
         renderer = Renderer(variables, play)
         for keyword in _HOSTLESS_KEYWORDS:
             for part in flattened(getattr(play, keyword)):
@@ -69,14 +74,15 @@ def list_plays(
         renderer = Renderer(variables, play)
         pattern = tuple(str(part) for part in flattened(renderer.value(play.hosts)))
         tasks = tuple(_tasks(play, renderer, options))
+        own_tags = {tag for raw in play.tags for tag in renderer.tag_names(raw)}
         yield ListedPlay(
             number=number,
             pattern=pattern,
-            name=renderer.play_name(),
-            tags=tuple(sorted({tag for raw in play.tags for tag in renderer.tag_names(raw)})),
+            name=renderer.play_name() or "None",
+            tags=tuple(sorted(own_tags)),
             hosts=tuple(host.name for host in select_hosts(inventory, ",".join(pattern), limit=options.limit)),
             tasks=tasks,
-            task_tags=tuple(sorted({tag for task in tasks for tag in task.tags})),
+            task_tags=tuple(sorted(own_tags.union(*(task.tags for task in tasks)))),
         )
 
 

@@ -33,7 +33,7 @@ OLD_PYTHON = "Python 2"
 """What a host's login says in place of its system, if it has only a Python older than 3.6."""
 
 _INTERPRETER = "ansible_python_interpreter"
-_PYTHON_2 = re.compile(r"\bpython2[.\d]*(\s|$)")
+_PYTHON_2 = re.compile(r"\bpython(2[.\d]*|3\.[0-5])(\s|$)")
 _WITHOUT_PYTHON = ("raw", "script")
 _PORTABLE = frozenset((
     *("assemble", "async_status", "blockinfile", "command", "copy", "expect", "fetch", "file", "find", "get_url"),

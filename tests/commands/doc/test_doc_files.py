@@ -104,7 +104,7 @@ def test_doc_describes_what_users_and_collections_provide(
         (["-l", "mine", "copy"], ["copy", "mine"]),
         (["-l", "-t", "role"], ["ns.coll.db", "web"]),
         (["-l", "-t", "filter", "ns.coll"], ["ns.coll.thrice", "ns.coll.twice"]),
-        (["-l", "-t", "inventory"], ["ns.coll.cloud"]),
+        (["-l", "-t", "inventory", "ini", "ns"], ["ini", "ns.coll.cloud"]),
         (["-l", "-t", "strategy"], ["debug", "free", "graph", "host_pinned", "linear"]),
         (["-F"], ["mine", "ns.coll.theirs", "ours", "silent"]),
     ],
@@ -122,11 +122,11 @@ def test_what_is_built_in_can_be_listed_by_its_collection(tree: CommandLine) -> 
 
 def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
     data = json.loads(tree.called("ansible-doc", "-j", "mine").out)["mine"]
-    assert data["doc"]["options"]["name"] == {"description": ["The name of it."], "required": True, "type": "str"}
+    assert data["doc"]["options"]["name"] == {"description": "The name of C(it).", "required": True, "type": "str"}
     assert data["doc"]["short_description"] == "do my thing"
     assert data["doc"]["filename"].endswith("library/mine.py")
     assert data["return"]["size"]["type"] == "int"
-    assert data["examples"] == "- mine: {name: x}"
+    assert data["examples"] == "\n- mine: {name: x}\n"
     assert json.loads(tree("doc", "-j", "mine").out)["mine"]["summary"] == "do my thing"
     assert json.loads(tree("doc", "-j", "-l", "ns").out) == {"ns.coll.theirs": "do my thing"}
 
@@ -139,7 +139,7 @@ def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
         (["mien"], 5, "did you mean 'mine'?"),
         (["-t", "role", "wbe"], 5, "did you mean 'web'?"),
         (["-t", "role", "web", "-e", "nope"], 5, "no entry point 'nope'"),
-        (["-t", "inventory", "ini"], 5, "to list what is available"),
+        (["-t", "inventory", "absent"], 5, "to list what is available"),
         (["-s", "-t", "role", "web"], 5, "not available for -t role"),
         (["-l", "-s"], 2, "are mutually exclusive"),
     ],

@@ -257,7 +257,9 @@ class Settings:
     allow_broken_conditionals: bool = setting(False, "Accept non-boolean conditions, with a warning.")
     allow_embedded_templates: bool = setting(True, "Allow templates inside expressions.")
     compat: str | None = own_setting(
-        None, "Accept the syntax of this older ansible-core version, with warnings.", choices="2.18"
+        None,
+        "Accept what ansible-core has removed since 2.16, with warnings; 2.16 also gives that release's values.",
+        choices="2.16 2.18",
     )
     jinja2_extensions: tuple[str, ...] = setting((), "Jinja extensions to load.", ansible="DEFAULT_*")
     untrusted_template_behavior: str = setting(
@@ -269,7 +271,10 @@ class Settings:
         choices="error ignore warning",
     )
     jinja2_native: bool = setting(
-        True, "Templates return native types.", ansible="DEFAULT_*", no_effect="templates always return native types"
+        True,
+        "Templates return native types.",
+        ansible="DEFAULT_*",
+        no_effect="templates always return native types, except under compat = 2.16",
     )
     ansible_managed: str = setting(
         "Ansible managed", "Value of the variable ansible_managed.", env="", ansible="DEFAULT_MANAGED_STR"
@@ -445,10 +450,7 @@ class Settings:
         None, "File or program that supplies the become password.", kind=SettingKind.PATH
     )
     agnostic_become_prompt: bool = setting(
-        True,
-        "Use the same prompt for every become method.",
-        ini="privilege_escalation",
-        no_effect="-K always asks for the BECOME password",
+        True, "Ask for the BECOME password, rather than for that of the method.", ini="privilege_escalation"
     )
     become_pass: str | None = setting(None, "The become password.", ini="", secret=True)
     sudo_pass: str | None = setting(None, "Password for sudo.", ini="sudo_become_plugin.password", secret=True)
@@ -728,6 +730,11 @@ class Settings:
     def changed(self, **values: Any) -> Settings:
         """Return a copy with some values replaced."""
         return Settings(**{**self.__dict__, **values})
+
+    @property
+    def gives_old_values(self) -> bool:
+        """Whether templates and results have the values that they had in ansible-core 2.16."""
+        return self.compat == "2.16"
 
     @property
     def reads_vars_files(self) -> bool:

@@ -12,6 +12,7 @@
     ├── BecomeError            becoming another user was refused
     ├── RunnerError            a host was reached but could not run our code (no usable Python, …)
     │   └── OldPythonError     its Python is older than 3.6
+    ├── PluginExit             a callback plugin has called `exit` to stop the run
     └── WorkerError            a worker process could not be started
 
 A task that failed is not an exception: it is a `TaskResult`. Any other exception is a bug and is caught in `cli.edge`.
@@ -53,9 +54,10 @@ class AuthorError(PyplayError):
         label: str = "",
         help: str = "",  # noqa: A002  # named after `Diagnostic.help`
         length: int = 0,
+        notes: tuple[str, ...] = (),
     ) -> Self:
         """Create the error with a single diagnostic. The arguments are fields of `Diagnostic`."""
-        return cls([Diagnostic(code, message, origin, label=label, help=help, length=length)])
+        return cls([Diagnostic(code, message, origin, label=label, help=help, length=length, notes=notes)])
 
     def with_origin(self, origin: Origin | None) -> Self:
         """Return a copy of this error in which the diagnostics without a location point at `origin`."""
@@ -121,6 +123,14 @@ class RunnerError(PyplayError):
 
 class OldPythonError(RunnerError):
     """The host has only a Python that is older than 3.6."""
+
+
+class PluginExit(PyplayError):  # noqa: N818  # named after SystemExit
+    """A callback plugin has stopped the run. pyplay exits with `status`."""
+
+    def __init__(self, message: str, status: int = 1) -> None:
+        super().__init__(message)
+        self.status = status
 
 
 class WorkerError(PyplayError):

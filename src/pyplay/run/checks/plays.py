@@ -88,6 +88,7 @@ class EarlyCheck:
         context: CheckContext,
         *,
         missing_handlers_fail: bool = True,
+        compat: bool = False,
         inspector: Inspector | None = None,
         unreachable: Callable[[Play, Task], Diagnostic | None] | None = None,
     ) -> None:
@@ -99,7 +100,7 @@ class EarlyCheck:
         self._unreachable = unreachable
         self._inspector = inspector
         self._tables, self._options, self._context = tables, options, context
-        self._missing_handlers_fail = missing_handlers_fail
+        self._missing_handlers_fail, self._compat = missing_handlers_fail, compat
         self._diagnostics: dict[tuple[Any, ...], Diagnostic] = {}
         self._earlier_plays: list[Play] = []
         self._may_have_new_files = False  # an earlier task may have created files on the controller
@@ -177,7 +178,7 @@ class EarlyCheck:
 
     def _check_task(self, task: Task, play: Play) -> None:
         table = self._tables.of(task)
-        diagnostics = option_diagnostics(task, table) if table is not None else []
+        diagnostics = option_diagnostics(task, table, compat=self._compat) if table is not None else []
         for diagnostic in () if diagnostics and self._context.is_handed_over(play, task) else diagnostics:
             self._record(diagnostic, task, uncertain=self._is_uncertain(task, play))
         if self._unreachable and not self._is_uncertain(task, play) and (diagnostic := self._unreachable(play, task)):

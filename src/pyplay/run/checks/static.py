@@ -116,6 +116,7 @@ def _find_problems(
         project.options,
         play_info,
         missing_handlers_fail=project.settings.error_on_missing_handler,
+        compat=project.settings.compat is not None,
         inspector=inspector,
         unreachable=play_info.route_check(plays) if routes else None,
     )

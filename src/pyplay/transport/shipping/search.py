@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 USERS_MODULES = "~/.ansible/plugins/modules"
 """The default directory for a user's modules."""
-_WINDOWS_COLLECTIONS = ("ansible.windows.", "community.windows.", "microsoft.ad.")
+WINDOWS_COLLECTIONS = ("ansible.windows.", "community.windows.", "microsoft.ad.")
 _ON_THE_CONTROLLER = ("microsoft.ad.debug_ldap_client",)
 IGNORED_SUFFIXES = frozenset(
     {
@@ -260,7 +260,7 @@ class ModuleSearch:
             file = self.find(task.action, roles=task.role_paths, collections=task.collections)
         except PlaybookError:
             return False
-        if file.action is not None and file.action.name.startswith(_WINDOWS_COLLECTIONS):
+        if file.action is not None and file.action.name.startswith(WINDOWS_COLLECTIONS):
             return file.action.name not in _ON_THE_CONTROLLER
         return inputs.is_file(os.path.splitext(file.place)[0] + ".ps1")  # noqa: PTH122  # plain text
 

@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
+import sys
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.collections.finder import split_name
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.plugins.api.ansible.errors import AnsibleError, AnsiblePluginRemovedError
+from pyplay.plugins.api.ansible.errors import AnsibleError as AnsibleError
+from pyplay.plugins.api.ansible.errors import AnsiblePluginRemovedError
 from pyplay.plugins.api.ansible.plugins.action import MODULE_ACTIONS, builtin_action
 from pyplay.plugins.api.ansible.plugins.lookup import LookupObject
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from pyplay.plugins.api.run import PluginFinder, PluginRun
+    from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.language.templating.lookups.base import LookupCall
+    from pyplay.plugins.api.run import PluginRun
 
 
 FUNCTIONS = ("filter", "test")
@@ -29,9 +34,9 @@ class PluginContext(SimpleNamespace):
 class PluginLoader:
     """The loader of one kind of plugins."""
 
-    def __init__(self, kind: str, finder: PluginFinder) -> None:
+    def __init__(self, kind: str, run: PluginRun) -> None:
         self.type = kind
-        self._finder = finder
+        self._run, self._finder = run, run.finder
 
     def find_plugin_with_context(self, name: str, *_: Any, collection_list: Any = None, **__: Any) -> PluginContext:
         """Search for the plugin `name`, and return a `PluginContext`. Raises AnsiblePluginRemovedError."""
@@ -77,7 +82,7 @@ class PluginLoader:
     def get(self, name: str, *args: Any, class_only: bool = False, **kwargs: Any) -> Any:
         """Return a plugin object, or None if there is no such plugin.
 
-        To get a lookup, the calling plugin must pass its own loader or templar among the arguments.
+        A lookup sees the task's variables only if the calling plugin passes its own loader or templar.
         """
         if self.type == "action":
             return self._action(name, args, kwargs, class_only=class_only)
@@ -85,6 +90,8 @@ class PluginLoader:
             from pyplay.plugins.api.ansible.plugins.connection.local import Connection  # noqa: PLC0415  # rarely needed
 
             return Connection if class_only else Connection(*args, **kwargs)
+        if self.type not in (*FUNCTIONS, "lookup"):
+            self._warn(f"get('{name}') returns None")
         function = self._function(name)
         if function is None:
             return None
@@ -96,9 +103,21 @@ class PluginLoader:
         call = next(
             (candidate for argument in (*args, *kwargs.values()) if (candidate := _call_of(argument)) is not None), None
         )
-        if call is None:
-            raise AnsibleError(f"the lookup {name} needs the loader of the plugin that calls it")
-        return LookupObject(function, call)
+        return LookupObject(function, call or self._call_without_task())
+
+    def _call_without_task(self) -> LookupCall:
+        from pyplay.language.templating.lookup_call import lookup_call  # noqa: PLC0415  # rarely needed
+        from pyplay.language.templating.scope import MapScope  # noqa: PLC0415
+        from pyplay.language.templating.templar import Templar  # noqa: PLC0415
+        from pyplay.plugins.api.standard import standard_environment  # noqa: PLC0415
+
+        run = self._run
+        call = lookup_call(Templar(standard_environment(run.settings, secrets=run.secrets), MapScope({})))
+
+        def warn(warning: Diagnostic) -> None:
+            run.display_class().warning(warning.message)
+
+        return replace(call, on_warning=warn)
 
     def _action(self, name: str, args: Any, kwargs: dict[str, Any], *, class_only: bool) -> Any:
         classes, collections = getattr(self._finder, "classes", None), kwargs.pop("collection_list", None) or ()
@@ -122,8 +141,13 @@ class PluginLoader:
         """Return the built-in and the user's filters or tests. For other kinds of plugin, return nothing."""
         return (self.get(name) for name in self._finder.names(self.type) if self.type in FUNCTIONS)
 
-    def add_directory(self, *_: Any, **__: Any) -> None:
-        """Do nothing: the settings determine the plugin directories."""
+    def add_directory(self, directory: Any, *_: Any, **__: Any) -> None:
+        """Only warn: the settings determine the plugin directories."""
+        self._warn(f"add_directory('{directory}') has no effect")
+
+    def _warn(self, text: str) -> None:
+        caller = sys._getframe(2).f_code.co_filename  # pyright: ignore[reportPrivateUsage]  # documented
+        self._run.display_class().warning(f"in pyplay, {self.type}_loader.{text}; it was called by {caller}")
 
     def _function(self, name: str) -> Callable[..., Any] | None:
         return self._finder.function(self.type, name) if self.type in (*FUNCTIONS, "lookup") else None
@@ -145,4 +169,4 @@ def init_plugin_loader(*_: object) -> None:
 
 def members_for(run: PluginRun) -> Mapping[str, object]:
     """Return the loader of each kind of plugin."""
-    return {f"{kind}_loader": PluginLoader(kind, run.finder) for kind in LOADERS}
+    return {f"{kind}_loader": PluginLoader(kind, run) for kind in LOADERS}
