@@ -1,4 +1,4 @@
-# pyplay: `make demo` shows it at work, `make test` runs what must hold. Both need Python 3.11 or newer and nothing else.
+# pyplay: `make demo` shows it at work, `make test` runs the short tests. Both need Python 3.11 or newer and nothing else.
 PYTHON ?= python3
 # what ansible-core, Mitogen and pyinfra run on: the newest ansible-core wants a newer Python than pyplay
 RIVALS_PYTHON ?= $(PYTHON)
@@ -55,7 +55,7 @@ lint-rest: $(VENV)/.installed-dev
 test: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(SHORT)' $(PARALLEL)
 
-# All tests that need one machine and no ansible-core: those of `make test`, and the long ones.
+# The tests that need one machine and no ansible-core: those of `make test`, and a sample of the long ones.
 test-long: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(PLAIN)' $(PARALLEL)
 

@@ -23,7 +23,6 @@ settings.register_profile("pyplay", deadline=None, derandomize=True, suppress_he
 settings.register_profile("explore", settings.get_profile("pyplay"), derandomize=False)
 settings.load_profile("pyplay")
 
-SAMPLE = 8
 SLOW_SECONDS = 3600
 
 
@@ -58,23 +57,32 @@ def _mentions(path: Path, text: str) -> bool:
     return text in path.read_text()
 
 
+def _sampling(item: pytest.Item, table: object) -> tuple[object, int]:
+    """Return the group of tests that `item` is in, and n: CI runs every nth of them."""
+    if sample := item.get_closest_marker("sample"):
+        return table, sample.args[0] if sample.args else 1
+    if item.get_closest_marker("parity"):
+        return item.path, 8
+    if item.get_closest_marker("lab"):
+        return ("lab", item.path), 4
+    return (("long", table), 8) if item.get_closest_marker("long") else (None, 1)
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Carry out the markers and `--passed`. Without `sample`, all but every eighth parity case of a file are slow."""
+    """Carry out the markers and `--passed`."""
     counts: Counter[object] = Counter()
+
+    def is_left_out(key: object, step: int) -> bool:
+        counts[key] += 1
+        return bool((counts[key] - 1) % step)
+
     for item in items:
-        if sample := item.get_closest_marker("sample"):
-            if sample.args and counts[item.parent, item.originalname] % sample.args[0]:
-                item.add_marker(pytest.mark.slow)
-            counts[item.parent, item.originalname] += 1
-        elif item.get_closest_marker("parity") and not item.get_closest_marker("slow"):
-            if counts[item.path] % SAMPLE:
-                item.add_marker(pytest.mark.slow)
-            counts[item.path] += 1
-        if sweep := item.get_closest_marker("sweep"):
-            if counts[item.path, item.originalname] % sweep.args[0]:
-                item.add_marker(pytest.mark.long)
-            counts[item.path, item.originalname] += 1
+        table = item.parent, item.originalname
+        if (sweep := item.get_closest_marker("sweep")) and is_left_out(("sweep", table), sweep.args[0]):
+            item.add_marker(pytest.mark.long)
+        if not item.get_closest_marker("slow") and is_left_out(*_sampling(item, table)):
+            item.add_marker(pytest.mark.slow)
         for name in ("lab", "parity"):
             if item.get_closest_marker(name) and not _mentions(item.path, f"mark.{name}"):
                 raise pytest.UsageError(f"{item.path} must name `pytest.mark.{name}` itself, or make would not run it")

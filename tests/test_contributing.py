@@ -9,6 +9,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[1]
 EXAMPLE = re.compile(
     r"^```\w+\n# (?:New file|In) ([\w/.]+)(?:, before: ([^\n]+))?\n(.*?)^```", re.MULTILINE | re.DOTALL
@@ -32,6 +34,7 @@ def apply_examples(copy: Path) -> None:
         (copy / name).write_text("".join([*lines[:position], text, *lines[position:]]))
 
 
+@pytest.mark.long
 def test_the_examples_work(tmp_path: Path) -> None:
     for name in ("src", "modules"):
         shutil.copytree(ROOT / name, tmp_path / name)

@@ -66,12 +66,9 @@ FILES = sorted(p for p in SOURCE.rglob("*.py") if p.name != "__main__.py")
 MODULES = {module_name(path) for path in FILES}
 
 
-@pytest.mark.parametrize("path", FILES, ids=[module_name(p) or "pyplay" for p in FILES])
-def test_imports_point_down(path: Path) -> None:
-    name = module_name(path)
-    package = name.split(".")[0]
-    for target in imports_of(path):
-        other = target.split(".")[0]
+def test_imports_point_down() -> None:
+    for name, target in ((module_name(path), target) for path in FILES for target in imports_of(path)):
+        package, other = name.split(".")[0], target.split(".")[0]
         if package == HOST_SIDE:
             assert other == HOST_SIDE, f"{name} runs on managed hosts and must not import {target}"
         elif other == HOST_SIDE:

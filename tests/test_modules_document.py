@@ -7,6 +7,8 @@ import os
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from pyplay.language.playbook.builtin import BUILTIN
 from pyplay.language.playbook.statements import STATEMENTS
 from pyplay.tasks.actions.registry import ACTIONS
@@ -57,6 +59,7 @@ def table() -> str:
     return HEAD + "".join(_line(name) for name in _names())
 
 
+@pytest.mark.long
 def test_the_table_is_that_of_the_modules() -> None:
     text, _, written = DOCUMENT.read_text().partition(MARK)
     if "PYPLAY_WRITE_DOCS" in os.environ:

@@ -159,6 +159,7 @@ FIELDS = st.text(st.characters(codec="utf-8"), min_size=1, max_size=6)
 HASHES = st.sampled_from([("h1:a=",), ("h1:a=", "zh:0")])
 
 
+@pytest.mark.long
 @seeded
 @given(
     st.lists(st.builds(LockEntry, st.just(ContentKind.ROLE), NAMES, FIELDS, FIELDS, HASHES), unique_by=str, max_size=3),
@@ -183,6 +184,7 @@ def test_any_lock_is_read_or_refused_at_a_line(scratch, text):
     assert all(text.split("\n")[line - 1].strip() for line in lines)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", [Range, Constraint])
 @seeded
 @given(st.lists(st.tuples(st.sampled_from(list(COMPARISONS)), VERSIONS), min_size=1, max_size=3), VERSIONS)

@@ -8,6 +8,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 DOCUMENT = Path(__file__).parents[1] / "docs/tutorial/index.md"
 BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 FILE = re.compile(r"^(?:#|\{#) file: (\S+?)(?: #\})?\n")
@@ -27,6 +29,7 @@ STEPS = [
 ]
 
 
+@pytest.mark.long
 def test_every_block_does_what_the_tutorial_says(tmp_path: Path) -> None:
     kept = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "PYPLAY_"))}
     environ = {**kept, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "HOME": str(tmp_path)}

@@ -202,6 +202,7 @@ def test_a_users_broken_action_fails_when_reached(pyplay: CommandLine) -> None:
     assert "the action plugin 'both' cannot be loaded" in done.out
 
 
+@pytest.mark.long
 def test_roles_and_playbooks_are_found_by_full_name(project: CommandLine) -> None:
     project.write(
         {

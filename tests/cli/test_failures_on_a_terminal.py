@@ -80,6 +80,7 @@ def test_a_failure_is_shown_once_as_text_and_the_log_keeps_its_form(pyplay):
     assert on_terminal == on_pipe
 
 
+@pytest.mark.long
 def test_unreachable_hosts_are_folded_despite_their_addresses(pyplay):
     pyplay.write({
         "down": "".join(f"db{n} ansible_host=127.0.0.{n} ansible_port=1\n" for n in (1, 2)),

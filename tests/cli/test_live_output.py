@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 
+import pytest
 from emulated_terminal import PYPLAY
 from playset_site import read_until
 from waiting import shell_wait
@@ -17,6 +18,7 @@ def halves(gate):
     return f"printf 'ready\\nx s3cr3t'; {shell_wait(gate)}; test -e {gate} && echo -value y; printf oops >&2"
 
 
+@pytest.mark.long
 def test_lines_reach_a_pipe_while_the_command_runs_and_secrets_stay_masked(pyplay):
     pyplay.write({
         "password": SECRET,

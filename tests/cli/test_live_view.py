@@ -138,6 +138,7 @@ def test_a_rollout_has_the_view(tmp_path):
     assert (code, "0/1 healthy" in screen, "shop: 1 healthy" in screen) == (0, False, True), screen
 
 
+@pytest.mark.long
 def test_a_pipe_does_not_import_rich(pyplay):
     done = pyplay.play("- command: sleep 0.3\n- fail:", "--live", PYTHONPROFILEIMPORTTIME="1")
     assert "pyplay.report.reporters.text" in done.err

@@ -155,6 +155,7 @@ FILTER = """
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("version", ["2.21.5", "2.18.0", "2.22.11"])
 def test_the_reported_version_is_a_setting(pyplay: CommandLine, version: str) -> None:
     chosen = {"PYPLAY_COMPATIBLE_VERSION": version}

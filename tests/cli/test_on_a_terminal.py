@@ -105,6 +105,7 @@ def test_an_error_leaves_the_terminal_as_it_was(tmp_path: Path) -> None:
     assert "\033[?25l" not in written, "the cursor is hidden"
 
 
+@pytest.mark.long
 def test_answers_are_typed_behind_the_questions_of_a_play(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(QUESTIONS)
     answers = [
@@ -217,7 +218,7 @@ def test_the_progress_line_keeps_its_counts_at_every_width(tmp_path: Path, colum
         assert any(map(waiting.search, lines)), lines
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("environ", "shown"),
     [

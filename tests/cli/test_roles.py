@@ -32,6 +32,7 @@ TWICE = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["site.yml", "apply site.yml --auto-approve"])
 def test_a_role_that_is_used_twice_keeps_both_sets_of_handlers(pyplay, command) -> None:
     plays = "".join(f"- {{hosts: localhost, gather_facts: false, {body}}}\n" for body in TWICE)

@@ -107,6 +107,7 @@ def test_a_vars_file_that_cannot_be_read_fails_its_hosts_in_its_line(pyplay: Com
     assert f"{place}:2:4" in done.out
 
 
+@pytest.mark.long
 def test_colours_and_context_lines_of_a_diff(pyplay: CommandLine) -> None:
     pyplay.write({"f": "1\n2\n3\n4\n5\n6\n7\n8\n9\n"})
     text = "1\\n2\\n3\\n4\\nx\\n6\\n7\\n8\\n9\\n"

@@ -147,7 +147,7 @@ main()
 """
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.long
 @pytest.mark.parametrize(
     "more",
     ["", "    - ansible.builtin.command: 'true'\n", "    - {ping: , register: it, when: 1.5 < 2}\n"],
@@ -161,6 +161,7 @@ def test_workers_load_nothing(tmp_path: Path, more: str) -> None:
     assert done.stderr.split() == ["loaded"]
 
 
+@pytest.mark.long
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="on one core there is one process to load in")
 def test_code_that_controller_and_workers_share_is_loaded_once(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
@@ -176,6 +177,7 @@ def test_code_that_controller_and_workers_share_is_loaded_once(tmp_path: Path) -
     }
 
 
+@pytest.mark.long
 def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + "    - ansible.builtin.stat: {path: /}\n")

@@ -27,7 +27,7 @@ def site(tmp_path: Path) -> Path:
     return tmp_path
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("redirections", "code", "finished"),
     [
@@ -52,7 +52,7 @@ def test_a_run_with_odd_streams(site: Path, redirections: str, code: int, *, fin
         assert "cannot write the output" in run.stderr
 
 
-@pytest.mark.sweep(11)
+@pytest.mark.long
 @pytest.mark.parametrize("buffered", ["", "1"])
 @pytest.mark.parametrize(
     ("words", "redirections", "code"),
@@ -89,6 +89,7 @@ def test_a_deleted_current_directory_is_reported(site: Path, words: str) -> None
     assert run.stderr.startswith("error[no-directory]: the current directory no longer exists: ")
 
 
+@pytest.mark.long
 def test_output_that_nobody_reads_ends_the_run(site: Path) -> None:
     run = subprocess.run(
         ["sh", "-c", f"{PROGRAM} | true"], cwd=site, capture_output=True, text=True, timeout=60, check=False
@@ -96,6 +97,7 @@ def test_output_that_nobody_reads_ends_the_run(site: Path) -> None:
     assert run.stderr == ""
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "encoding", [{"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}, {"PYTHONIOENCODING": "latin-1"}]
 )
@@ -111,7 +113,7 @@ def test_characters_that_a_stream_cannot_encode_are_escaped(encoding: dict[str, 
     assert b"\\u2026" in run.stdout
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.long
 @pytest.mark.parametrize("words", ["/dev/stdin", "pipe", "site.yml --vault-password-file /dev/stdin"])
 def test_playbooks_and_passwords_may_come_through_a_pipe(site: Path, words: str) -> None:
     os.mkfifo(site / "pipe")
@@ -131,6 +133,7 @@ def test_an_error_in_a_pipe_is_reported_without_its_line(site: Path) -> None:
     assert (run.returncode, "pipe:" in run.stderr) == (4, True), run.stderr
 
 
+@pytest.mark.long
 def test_nothing_is_lost_on_non_blocking_output(site: Path) -> None:
     (site / "site.yml").write_text(
         "- hosts: all\n  gather_facts: false\n  tasks: [{debug: {msg: \"{{ 'x' * 300000 }}\"}}, {debug: {msg: the end}}]\n"
@@ -163,6 +166,7 @@ def test_output_that_is_ready_together_is_written_together(tmp_path: Path, unbuf
     assert len(written) < 15
 
 
+@pytest.mark.long
 def test_output_is_flushed_before_any_wait(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(
         "- hosts: all\n  gather_facts: false\n  tasks:\n    - debug: {msg: first}\n    - command: cat gate\n"

@@ -125,6 +125,7 @@ def test_a_worker_that_dies_is_replaced(make_pool: Callable[..., WorkerPool], tm
     assert results(pool, 1)["h1"].result["msg"] == "again"
 
 
+@pytest.mark.long
 def test_cancelling_answers_forevery_host(make_pool: Callable[..., WorkerPool], tmp_path: Path) -> None:
     pool = make_pool(waiting_task(tmp_path))
     pool.dispatch(Round(0, ("h1", "h2"), 0))

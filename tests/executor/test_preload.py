@@ -5,6 +5,8 @@ from __future__ import annotations
 import subprocess
 import sys
 
+import pytest
+
 SCRIPT = """
 import re._compiler
 from pyplay.executor import preload
@@ -23,6 +25,7 @@ print(jinja2.Environment().from_string("{{ 'see www.example.com'|urlize }}").ren
 """
 
 
+@pytest.mark.long
 def test_the_first_template_compiles_no_pattern_and_others_are_compiled_when_used() -> None:
     done = subprocess.run([sys.executable, "-c", SCRIPT], capture_output=True, text=True, check=False)
     link = '<a href="https://www.example.com" rel="noopener">www.example.com</a>'

@@ -108,6 +108,7 @@ def test_a_run_is_the_same_whether_inputs_were_sent_or_inherited(project: Path, 
     assert err.count("Skipping filter plugin 'bad'") == 1
 
 
+@pytest.mark.long
 def test_values_of_a_plugin_that_ran_are_inherited(project: Path) -> None:
     (project / "inventory_plugins").mkdir()
     (project / "inventory_plugins" / "own.py").write_text(
@@ -204,7 +205,7 @@ def test_the_zygote_is_forked_early_where_something_will_run(words: str, expecte
     assert will_run(words.split()) is expected
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.long
 @pytest.mark.parametrize("words", [("nothing.yml",), ("--no-such-option", "site.yml"), ("-i", "nowhere", "site.yml")])
 def test_a_command_that_ends_early_leaves_no_process(project: Path, words: tuple[str, ...]) -> None:
     ours, theirs = os.pipe()
@@ -220,6 +221,7 @@ def test_a_command_that_ends_early_leaves_no_process(project: Path, words: tuple
     os.close(ours)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("variable", "value", "said"),
     [

@@ -306,6 +306,7 @@ def test_a_file_that_changed_meanwhile_is_fetched_again(site: TlsSite, tmp_path:
     assert web().download(site.base + name, tmp_path / "a") == SHA256
 
 
+@pytest.mark.long
 def test_repeated_interruptions_end_a_download_only_if_it_makes_no_progress(site: TlsSite, tmp_path: Path) -> None:
     piece = len(CONTENT) // (ATTEMPTS * 2)
     site.answers["/a.zip"] = Answer(CONTENT, headers=TAG, cut=piece)
@@ -353,6 +354,7 @@ def test_a_full_disk_is_reported_as_one(site: TlsSite, tmp_path: Path) -> None:
 # -- credentials ---------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_credentials_are_sent_only_for_documents_on_their_own_server(
     site: TlsSite, other: TlsSite, tmp_path: Path
 ) -> None:
@@ -461,6 +463,7 @@ def test_invalid_configuration_is_reported_with_its_location(tmp_path: Path, tex
     assert place in str(origin)
 
 
+@pytest.mark.long
 @given(st.text(alphabet='ab"{}[]=,:\n\\#/*<1 ', max_size=60))
 def test_any_configuration_is_read_or_an_error(tmp_path_factory: pytest.TempPathFactory, text: str) -> None:
     home = tmp_path_factory.mktemp("home")

@@ -32,6 +32,7 @@ def project(tmp_path: Path) -> Iterator[InProcess]:
     project.galaxy.close()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("fault", ["missing", "hand-made", "link"])
 def test_a_role_that_fails_leaves_the_collections_as_they_were(project: InProcess, fault: str) -> None:
     project("acme.app:1.0.0")
@@ -48,6 +49,7 @@ def test_a_role_that_fails_leaves_the_collections_as_they_were(project: InProces
     assert (project.version("acme.app"), project.version("acme.new")) == ("1.0.0", "")
 
 
+@pytest.mark.long
 def test_roles_are_downloaded_concurrently(project: InProcess) -> None:
     project.galaxy.barriers["/files/web"] = threading.Barrier(2, timeout=30)
     project.require("roles: ['acme.web,1.0.0,old', acme.web]\ncollections: [acme.app]")
@@ -62,6 +64,7 @@ def test_the_requirements_of_a_role_are_installed(project: InProcess) -> None:
     assert [line.split()[1:3] for line in project("list").splitlines()] == [["acme.web", "1.0.0"], ["db", "-"]]
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("hg"), reason="Mercurial is not installed")
 def test_a_role_comes_from_mercurial(project: InProcess) -> None:
     make_role(project.root / "db", "db")
@@ -72,6 +75,7 @@ def test_a_role_comes_from_mercurial(project: InProcess) -> None:
     assert "role db default hg+./db,default@commit:" in project.lock
 
 
+@pytest.mark.long
 def test_a_collection_may_depend_on_a_repository(project: InProcess) -> None:
     base = make_collection(project.root, "acme.base", "1.0.0", {"acme.app": "<2.0"})
     project.commit(base, "v1")

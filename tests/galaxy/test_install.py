@@ -29,6 +29,7 @@ def project(tmp_path: Path) -> Iterator[Project]:
     made.galaxy.close()
 
 
+@pytest.mark.long
 def test_the_newest_versions_that_fit_are_installed_with_dependencies(project: Project) -> None:
     for version in ("1.0.0", "1.9.0", "1.10.0", "2.0.0-rc1"):
         project.galaxy.add("acme.base", version)
@@ -60,6 +61,7 @@ def test_installed_content_needs_no_server(project: Project) -> None:
     assert "--offline prevents downloading it" in project("--offline", "acme.other", code=1)
 
 
+@pytest.mark.long
 def test_a_failed_install_keeps_the_previous_state(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project("acme.app")
@@ -96,6 +98,7 @@ def test_servers_of_the_list_are_asked_in_order_each_with_its_own_token(project:
         second.close()
 
 
+@pytest.mark.long
 def test_roles_come_with_their_dependencies_and_runs_find_them(project: Project) -> None:
     for name, needs in (("base", "[]"), ("web", "[{role: acme.base}]")):
         archive = role_archive(project.galaxy.root, name, needs)
@@ -131,6 +134,7 @@ def test_git_is_cloned_at_a_tag_and_locked_by_commit(project: Project) -> None:
     assert project.version("acme.app") == "1.0.0"
 
 
+@pytest.mark.long
 def test_the_lock_repeats_an_install_and_refuses_another(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     (project.root / "requirements.yml").write_text("collections: [acme.app]\n")
@@ -149,6 +153,7 @@ def test_the_lock_repeats_an_install_and_refuses_another(project: Project) -> No
     assert "acme.app 2.0.0" in (project.root / "pyplay.lock").read_text()
 
 
+@pytest.mark.long
 def test_frozen_refuses_other_bytes_under_the_same_version(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     (project.root / "requirements.yml").write_text("collections: [acme.app]\n")
@@ -198,6 +203,7 @@ def test_an_install_that_is_killed_leaves_the_old_or_the_new_one(project: Projec
     assert list((project.root / ".ansible/collections").glob(".pyplay-install-*/")) == []
 
 
+@pytest.mark.long
 def test_two_installs_at_once_both_succeed(project: Project) -> None:
     archives = [pack_collection(make_collection(project.root, f"acme.a{n}", "1.0.0"), project.root) for n in range(2)]
     running = [
@@ -236,6 +242,7 @@ def test_ansible_galaxy_installs_the_same_from_the_site(project: Project) -> Non
     assert tree_hash(theirs, leave_out=leave_out) == tree_hash(ours, leave_out=leave_out)
 
 
+@pytest.mark.long
 def test_a_run_imports_none_of_the_installer(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text("- hosts: localhost\n  gather_facts: false\n  tasks: [{debug: {msg: x}}]\n")
     code = (
@@ -258,6 +265,7 @@ def test_the_help_for_a_missing_role_works_as_printed(project: Project, name: st
     assert "acme" in project("list")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("name", "text"), [("https://g.example/r.git", "main"), ("acme.x", "newest"), ("x", "*")])
 def test_a_dependency_that_cannot_be_read_is_reported(project: Project, name: str, text: str) -> None:
     project.galaxy.add("acme.app", "1.0.0", {name: text})

@@ -37,7 +37,7 @@ def install_old_and_require_new(project: InProcess, kind: str, *words: str) -> P
     return project.root / PLACES[kind]
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize("kind", PLACES)
 @pytest.mark.parametrize(
     ("work", "reason"), [("new.py", "has been edited"), ("MAIN", "has been edited"), (".git/HEAD", "is a git checkout")]
@@ -54,6 +54,7 @@ def test_work_is_kept_and_named_unless_forced(project: InProcess, kind: str, wor
     assert not path.exists() or path.read_text() != "work"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", PLACES)
 @pytest.mark.parametrize("work", ["new.py", ".git/HEAD"])
 def test_work_is_removed_only_by_force(project: InProcess, kind: str, work: str) -> None:
@@ -67,6 +68,7 @@ def test_work_is_removed_only_by_force(project: InProcess, kind: str, work: str)
     assert not path.exists()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", PLACES)
 def test_a_directory_of_somebody_else_is_kept(project: InProcess, kind: str) -> None:
     notes = project.root / PLACES[kind] / "notes"
@@ -77,6 +79,7 @@ def test_a_directory_of_somebody_else_is_kept(project: InProcess, kind: str) -> 
     assert notes.read_text() == "mine"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("edited", [False, True])
 def test_a_role_without_a_recorded_hash_is_compared_with_its_source(project: InProcess, *, edited: bool) -> None:
     directory = install_old_and_require_new(project, "roles", "--no-lock")
@@ -92,6 +95,7 @@ def pins(project: InProcess, lock: str = "pyplay.lock") -> list[str]:
     return re.findall(r"^collection (\S+ \S+)", (project.root / lock).read_text(), re.MULTILINE)
 
 
+@pytest.mark.long
 def test_requirements_files_share_a_lock(project: InProcess) -> None:
     project.require("collections: [{name: acme.app, version: 1.0.0}]")
     (project.root / "dev.yml").write_text("collections: [acme.tool]")
@@ -108,6 +112,7 @@ def test_requirements_files_share_a_lock(project: InProcess) -> None:
     assert (pins(project), project.version("acme.tool")) == (["acme.lib 1.0.0", "acme.tool 1.0.0"], "1.0.0")
 
 
+@pytest.mark.long
 def test_files_in_two_directories_have_a_lock_each(project: InProcess) -> None:
     project.require("collections: [acme.lib]")
     (project.root / "dev").mkdir()
@@ -116,6 +121,7 @@ def test_files_in_two_directories_have_a_lock_each(project: InProcess) -> None:
     assert (pins(project), pins(project, "dev/pyplay.lock")) == (["acme.lib 1.0.0"], ["acme.tool 1.0.0"])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("own", ["collections: [acme.app]", "roles: [acme.app]", "collections: ["])
 def test_a_download_replaces_only_its_own_requirements_file(project: InProcess, own: str) -> None:
     for name in ("acme.lib", "acme.tool"):

@@ -59,7 +59,7 @@ FORMS = [
 ]
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize("form", FORMS)
 def test_a_changed_requirement_fails_a_strict_install_and_updates_a_plain_one(project: InProcess, form: str) -> None:
     for version in ("1.0.0", "2.0.0") if form in REPOSITORIES else ():
@@ -78,6 +78,7 @@ def test_a_changed_requirement_fails_a_strict_install_and_updates_a_plain_one(pr
     assert "which nothing requires" in project(*FILE, "--locked", code=1)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("form", REPOSITORIES)
 def test_a_branch_stays_at_its_commit_until_an_upgrade(project: InProcess, form: str) -> None:
     release(project, "1.0.0")
@@ -91,6 +92,7 @@ def test_a_branch_stays_at_its_commit_until_an_upgrade(project: InProcess, form:
     assert "2.0.0" in contents(project)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("option", ["--frozen", "--locked", "--no-deps"])
 def test_a_colleagues_lock_replaces_the_installed_version(project: InProcess, option: str) -> None:
     project.require("collections: [acme.app]\nroles: [acme.web]")
@@ -101,6 +103,7 @@ def test_a_colleagues_lock_replaces_the_installed_version(project: InProcess, op
     assert "1.0.0" not in contents(project)
 
 
+@pytest.mark.long
 def test_edits_of_installed_files_do_not_reach_the_lock(project: InProcess) -> None:
     project.require("collections: [acme.app]\nroles: [acme.web]")
     project(*FILE)
@@ -123,6 +126,7 @@ def test_a_directory_is_locked_by_its_relative_path_and_may_be_edited(project: I
     assert "two" in contents(project)
 
 
+@pytest.mark.long
 def test_a_repacked_archive_adds_its_hash_and_cannot_add_bytecode(project: InProcess) -> None:
     project.require("roles: [acme.web]")
     project(*FILE)

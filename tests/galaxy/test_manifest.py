@@ -65,6 +65,7 @@ def test_a_wrong_manifest(tmp_path, keys, message):
         pack_collection(collection(tmp_path, **keys), tmp_path)
 
 
+@pytest.mark.long
 def test_an_install_follows_the_directives_unless_the_lock_has_all_files(tmp_path):
     project = InProcess(tmp_path)
     with closing(project.galaxy):

@@ -125,6 +125,7 @@ def test_ansible_galaxy_logs_in_to_the_same_hub(project, hub, login):
     assert project.version("acme.app") == "1.0.0"
 
 
+@pytest.mark.long
 def test_a_token_that_is_refused_is_renewed_with_the_newest_refresh_token(project, hub):
     configure(project, hub, "refresh token")
     hub.uses_per_token, hub.rotates = 1, True
@@ -196,6 +197,7 @@ def test_an_https_proxy_gets_its_password_over_tls(project, hub):
     assert set(proxy.requests) == {f"localhost:{hub.server_port}"}
 
 
+@pytest.mark.long
 def test_proxies_and_certificate_authorities(project, hub):
     configure(project, hub, "refresh token")
     proxy = Server(("127.0.0.1", 0), Proxy)

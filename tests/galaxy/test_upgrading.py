@@ -33,6 +33,7 @@ def project(tmp_path):
         yield made
 
 
+@pytest.mark.long
 def test_only_the_named_entries_and_what_they_need_are_upgraded(project):
     for name, expected in (
         ("acme.other", ["acme.other 1.1.0"]),
@@ -52,6 +53,7 @@ def test_a_name_needs_upgrade_and_must_be_known(project):
         project("-r", "requirements.yml", "acme.web")
 
 
+@pytest.mark.long
 def test_outdated_lists_the_newer_versions(project):
     lock, lines = project.lock, project("outdated", "-r", "requirements.yml").splitlines()
     assert lines[-5:-1] == [
@@ -68,6 +70,7 @@ def test_outdated_lists_the_newer_versions(project):
     assert "acme.base 1.0.0: not checked" in project("outdated", code=1)
 
 
+@pytest.mark.long
 def test_a_locked_version_that_its_source_has_dropped_is_not_replaced_silently(project):
     lock, galaxy = project.lock, project.galaxy
     galaxy.collections[:] = [one for one in galaxy.collections if (one.name, one.version) != ("acme.other", "1.0.0")]
@@ -79,6 +82,7 @@ def test_a_locked_version_that_its_source_has_dropped_is_not_replaced_silently(p
     assert project.version("acme.other") == "1.1.0"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("requirement", ["{name: acme.base, version: '>=2'}", "{name: acme.web, version: '>=2'}"])
 def test_a_dropped_version_that_the_requirements_exclude_is_replaced(project, requirement):
     galaxy = project.galaxy
@@ -89,12 +93,14 @@ def test_a_dropped_version_that_the_requirements_exclude_is_replaced(project, re
     assert project.version("acme.base") == "2.0.0"
 
 
+@pytest.mark.long
 def test_breaking_the_dependency_of_an_installed_collection_is_a_warning(project):
     assert "warning" not in project("--upgrade", "acme.web")
     warning = "warning: acme.web 2.0.0 requires acme.base >=2, but 1.0.0 is now installed"
     assert warning in project("acme.base:1.0.0")
 
 
+@pytest.mark.long
 def test_outdated_takes_a_dependency_from_the_lock_if_no_server_has_it(project):
     private = make_collection(project.root / "private", "acme.private", "1.0.0")
     project.galaxy.add("acme.app", "1.0.0", {"acme.private": "*"})
@@ -105,6 +111,7 @@ def test_outdated_takes_a_dependency_from_the_lock_if_no_server_has_it(project):
     assert "acme.app 1.0.0 -> 1.1.0 (latest: 2.0.0)" in project("outdated", "-r", "requirements.yml")
 
 
+@pytest.mark.long
 def test_outdated_fails_if_the_requirements_cannot_be_resolved(project):
     project.require("collections: [acme.web, acme.missing]")
     assert "not checked: the collection acme.missing" in project("outdated", "-r", "requirements.yml", code=1)

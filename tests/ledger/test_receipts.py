@@ -6,6 +6,7 @@ import json
 from functools import partial
 from typing import Any
 
+import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
@@ -28,6 +29,7 @@ def digest(args: dict[str, Any]) -> str:
     return call_digest(CODEC, ("web1", "site.yml > task"), "file", args)
 
 
+@pytest.mark.long
 @given(ARGUMENTS, ARGUMENTS)
 @example({"mode": 644}, {"mode": "644"})
 @example({"force": True}, {"force": "True"})

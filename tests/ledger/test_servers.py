@@ -107,6 +107,7 @@ def test_a_chosen_schema_is_a_ledger_of_its_own_and_an_empty_one_hides_nothing(d
     assert (names(own), names(role)) == ([], ["shared"])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("writer", ["gone", "at work"])
 def test_sqlite_in_a_read_only_directory(tmp_path, writer):
     path = tmp_path / "state" / "ledger.db"

@@ -138,7 +138,7 @@ STEPS: list[tuple[str, dict[str, Any], dict[str, list[str]]]] = [
 ]
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize("name", FAMILIES)
 def test_the_life_cycle_of_an_account(module: RunModule, family: Callable[[str], Path], name: str) -> None:
     top = family(name)
@@ -156,6 +156,7 @@ def test_the_life_cycle_of_an_account(module: RunModule, family: Callable[[str],
         assert log.read_text().splitlines() == expected[name]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", FAMILIES)
 def test_a_new_password_is_stored_with_its_lock(module: RunModule, family: Callable[[str], Path], name: str) -> None:
     top = family(name)
@@ -176,6 +177,7 @@ def test_the_mode_of_a_missing_home(module: RunModule, family: Callable[[str], P
     assert (top / "ann").stat().st_mode & 0o777 == mode
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("ssh-keygen"), reason="needs ssh-keygen")
 def test_only_force_replaces_an_ssh_key(module: RunModule, family: Callable[[str], Path]) -> None:
     top = family("shadow")

@@ -204,6 +204,7 @@ def test_scalars_are_converted_to_lists() -> None:
         to_list({})
 
 
+@pytest.mark.long
 @given(
     st.sampled_from(sorted(CONVERTERS)),
     st.recursive(

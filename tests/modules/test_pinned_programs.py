@@ -96,6 +96,7 @@ def site(request: pytest.FixtureRequest, place: Path) -> Site:
     return Site(request.param, place, place / "lair", place / "hall")
 
 
+@pytest.mark.sweep(4)
 @pytest.mark.parametrize("dest", ["app", "new/app", "alias/app", "real/../app", "."])
 def test_ordinary_work_in_a_users_directory_is_done(
     module: RunModule, site: Site, dest: str, monkeypatch: pytest.MonkeyPatch
@@ -181,6 +182,7 @@ def test_the_destination_is_swapped_before_it_is_filled(module: RunModule, site:
     assert content(site.hall) == {}
 
 
+@pytest.mark.sweep(4)
 @pytest.mark.parametrize("swapped", ["above", "above/app", "above/app/sub"])
 def test_a_directory_is_swapped_before_an_update(module: RunModule, site: Site, swapped: str) -> None:
     """The link leads to another checkout of root's."""

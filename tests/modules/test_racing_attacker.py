@@ -81,6 +81,7 @@ def copies(lair: Path) -> None:
         made.unlink()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("work", "program"), [(mode, SWAP), (owner, SWAP), (content, PLANT), (content, SWAP), (copies, SWAP)]
 )
@@ -96,6 +97,7 @@ def test_root_is_not_led_to_another_file(lair: Path, victim: Path, work: Callabl
                 break
 
 
+@pytest.mark.long
 def test_new_content_is_never_readable_by_those_who_may_not_read_it(lair: Path, victim: Path) -> None:
     """The attacker's world-readable file is replaced by one that only root may read."""
     mine = lair / "mine"

@@ -93,6 +93,7 @@ def both(run_dnf: RunDnf, **args: Any) -> list[str]:
     return done["results"]
 
 
+@pytest.mark.long
 @REAL
 def test_packages_are_installed_updated_and_removed(run_dnf: RunDnf, repository: Path) -> None:
     assert both(run_dnf, name="bar") == ["Installed: bar-1.0-1.noarch", "Installed: foo-2.0-1.noarch"]
@@ -108,6 +109,7 @@ def test_packages_are_installed_updated_and_removed(run_dnf: RunDnf, repository:
     assert both(run_dnf, name=str(package)) == [f"Installed {package}", "Installed: baz-1.0-1.noarch"]
 
 
+@pytest.mark.long
 @REAL
 def test_dependencies_are_removed_where_asked(run_dnf: RunDnf) -> None:
     run_dnf(name="bar,baz")
@@ -119,6 +121,7 @@ def test_dependencies_are_removed_where_asked(run_dnf: RunDnf) -> None:
     assert both(run_dnf, autoremove=True) == ["Removed: foo-2.0-1.noarch"]
 
 
+@pytest.mark.long
 @REAL
 def test_dnf_names_a_missing_package(run_dnf: RunDnf) -> None:
     missing = run_dnf(name="nope")
@@ -143,6 +146,7 @@ def test_unsigned_packages_are_refused(run_dnf: RunDnf) -> None:
     assert "unsigned" in result["msg"]
 
 
+@pytest.mark.long
 @REAL
 def test_downloads_and_lists(run_dnf: RunDnf, tmp_path: Path) -> None:
     done = run_dnf(name="baz", download_only=True, download_dir=str(tmp_path / "dl"))
@@ -202,6 +206,7 @@ def test_an_invalid_key_is_refused(data: bytes) -> None:
         openpgp.keys_in(data)
 
 
+@pytest.mark.long
 @REAL
 def test_rpm_key_checks_the_fingerprint_and_imports(
     module: RunModule, key: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -226,6 +231,7 @@ def test_rpm_key_checks_the_fingerprint_and_imports(
     assert "not a public key" in module("rpm_key", key="/etc/passwd")["msg"]
 
 
+@pytest.mark.long
 @pytest.mark.skipif(shutil.which("apt-key") is None, reason="apt-key is not installed")
 def test_apt_key_does_what_it_predicts(module: RunModule, key: Path, tmp_path: Path) -> None:
     fingerprint = key.with_name("fingerprints").read_text().split()[0]
@@ -333,6 +339,7 @@ def test_sources_of_apt(load: Any, tmp_path: Path, key: Path) -> None:
     assert run(name="PP debian X_y", state="absent")["changed"] is False
 
 
+@pytest.mark.long
 @REAL
 def test_disable_gpg_check_overrides_the_repository(module: RunModule, repository: Path, tmp_path: Path) -> None:
     (tmp_path / "dnf.conf").write_text(CONF.format(top=repository) + "gpgcheck=1\n")
@@ -371,6 +378,7 @@ def test_a_lock_is_reported_and_a_plugin_may_print(module, repository, tmp_path)
     assert f"already locked by {os.getpid()} (lock_timeout" in module("dnf", name="baz", **options)["msg"]
 
 
+@pytest.mark.long
 @REAL
 def test_a_glob_installs_its_other_matches(run_dnf: RunDnf) -> None:
     run_dnf(name="bar")

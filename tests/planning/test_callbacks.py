@@ -34,6 +34,7 @@ def write(pyplay, body, kind=None):
     pyplay.write({"site.yml": SITE, "callback_plugins/paint.py": CALLBACK % (kind, body)})
 
 
+@pytest.mark.long
 def test_plan_and_apply_see_the_variables_of_a_callback(pyplay, tmp_path):
     write(pyplay, "paint(play, 'blue')")
     planned = pyplay("plan", *WORDS, "-o", "x.plan")

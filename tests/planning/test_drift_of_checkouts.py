@@ -5,7 +5,10 @@ from __future__ import annotations
 import json
 import subprocess
 
+import pytest
 
+
+@pytest.mark.long
 def test_local_modifications_are_named_as_the_cause(pyplay):
     task = {"git": {"repo": f"{pyplay.root}/origin", "dest": f"{pyplay.root}/c"}}
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]), "origin/f": ""})

@@ -67,6 +67,7 @@ def test_later_batches_are_compared_but_not_with_the_work_of_earlier_ones(pyplay
     assert [(pyplay.root / name).read_text() for name in ("a", "b", "c", "pool")] == ["new", "new", "hotfix", "a\nb\n"]
 
 
+@pytest.mark.long
 def test_a_change_during_the_rollout_stops_the_later_batch(pyplay: Any) -> None:
     pyplay.write({"a": "old", "b": "old"})
     plan(
@@ -80,6 +81,7 @@ def test_a_change_during_the_rollout_stops_the_later_batch(pyplay: Any) -> None:
     assert (stopped(done.out), (pyplay.root / "b").read_text()) == ({"b"}, "hotfix")
 
 
+@pytest.mark.long
 def test_a_directory_shows_its_size_and_must_not_gain_files(pyplay: Any) -> None:
     hosts = ["gains", "meanwhile", "loses", "cache", "own"]
     pyplay.write({f"{host}/{name}": "12345" for host in hosts for name in ("a", "sub/b")})

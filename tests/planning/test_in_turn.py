@@ -88,6 +88,7 @@ def test_the_text_that_wins_is_shown(pyplay):
     assert "line: old\n" in planned(pyplay, *CASES["line put back"])
 
 
+@pytest.mark.long
 def test_text_that_is_staged_in_a_temporary_file_is_shown(pyplay):
     stage = [{"tempfile": {}, "register": "made"}, {"copy": {"dest": "{{ made.path }}", "content": "staged"}}]
     install = {"copy": {"src": "{{ made.path }}", "dest": OLD, "remote_src": True}}
@@ -95,6 +96,7 @@ def test_text_that_is_staged_in_a_temporary_file_is_shown(pyplay):
     assert "staged" not in planned(pyplay, *stage, copy(NEW)).replace(str(pyplay.root), "")
 
 
+@pytest.mark.long
 def test_a_third_party_module_may_need_what_an_earlier_task_makes(pyplay):
     module = """
         import os

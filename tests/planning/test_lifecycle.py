@@ -62,6 +62,7 @@ def test_a_postcondition_sees_the_result(pyplay: Any, words: tuple[str, ...]) ->
     assert "self.mode" not in shown
 
 
+@pytest.mark.long
 @BOTH
 def test_ignored_options_count_only_at_creation(pyplay: Any, words: tuple[str, ...]) -> None:
     names = ("content", "mode", "all")

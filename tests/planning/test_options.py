@@ -36,6 +36,7 @@ def test_an_edit_to_a_resource_that_needed_no_change(
     assert (pyplay("apply", "saved", option).code, (pyplay.root / "a").read_text()) == (code, content)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("keywords", [{"any_errors_fatal": True}, {"max_fail_percentage": 10}])
 def test_a_contradiction_counts_as_a_failed_host(pyplay: Any, keywords: dict[str, Any]) -> None:
     write(pyplay, COPY, {"command": "touch later"}, **keywords)
@@ -51,6 +52,7 @@ def test_a_target_brings_the_tasks_that_it_reads(pyplay: Any) -> None:
     assert ((pyplay.root / "target").read_text(), (pyplay.root / "a").exists()) == ("read", False)
 
 
+@pytest.mark.long
 def test_a_vault_password_can_be_the_key_of_the_ledger(pyplay: Any) -> None:
     write(pyplay, COPY, hosts="a")
     pyplay.write({"a": "theirs", "password": "secret"})

@@ -11,6 +11,7 @@ def play(*tasks, **keywords):
     return json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks, **keywords}])
 
 
+@pytest.mark.long
 def test_a_diff_does_not_show_the_secrets_of_another_playbook(pyplay):
     d = pyplay.root
     names = "template", "line", "vaulted", "private", "plain"

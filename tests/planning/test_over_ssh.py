@@ -39,6 +39,7 @@ def check(pyplay: Any) -> None:
     assert applied.code == 0, applied.out + applied.err
 
 
+@pytest.mark.long
 def test_probes_know_of_earlier_items_and_of_other_names(pyplay: Any) -> None:
     async def with_host() -> None:
         async with embedded(pyplay.root) as (fleet, _):

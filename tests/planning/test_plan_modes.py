@@ -114,6 +114,7 @@ def test_an_option_that_would_be_ignored_is_refused(pyplay, words):
     assert (done.code, f"{words[1]} cannot be used with {words[0]}" in done.err) == (5, True)
 
 
+@pytest.mark.long
 def test_a_new_workspace_is_announced_and_totals_agree(pyplay):
     playbook = """
     - hosts: all

@@ -118,6 +118,7 @@ def test_the_hint_is_the_line_that_declares_a_task(converged):
     assert (planned.code, planned.out) == (0, "Nothing to do on 1 host: 6 unchanged.\n")
 
 
+@pytest.mark.long
 def test_a_plan_runs_nothing_without_evidence_and_warns_of_useless_declarations(pyplay):
     write_tasks(
         pyplay,
@@ -260,6 +261,7 @@ def test_an_apply_uses_real_values_and_names_what_the_plan_did_not_show(pyplay):
     ) in applied.out + applied.err
 
 
+@pytest.mark.long
 def test_unknown_text_is_neither_a_deletion_nor_a_wanted_change(pyplay):
     tasks = "{command: echo 4, register: r, changed_when: false}", "{template: {src: t.j2, dest: '{{ d }}/t'}}"
     write_tasks(pyplay, *tasks, **{"t.j2": "top\n{% if r.stdout == '4' %}\nstays\n{% endif %}\n"})

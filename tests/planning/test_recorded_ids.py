@@ -37,7 +37,7 @@ module.exit_json(changed=names.get(id) != name, id=id if found or not module.che
 }
 
 
-@pytest.mark.sweep(6)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("tasks", "expected"),
     [

@@ -150,6 +150,7 @@ def test_what_happens_to_the_project_after_the_plan_makes_no_difference(pyplay: 
     assert not any("diary" in key for key in saved.snapshot.records)
 
 
+@pytest.mark.long
 def test_what_the_apply_writes_is_read_from_the_disk(pyplay: CommandLine) -> None:
     site = """
         - hosts: localhost
@@ -209,6 +210,7 @@ def test_passwords_are_not_saved_and_replayed_secrets_stay_masked(pyplay: Comman
     assert "<********>" in done.out
 
 
+@pytest.mark.long
 def test_an_apply_that_waits_for_confirmation_asks_and_warns_once_and_ignores_edits(pyplay: CommandLine) -> None:
     site = """
         - hosts: localhost

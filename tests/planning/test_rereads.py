@@ -67,6 +67,7 @@ def test_a_changed_read(applied: tuple[Path, str], host: str) -> None:
 CLOCK = "ansible_facts.date_time.iso8601_micro"
 
 
+@pytest.mark.long
 def test_arguments_keep_the_planned_clock_and_conditions_see_the_real_one(pyplay: Any) -> None:
     later = [f"{CLOCK} > stamp.msg", "kept > stamp.msg", "item > stamp.msg"]
     tasks = [
@@ -86,6 +87,7 @@ def test_arguments_keep_the_planned_clock_and_conditions_see_the_real_one(pyplay
     assert not (pyplay.root / "in-time").exists()
 
 
+@pytest.mark.long
 def test_a_plan_is_applied_once_unless_its_apply_changed_nothing(pyplay: Any) -> None:
     tasks = {"shell": "printf x >>log"}, {"copy": {"dest": "conf", "content": "ours"}}, {"command": "false"}
     pyplay.write({"site.yml": play(*tasks), "conf": "ours"})

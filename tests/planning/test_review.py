@@ -61,6 +61,7 @@ def test_a_command_line_that_only_reads(action, line, expected):
     assert only_reads(action, {"_raw_params": line}) is expected
 
 
+@pytest.mark.long
 def test_undecided_steps_show_what_is_known(pyplay):
     write_play(
         pyplay,
@@ -130,6 +131,7 @@ module.exit_json(changed=True, **({"diff": {"before": "", "after": text + "\\n"}
 """
 
 
+@pytest.mark.long
 def test_a_preview_goes_as_far_as_check_mode_would(pyplay):
     download = "get_url: {url: 'file://{{ d }}/old', dest: '{{ d }}/%s'}"
     write_play(
@@ -185,6 +187,7 @@ def test_a_converged_host_has_nothing_to_do(pyplay):
     assert (applied.code, "mode: 0666 -> 0664" in applied.out) == (0, True), applied.out + applied.err
 
 
+@pytest.mark.long
 def test_an_apply_neither_counts_nor_records_temporary_files(pyplay):
     write_play(
         pyplay,
@@ -199,6 +202,7 @@ def test_an_apply_neither_counts_nor_records_temporary_files(pyplay):
     assert pyplay("ledger", "list").out == ""
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("added", "code", "after"), [("other", 0, "old\nother\nlast\n"), ("bad", 6, "old\nbad\n")])
 def test_a_quiet_command_stops_an_edit_only_if_it_gives_it_work(pyplay, added, code, after):
     write_play(
@@ -230,6 +234,7 @@ def test_what_only_seems_harmless_is_not_trusted(pyplay):
     ] * 2
 
 
+@pytest.mark.long
 def test_similar_files_fold_and_different_ones_do_not(pyplay):
     files = {f"tree/{kind}{number}": f"{kind} {number}\n" for kind in ("new", "edit") for number in range(12)}
     files |= {f"d/edit{number}": f"was {number}\n" for number in range(12)}
@@ -270,6 +275,7 @@ def drift_page(hosts, count, name="/etc/é"):
     return "".join(parts)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("hosts", "count"), [(1, 5000), (40, 200), (500, 1)])
 def test_markdown_fits_a_comment_and_keeps_what_matters_most(hosts, count):
     page = drift_page([f"h{number}" for number in range(hosts)], count)

@@ -28,7 +28,7 @@ def files_in(directory: Path) -> dict[str, str]:
     return {str(path.relative_to(directory)): path.read_text() for path in directory.rglob("*") if path.is_file()}
 
 
-@pytest.mark.sweep(21)
+@pytest.mark.long
 @pytest.mark.parametrize("title", SCENARIOS)
 def test_a_scenario_is_planned_and_applied_as_expected(pyplay: Any, title: str) -> None:
     scenario, directory = SCENARIOS[title], pyplay.root / "d"
@@ -49,6 +49,7 @@ def test_a_scenario_is_planned_and_applied_as_expected(pyplay: Any, title: str) 
     assert files_in(directory) == scenario["after"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("path", "src"), [("current", "new"), ("d/current", "../new"), ("d/current", "../alias/new")])
 def test_a_link_may_move_to_a_target_that_an_earlier_task_creates_however_that_is_spelt(pyplay, path, src):
     tasks = f"[file: {{path: new, state: directory}}, file: {{path: {path}, src: {src}, state: link}}]"

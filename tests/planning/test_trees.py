@@ -70,7 +70,7 @@ def test_only_the_files_that_change_get_a_call_of_their_own(project):
         ({"force": False}, set()),
     ],
 )
-@pytest.mark.sweep(4)
+@pytest.mark.long
 def test_a_file_counts_as_unchanged_only_if_a_run_leaves_it_alone(project, options, changed):
     write_site(project, {"copy": COPY["copy"] | options})
     there = project.root / "there"
@@ -87,7 +87,7 @@ def test_a_file_counts_as_unchanged_only_if_a_run_leaves_it_alone(project, optio
 
 
 @pytest.mark.parametrize("change", ["echo other > there/d2/f6", "chmod 600 there/d2/f6", "rm there/d2/f6"])
-@pytest.mark.sweep(3)
+@pytest.mark.long
 def test_a_file_that_changes_after_the_plan_stops_the_host(project, change):
     write_site(project, {"shell": change, "changed_when": False}, COPY)
     applied = project("apply", "site.yml", "--auto-approve")

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 PROJECT = {
     "site.yml": """
         - hosts: all
@@ -31,6 +33,7 @@ PROJECT = {
 }
 
 
+@pytest.mark.long
 def test_a_task_that_does_not_depend_on_the_include_must_follow_the_plan(pyplay: Any) -> None:
     pyplay.write(PROJECT)
     done = pyplay("apply", "-i", "a,b,", "-c", "local", "site.yml", "--auto-approve")

@@ -69,6 +69,7 @@ def test_markdown_and_apply_name_them_too(pyplay):
     assert not (pyplay.root / "b").exists()
 
 
+@pytest.mark.long
 def test_an_apply_goes_on_for_the_planned_hosts(pyplay):
     pyplay.write({"site.yml": json.dumps([play("a,b", {"fail": {}, "when": "inventory_hostname == 'a'"}, COPY)])})
     applied = pyplay("apply", *WORDS, "site.yml", "--auto-approve")

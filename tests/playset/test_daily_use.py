@@ -124,6 +124,7 @@ def test_a_rollback_names_what_it_leaves_and_prunes_it_on_request(site):
     assert list(files()) == ["a"]
 
 
+@pytest.mark.long
 def test_status_shows_commits_and_notices_changes(site):
     def status():
         return json.loads(site.run("playset status --json"))
@@ -165,6 +166,7 @@ def test_a_revision_whose_sync_failed_is_not_shown_as_live(site):
     assert failed["live_revision"] == good != failed["revision"]
 
 
+@pytest.mark.long
 def test_history_is_bounded_and_follows_a_rename(site):
     for number in range(22):
         site.define(numbered(1, release=number))

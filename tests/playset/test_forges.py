@@ -107,6 +107,7 @@ def ask(site, server):
     return ask
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("provider", APIS)
 def test_repositories_are_listed_and_filtered(ask, provider):
     assert ask("scm", provider, "repository") == [("shop",), ("blog",), ("wiki",)]

@@ -104,7 +104,7 @@ def test_hostile_files_in_a_repository(site, text, message):
         site.generate({"git": {"repo": "repo", "files": "c.yml"}})
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize(("names", "depth", "message"), [
     ([".."], 2, "invalid path"), ([".git"], 2, "invalid path"), ("0123456789", 3, "contains more than"),
     ([letter * 250 for letter in "abcdefghij"], 12, "wrote more than"),

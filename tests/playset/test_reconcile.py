@@ -130,6 +130,7 @@ TEXTS = st.sampled_from(["{{ a }}", "!vault", "!unsafe", "!pairs", "1", "no", "<
 SCALARS = TEXTS | st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False) | st.dates()
 
 
+@pytest.mark.long
 @given(
     st.recursive(SCALARS, lambda inner: st.lists(inner) | st.dictionaries(TEXTS | st.integers(), inner), max_leaves=6)
 )

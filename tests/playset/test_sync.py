@@ -188,6 +188,7 @@ def test_each_failure_has_its_reason(site):
     ]  # fmt: skip
 
 
+@pytest.mark.long
 def test_vars_see_parameters_of_their_own_name_and_the_playbook_keeps_its_vars(site):
     variables = {
         "port": "{{ port + 1 }}",

@@ -47,6 +47,7 @@ SITE = """
     """
 
 
+@pytest.mark.long
 def test_a_callback_sets_variables_and_priorities(pyplay) -> None:
     pyplay.write(
         {

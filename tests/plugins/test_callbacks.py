@@ -39,6 +39,7 @@ def test_which_plugins_run(pyplay) -> None:
     assert "is not run" not in done.err
 
 
+@pytest.mark.long
 def test_a_subclass_of_default_writes_what_the_reporter_writes(pyplay) -> None:
     pyplay.write({"more/same.py": callback("pass", base="default")})
     words = ["-i", f"{PROJECT}/hosts", "-l", "a", *map(str, sorted(PROJECT.glob("0[1-79]*.yml")))]
@@ -120,6 +121,7 @@ def test_a_callback_that_hangs_is_stopped(pyplay) -> None:
     assert (done.code, done.out.count("PLAY RECAP"), done.err.count("'hangs' was stopped after 2 s")) == (0, 1, 1)
 
 
+@pytest.mark.long
 def test_libraries_of_plugins_get_our_ansible_package(pyplay) -> None:
     pyplay.write({
         "lib/ansible/__init__.py": "raise RuntimeError('the installed one')",

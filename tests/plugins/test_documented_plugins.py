@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+import pytest
+
 if TYPE_CHECKING:
     from command_line import CommandLine
 
@@ -19,6 +21,7 @@ _raw: {description: [The C(orders).], type: list, contains: {total: {type: int, 
 '''
 
 
+@pytest.mark.long
 def test_every_builtin_module_has_an_example_that_passes_the_syntax_check(pyplay: CommandLine) -> None:
     names = [line.split()[0] for line in pyplay("doc", "-l").out.splitlines() if "." not in line.split()[0]]
     examples = {name: entry["examples"] for name, entry in json.loads(pyplay("doc", "--json", *names).out).items()}

@@ -133,7 +133,7 @@ def test_other_hosts_are_not_affected(pyplay: CommandLine, kind: str, deed: str)
     assert "plugin-failed" not in done.err
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize("kind", PLUGINS)
 @pytest.mark.parametrize(("deed", "text"), [
     pytest.param(*row, id=name, marks=[] if name == "crashes" else pytest.mark.slow) for name, row in FATAL.items()
@@ -170,6 +170,7 @@ def test_a_callback_ends_as_a_python_program_does(pyplay: CommandLine) -> None:
     assert (pyplay.root / "log").read_text() == "thread handler"
 
 
+@pytest.mark.long
 def test_a_run_without_plugins_imports_nothing_for_them(pyplay: CommandLine) -> None:
     done = pyplay.play("- ping:\n- debug: msg={{ 1 | string }}", PYTHONVERBOSE="1")
     imported = set(re.findall(r"(?m)^import 'pyplay\.(\S+)'", done.err))

@@ -33,6 +33,7 @@ def messages(done):
     return [json.loads(text) for text in re.findall(r'^    "msg": (.*)$', done.out, re.MULTILINE)]
 
 
+@pytest.mark.long
 def test_variables_are_dicts_for_every_kind_of_plugin(pyplay):
     pyplay.write(
         {
@@ -168,6 +169,7 @@ def test_secret_options_and_secrets_from_other_processes_are_masked(pyplay):
     assert messages(done) == ["[] ******** ********"]
 
 
+@pytest.mark.long
 def test_ansibles_dumpers_keep_vault_values_encrypted(pyplay):
     sealed = encrypt(b"sesame", VaultSecret("default", b"pw"))
     lookup = """
@@ -189,6 +191,7 @@ def test_ansibles_dumpers_keep_vault_values_encrypted(pyplay):
     assert (json.loads(as_json), json.loads(as_text)) == ({"__ansible_vault": sealed}, ["sesame"])
 
 
+@pytest.mark.long
 def test_defaults_and_imports_follow_every_kind_of_redirect(pyplay):
     pyplay.write({
         f"{TOOLS}/meta/runtime.yml": """

@@ -6,6 +6,7 @@ import json
 import re
 from pathlib import Path
 
+import pytest
 import yaml
 
 HELPERS = [
@@ -16,6 +17,7 @@ HELPERS = [
 """What the project's module gets from `module_utils` under ansible-core 2.22.0."""
 
 
+@pytest.mark.long
 def test_registered_secrets_keep_their_value_and_are_masked(pyplay) -> None:
     pyplay.write(yaml.safe_load(Path(__file__).with_name("secrets_project.yml").read_text()))
     done = pyplay("site.yml", "-v")

@@ -79,6 +79,7 @@ def test_the_stage_inventory_is_weaker_than_files(pyplay) -> None:
     )
 
 
+@pytest.mark.long
 def test_added_hosts_and_a_refreshed_inventory_are_asked_about(pyplay) -> None:
     pyplay.write({"vars_plugins/p.py": plugin("return {'there': os.path.exists(path + '/flag')}")})
     done = pyplay.play("""

@@ -106,6 +106,7 @@ def test_the_expected_events_are_those_of_core(tmp_path: Path) -> None:
     assert (code, described(events)) == (4, EXPECTED.read_text().splitlines())
 
 
+@pytest.mark.long
 def test_runner_runs_an_ad_hoc_command(tmp_path: Path) -> None:
     code, events = run_runner(
         tmp_path, "-m", "command", "-a", "echo hi", "--hosts", "a", f"--cmdline=-i '{PROJECT}/hosts'"

@@ -43,6 +43,7 @@ def with_busybox(project: Path, *arguments: str | Path) -> str:
     return done.stdout + done.stderr
 
 
+@pytest.mark.long
 def test_everyday_tasks_converge_with_busybox(project):
     run = ("-m", "pyplay", "-i", "box,", "-c", "local", "-e", f"top={project} system=Linux", "everyday.yml")
     assert "could not be gathered" not in with_busybox(project, *run)

@@ -83,6 +83,7 @@ class ActionModule(ActionBase):
 """
 
 
+@pytest.mark.long
 @pytest.mark.needs("ssh")
 def test_forked_processes_resolve_names_open_urls_and_run_plugins(project):
     (project / "site.yml").write_text(FORKED_WORK)

@@ -22,6 +22,7 @@ drive(log_in())
 """
 
 
+@pytest.mark.long
 def test_a_user_without_a_name_logs_in(tmp_path):
     if not shutil.which("unshare") or subprocess.run([*NAMELESS, "true"], check=False).returncode:
         pytest.skip("needs unshare and user namespaces")

@@ -110,6 +110,7 @@ def _keeping(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     runner_payload.cache_clear()
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("_keeping")
 @pytest.mark.equipped
 def test_a_module_respawns_under_any_python_after_its_imports_came_as_bytecode(tmp_path: Path) -> None:
@@ -122,6 +123,7 @@ def test_a_module_respawns_under_any_python_after_its_imports_came_as_bytecode(t
     assert first == last
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("_keeping")
 def test_bytecode_and_source_give_the_same_results(tmp_path: Path) -> None:
     write_module(tmp_path, "theirs.py", THEIRS)
@@ -163,6 +165,7 @@ def test_source_is_sent_if_bytecode_cannot_be_cached(tmp_path: Path, monkeypatch
     assert call_on(sys.executable, tmp_path, ("theirs", {}, {}))[0]["source"] is True
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("_keeping")
 def test_a_host_that_gets_code_compiles_nothing() -> None:
     told = 'import sys;sys.addaudithook(lambda event,about:event=="compile"and sys.stderr.write(str(about[1])+"\\n"));'

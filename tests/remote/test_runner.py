@@ -168,6 +168,7 @@ def test_variables_that_python_reads_at_startup_need_a_fresh_interpreter(tmp_pat
     assert run_module(tmp_path, text, {"q": 1}, **call) == {"v": 5, "a": {"q": 1}, "b": "content"}
 
 
+@pytest.mark.long
 def test_a_call_that_exceeds_its_timeout_is_ended(tmp_path: Path) -> None:
     mark, module = spinning(tmp_path)
 
@@ -185,6 +186,7 @@ def test_a_call_that_exceeds_its_timeout_is_ended(tmp_path: Path) -> None:
     drive(go())
 
 
+@pytest.mark.long
 def test_a_call_may_be_cancelled_in_the_moment_of_its_start(tmp_path: Path) -> None:
     mark, module = spinning(tmp_path)
 
@@ -403,6 +405,7 @@ def pids_of(mark: str) -> list[int]:
     return found
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("how", ["kill -9 of the Runner", "SIGTERM to the Runner"])
 def test_running_modules_end_with_the_runner(tmp_path: Path, how: str) -> None:
     async def go() -> None:
@@ -422,6 +425,7 @@ def test_running_modules_end_with_the_runner(tmp_path: Path, how: str) -> None:
     drive(go())
 
 
+@pytest.mark.long
 def test_a_runner_that_stopped_answering_is_lost(tmp_path: Path) -> None:
 
     async def go() -> None:
@@ -440,6 +444,7 @@ def test_a_runner_that_stopped_answering_is_lost(tmp_path: Path) -> None:
     drive(go())
 
 
+@pytest.mark.long
 def test_a_program_leaves_no_directory_when_the_runner_is_killed(tmp_path: Path) -> None:
     write_module(
         tmp_path,
@@ -576,6 +581,7 @@ def test_a_program_is_a_job_too(tmp_path: Path) -> None:
 # -- renewal ------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_a_runner_is_renewed_when_its_python_changed(tmp_path: Path) -> None:
     python = tmp_path / "venv" / "bin" / "python"
     subprocess.run([sys.executable, "-m", "venv", "--copies", "--without-pip", str(tmp_path / "venv")], check=True)

@@ -137,6 +137,7 @@ LEAVES = [
 ]
 
 
+@pytest.mark.long
 def test_state_left_by_a_call_does_not_reach_the_next(tmp_path: Path) -> None:
     async def go() -> None:
         module = probe(tmp_path)
@@ -426,6 +427,7 @@ print(len(modules))
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("python", OLD_AND_NEW, ids=lambda path: path.parts[-3])
 def test_modules_that_share_leave_a_process_as_they_found_it(tmp_path: Path, python: Path) -> None:
     chance = random.Random(1)

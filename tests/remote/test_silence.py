@@ -93,7 +93,7 @@ def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -
     drive(go())
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.long
 @pytest.mark.parametrize("controller", ["awake", "gone", "was suspended"])
 def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, controller: str) -> None:
     async def go() -> None:
@@ -112,6 +112,7 @@ def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, controller: str)
     assert (tmp_path / "ahead").exists() == (controller == "awake")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("trap", "finish", "state"),
     [(":", False, CallState.CANCELLED), ("trap '' TERM", False, CallState.RUNNING), (":", True, CallState.RUNNING)],

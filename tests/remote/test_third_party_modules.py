@@ -61,6 +61,7 @@ def call(tmp_path: Path, source: str, given: dict[str, Any], python: Path = PYTH
     return result
 
 
+@pytest.mark.sweep(10)
 @pytest.mark.parametrize("python", PYTHONS, ids=lambda path: path.parts[-3])
 def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> None:
     given = {"label": "x", "ports": "80,443", "force": "yes", "inner": {"kind": "a"}, "_ansible_check_mode": True}
@@ -73,6 +74,7 @@ def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> 
     assert result["invocation"]["module_args"]["name"] == "x"
 
 
+@pytest.mark.sweep(11)
 @pytest.mark.parametrize(
     ("given", "word"),
     [
@@ -95,6 +97,7 @@ def test_invalid_arguments_are_named(tmp_path: Path, given: dict[str, Any], word
     assert word in result["msg"]
 
 
+@pytest.mark.long
 def test_secrets_leave_no_trace(tmp_path: Path) -> None:
     result = call(tmp_path, SPEC, {"name": "x", "secret": "hush-hush"})
     assert "hush-hush" not in json.dumps(result)
@@ -126,6 +129,7 @@ module.exit_json(changed=changed, path=module.params["path"], diff=diff, folder=
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 def test_files_are_replaced_with_their_attributes(tmp_path: Path, python: Path) -> None:
     target = tmp_path / "target"
@@ -156,6 +160,7 @@ module.run_command(["sh", "-c", "echo broken >&2; exit 4"], check_rc=module.chec
 """
 
 
+@pytest.mark.long
 def test_programs_are_run(tmp_path: Path) -> None:
     source = COMMANDS + "module.exit_json(results=results)\n"
     failed = call(tmp_path, source, {})
@@ -181,6 +186,7 @@ module.run_command(module.params["args"])
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("given", "rc", "cmd", "message"),
     [
@@ -223,6 +229,7 @@ module.exit_json(path=module.params["path"], state=module.params["state"])
 """
 
 
+@pytest.mark.long
 def test_results_describe_existing_files(tmp_path: Path) -> None:
     absent = call(tmp_path, PATHS, {"path": str(tmp_path / "absent"), "state": "present"})
     assert (absent["state"], "mode" in absent) == ("present", False)
@@ -277,6 +284,7 @@ def server() -> Iterator[str]:
         serving.shutdown()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 def test_urls_are_fetched(tmp_path: Path, server: str, python: Path) -> None:
     result = call(tmp_path, FETCH, {"url": server}, python)
@@ -310,6 +318,7 @@ ansible.module_utils.basic.AnsibleModule({}).exit_json(quoted=quoted, reader=six
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 def test_every_part_can_be_imported(tmp_path: Path, python: Path) -> None:
     imports = "".join(f"import ansible.module_utils.{part}\n" for part in PARTS)
@@ -395,6 +404,7 @@ signal string_types subprocess sys tempfile time to_bytes to_native to_text trac
 """
 
 
+@pytest.mark.long
 def test_basic_offers_what_old_modules_take_from_it(tmp_path: Path) -> None:
     names = ", ".join(TAKEN_FROM_BASIC.split())
     call(
@@ -415,6 +425,7 @@ except OSError as error:
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("verbosity", "told"), [(0, False), (3, True)])
 def test_a_traceback_is_returned_on_request(tmp_path: Path, verbosity: int, *, told: bool) -> None:
     result = call(tmp_path, FAILING, {"_ansible_verbosity": verbosity})

@@ -53,6 +53,7 @@ def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
         assert set(root.rglob("*")) == before & {each for path in theirs for each in (path, *path.parents)}
 
 
+@pytest.mark.long
 @given(TEXTS, TEXTS)
 def test_an_edit_is_undone_exactly(before: str, after: str) -> None:
     assert edits.revert(after, edits.between(before, after)) == before

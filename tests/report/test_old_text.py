@@ -120,6 +120,7 @@ def test_a_plain_run_hides_it_in_a_loop(pyplay, reporter):
     assert (HIDDEN in text, "sesame-old" in text) == (True, False), text
 
 
+@pytest.mark.long
 def test_a_host_that_stops_shows_neither_value(pyplay):
     write(pyplay, ROTATE)
     pyplay("plan", "site.yml", "-e", "word=sesame-new", "-o", "x.plan")
@@ -132,6 +133,7 @@ def test_a_host_that_stops_shows_neither_value(pyplay):
     ), done
 
 
+@pytest.mark.long
 def test_the_line_of_a_task_with_no_log_is_not_another_tasks_context(pyplay):
     secret = "{lineinfile: {path: env, regexp: ^KEY=, line: KEY=sesame-new}, no_log: true}"
     write(pyplay, secret, "lineinfile: {path: env, regexp: ^PORT=, line: PORT=2}")

@@ -20,6 +20,7 @@ HOSTS = """
 """
 
 
+@pytest.mark.long
 def test_runs_that_do_not_need_them_continue(pyplay: CommandLine) -> None:
     pyplay.write({
         "hosts": HOSTS,
@@ -66,6 +67,7 @@ def test_runs_that_need_them_stop_before_any_task(
     assert "TASK" not in done.out
 
 
+@pytest.mark.long
 def test_files_of_other_hosts_are_not_opened(pyplay: CommandLine) -> None:
     pyplay.write({f"host_vars/{name}.yml": "x: 1" for name in "abc"} | {"p.yml": "- {hosts: 'a,b', gather_facts: no}"})
     watch = "sys.addaudithook(lambda event, args: event == 'open' and print(args[0], file=sys.stderr))"

@@ -72,6 +72,7 @@ def test_the_recap_says_what_became_of_each_command(pyplay: CommandLine) -> None
     assert not (pyplay.root / "plain.end").exists()
 
 
+@pytest.mark.long
 def test_json_lists_the_interrupted_tasks(pyplay: CommandLine) -> None:
     with start(pyplay, "plain", callback="json") as process:
         process.terminate()
@@ -79,6 +80,7 @@ def test_json_lists_the_interrupted_tasks(pyplay: CommandLine) -> None:
     assert json.loads(out)["interrupted"] == [{"changed": True, "host": "plain", "state": "cancelled", "task": "loop"}]
 
 
+@pytest.mark.long
 def test_commands_run_to_their_end_after_the_controller_is_killed(pyplay: CommandLine) -> None:
     with start(pyplay, "plain", "raw") as process:
         process.kill()

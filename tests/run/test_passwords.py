@@ -87,7 +87,7 @@ def test_asking_and_a_file_exclude_each_other(files: CommandLine, words: list[st
     assert (done.code, "are mutually exclusive" in done.err) == (2, True)
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("words", "prompts"),
     [

@@ -31,6 +31,7 @@ def books(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
+@pytest.mark.long
 def test_the_failed_hosts_are_kept_and_can_be_limited_to(books: CommandLine) -> None:
     done = books("sub/some.yml", *HOSTS, ANSIBLE_RETRY_FILES_ENABLED="1")
     path = books.root / "sub/some.retry"
@@ -40,6 +41,7 @@ def test_the_failed_hosts_are_kept_and_can_be_limited_to(books: CommandLine) -> 
     assert [line.split()[0] for line in again.out.partition("PLAY RECAP")[2].splitlines()[1:] if line] == ["b"]
 
 
+@pytest.mark.long
 def test_where_retry_files_are_written(books: CommandLine) -> None:
     environ = {"ANSIBLE_RETRY_FILES_ENABLED": "1", "ANSIBLE_RETRY_FILES_SAVE_PATH": "kept/deep"}
     books("sub/some.yml", *HOSTS, **environ)
@@ -57,6 +59,7 @@ def test_no_retry_file_is_written_without_failures(books: CommandLine, book: str
     assert list((books.root / "sub").glob("*.retry")) == []
 
 
+@pytest.mark.long
 def test_a_playbook_with_failed_hosts_is_the_last_one(books: CommandLine) -> None:
     done = books("sub/next.yml", "sub/some.yml", "sub/next.yml", *HOSTS)
     assert done.code == 2

@@ -23,6 +23,7 @@ def test_an_unknown_builtin_fails_when_it_is_reached(pyplay: CommandLine) -> Non
     assert (done.code, "skipped=1" in done.out, "ignored=1" in done.out) == (0, True, True)
 
 
+@pytest.mark.long
 def test_adhoc_arguments_may_be_json_forevery_module(pyplay: CommandLine) -> None:
     done = pyplay("adhoc", "localhost", "-m", "command", "-a", '{"cmd": "echo a b", "stdin": "x"}')
     assert (done.code, "a b" in done.out) == (0, True)
@@ -30,6 +31,7 @@ def test_adhoc_arguments_may_be_json_forevery_module(pyplay: CommandLine) -> Non
     assert (done.code, "c\nd" in done.out) == (0, True)
 
 
+@pytest.mark.long
 def test_adhoc_runs_tasks_and_roles_but_no_playbook(pyplay: CommandLine) -> None:
     pyplay.write({"roles/r/tasks/main.yml": "- debug: {msg: in role}\n", "t.yml": "- debug: {msg: in file}\n"})
     for module, words, said in (

@@ -119,6 +119,7 @@ def full_disk(tmp_path: Path) -> Iterator[str]:
     subprocess.run(["umount", str(disk)], check=True)
 
 
+@pytest.mark.long
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root to mount a small disk")
 @pytest.mark.parametrize("kept", FULL)
 def test_a_full_disk_stops_the_log_and_not_the_run(pyplay: CommandLine, full_disk: str, kept: str) -> None:

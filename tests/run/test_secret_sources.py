@@ -16,6 +16,7 @@ SOURCES = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("task", SOURCES.values(), ids=SOURCES)
 def test_a_secret_is_masked_in_later_tasks(pyplay, task):
     pyplay.write({"stored": SECRET, "library/login.py": MODULE})
@@ -32,6 +33,7 @@ def test_only_private_answers_are_masked(pyplay):
     assert '"********/shown"' in pyplay("site.yml").out
 
 
+@pytest.mark.long
 def test_a_password_in_a_url_is_masked_in_failures(pyplay):
     url = f"http://ci:{SECRET}@127.0.0.1:1/a.tgz"
     done = pyplay.play(

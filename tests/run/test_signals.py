@@ -44,6 +44,7 @@ def ended(
     return process.returncode, out, err
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
 def test_the_recap_is_shown(pyplay: CommandLine, number: signal.Signals) -> None:
     status, out, err = ended(pyplay, number, "default")
@@ -52,6 +53,7 @@ def test_the_recap_is_shown(pyplay: CommandLine, number: signal.Signals) -> None
     assert f"the run was interrupted by {number.name}" in err
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
 def test_a_json_document_is_complete(pyplay: CommandLine, number: signal.Signals) -> None:
     status, out, _ = ended(pyplay, number, "json", lambda: signal.signal(signal.SIGINT, signal.default_int_handler))
@@ -80,6 +82,7 @@ def test_only_a_later_sigterm_ends_the_process_at_once(gap: str, printed: list[s
     assert (done.returncode, done.stdout.split()) == (-signal.SIGTERM, printed)
 
 
+@pytest.mark.long
 def test_an_ignored_signal_stays_ignored(pyplay: CommandLine) -> None:
     pyplay.write({"site.yml": PLAY.replace("exec sleep 20", shell_wait("signalled"))})
     with subprocess.Popen(
@@ -106,12 +109,14 @@ main(["-i", "localhost,", "site.yml"])
 """
 
 
+@pytest.mark.long
 def test_an_interrupt_while_the_command_is_loaded_is_reported_in_one_line() -> None:
     command = [sys.executable, "-c", INTERRUPTED_WHILE_LOADING]
     done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
     assert (done.returncode, done.stdout, done.stderr) == (99, "", "error[interrupted]: User interrupted execution\n")
 
 
+@pytest.mark.long
 def test_ctrl_c_within_a_fork_hook_stops_the_run(pyplay: CommandLine) -> None:
     pyplay.write({"site.yml": "- {hosts: localhost, gather_facts: false, tasks: [command: touch reached]}"})
     driver = (

@@ -183,6 +183,7 @@ def test_barriers_in_any_blocks_run_as_under_linear(stage: Stage, items: list[An
     assert outcomes[0] == outcomes[1]
 
 
+@pytest.mark.long
 @settings(deadline=None, max_examples=12, suppress_health_check=list(HealthCheck))
 @given(order=st.permutations("abcdef"), data=st.data())
 def test_hosts_that_wait_for_each_other_run_every_task(stage: Stage, order: list[str], data: st.DataObject) -> None:

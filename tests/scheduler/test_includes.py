@@ -134,6 +134,7 @@ def test_tags_choose_inside_included_files(stage: Any, include_call: Any) -> Non
     assert stage.trace == ["inc:a", "yes:a"]
 
 
+@pytest.mark.long
 def test_inserting_many_is_not_quadratic(stage: Any, include_call: Any) -> None:
     stage.write("x.yml", lambda: [stage.build.block("x1")])
     hosts = ["h1", "h2", "h3"]

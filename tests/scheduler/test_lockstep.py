@@ -80,6 +80,7 @@ tree = st.lists(
 )
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", "free", "host_pinned"])
 @settings(max_examples=60, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(shape=tree, data=st.data())
@@ -124,6 +125,7 @@ class _Silent:
         return lambda *_args, **_more: None
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("hosts", "tasks"), [(2000, 20), (10, 1000)])
 def test_a_host_task_costs_the_controller_little(stage: Any, hosts: int, tasks: int) -> None:
     stage.kept = _Silent()

@@ -242,6 +242,7 @@ def flat(items: list[Any]) -> list[Task]:
     return found
 
 
+@pytest.mark.long
 @given(items=st.lists(blocks_strategy, max_size=4), data=st.data())
 def test_the_iterator_visits_what_a_recursive_interpreter_visits(items: list[Any], data: st.DataObject) -> None:
     ids = [task.id for task in flat(items)]
@@ -266,6 +267,7 @@ def test_the_iterator_visits_what_a_recursive_interpreter_visits(items: list[Any
     assert positions == sorted(set(positions))
 
 
+@pytest.mark.long
 @given(items=st.lists(blocks_strategy, max_size=4))
 def test_equal_paths_give_equal_states(items: list[Any]) -> None:
     one = other = states.begin([Block(tasks=items)])

@@ -44,6 +44,7 @@ def test_one_host_after_the_other(tmp_path: Path, strategy: str) -> None:
     assert hosts == (["h0", "h0", "h1", "h1", "h2", "h2"] if pinned else ["h0", "h1", "h2"] * 2)
 
 
+@pytest.mark.long
 def test_with_more_they_run_concurrently(tmp_path: Path) -> None:
     meet = "echo begin >> log; for n in $(seq 300); do [ $(wc -l < log) -ge 3 ] && exit 0; sleep 0.1; done; exit 1"
     task = f"    - ansible.builtin.shell: {meet}\n      args: {{chdir: '{{{{ playbook_dir }}}}'}}\n"

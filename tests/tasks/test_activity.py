@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from importlib import import_module
 
+import pytest
+
 from pyplay.base.config.options import RunOptions
 from pyplay.tasks.contract.messages import Activity
 
 SIZE = 8_000_000
 
 
+@pytest.mark.long
 def test_transfers_report_their_bytes_and_withdraw_the_report(bench, tmp_path, monkeypatch):
     monkeypatch.setattr(import_module("pyplay.tasks.activity"), "INTERVAL", 0)
     (tmp_path / "big").write_bytes(bytes(SIZE))

@@ -137,6 +137,7 @@ def test_a_name_takes_effect(bench: Bench, option: str, kind: str, name: str) ->
     assert found(destination(bench, option, {}), path) != expected  # by nothing but that name
 
 
+@pytest.mark.long
 def test_a_variable_may_change_from_task_to_task(bench: Bench) -> None:
     read = Destinations()
     for known in KNOWN:

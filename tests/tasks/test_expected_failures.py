@@ -4,6 +4,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 PLAYBOOK = """
 - hosts: localhost
   gather_facts: false
@@ -28,6 +30,7 @@ PLAYBOOK = """
 """
 
 
+@pytest.mark.long
 def test_a_missing_file_that_the_task_expects(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(PLAYBOOK)
     command = [sys.executable, "-m", "pyplay", "-i", "localhost,", "-c", "local", "--check", "site.yml"]

@@ -106,6 +106,7 @@ def test_added_hosts_can_run_tasks(made: list[Run], tmp_path: Path) -> None:
     assert run.round(0, "c")["c"].result["msg"] == ["new"]
 
 
+@pytest.mark.long
 def test_public_roles_reach_the_workers(made: list[Run], tmp_path: Path) -> None:
     run = Run(str(tmp_path), "debug: {msg: \"{{ from_role | default('-') }}\"}")
     made.append(run)

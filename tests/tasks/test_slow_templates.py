@@ -127,6 +127,7 @@ def test_waiting_does_not_count_as_computing() -> None:
     assert watched(lambda evaluator: evaluator.in_thread(time.sleep, 0.3), limit=0.1)[0] is None
 
 
+@pytest.mark.long
 def test_plugins_run_off_the_event_loop_and_one_at_a_time() -> None:
     calls: list[str] = []
 
@@ -149,6 +150,7 @@ def test_the_limit_on_the_event_loop_follows_template_timeout(limit: float, seco
     assert seconds_on_loop(limit) == seconds
 
 
+@pytest.mark.long
 def test_many_quick_renderings_let_the_loop_run() -> None:
     async def work(evaluator: Evaluator) -> int:
         turns: list[None] = []

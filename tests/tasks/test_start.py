@@ -103,6 +103,7 @@ def test_a_task_leaves_a_directory_that_is_gone(bench, tmp_path):
     assert os.path.isdir(after.result["stdout"])  # noqa: PTH112
 
 
+@pytest.mark.long
 def test_local_tasks_have_the_limits_and_signals_of_the_user(tmp_path):
     probe = "ulimit -n; umask; sh -c 'kill -INT $$; echo ignored' || echo ended"
     tasks = [

@@ -409,6 +409,7 @@ def test_ignored_and_private(bench: Bench) -> None:
     assert not bench.run("debug: {msg: hi}\nno_log: false").private
 
 
+@pytest.mark.long
 def test_check_mode_and_diff_come_from_keyword_or_option(bench: Bench) -> None:
     assert bench.run("command: 'true'\ncheck_mode: true").skipped
     bench.options = RunOptions(check=True, diff=True)

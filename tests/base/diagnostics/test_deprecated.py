@@ -206,6 +206,7 @@ def test_every_row_has_a_case() -> None:
     assert {case.code for case in (*ROWS, *RUNS)} == set(SPELLINGS)
 
 
+@pytest.mark.long
 def test_settings_silence_deprecation_warnings(tmp_path: Path) -> None:
     command = [*OURS["playbook"], "site.yml"]
     told = run(command, tmp_path, FILES, ANSIBLE_DEPRECATION_WARNINGS="0")

@@ -31,6 +31,7 @@ def test_no_match_gives_no_help() -> None:
     assert did_you_mean("tgas", KEYWORDS) == "did you mean 'tags'?"
 
 
+@pytest.mark.long
 @given(st.text(max_size=8), st.text(max_size=8))
 def test_distance_is_symmetric_and_zero_for_equals(left: str, right: str) -> None:
     assert distance(left, left, 3) == 0

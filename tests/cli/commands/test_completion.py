@@ -86,6 +86,7 @@ def test_a_real_shell_completes(project: Path, shell: str, script: str) -> None:
     assert done.stdout == "web web1 web2\n", done.stderr
 
 
+@pytest.mark.long
 @pytest.mark.skipif(shutil.which("zsh") is None, reason="zsh is not installed")
 def test_zsh_completes_what_is_typed(project: Path) -> None:
     pid, terminal = pty.fork()

@@ -132,6 +132,7 @@ def test_downloaded_collections_can_be_installed(project: Project, ours: Words) 
     assert (project.version("acme.app"), project.version("acme.base")) == ("1.0.0", "1.2.0")
 
 
+@pytest.mark.long
 def test_errors_are_ignored_on_request(project: Project, ours: Words) -> None:
     ours("collection", "install", "acme.nothing", "acme.base", code=1)
     assert "acme.nothing was not installed" in ours("collection", "install", "-i", "acme.nothing", "acme.base")

@@ -99,6 +99,7 @@ def test_a_contradiction_halts_the_host(site: CommandLine) -> None:
     assert made(site) == {"subnet"}
 
 
+@pytest.mark.long
 def test_a_target_in_an_include_brings_what_it_reads(site: CommandLine) -> None:
     assert "did you mean 'inner'?" in site("plan", *SITE, "--target", "iner").err
     assert (done := site("apply", *SITE, "--auto-approve", "--target", "inner")).code == 0, done

@@ -24,6 +24,7 @@ def run(cwd, home, *words):
     return done.stdout
 
 
+@pytest.mark.long
 def test_the_printed_command_runs_the_project_inside_its_directory(tmp_path):
     home = tmp_path / "home"
     home.mkdir()

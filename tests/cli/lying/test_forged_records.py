@@ -68,6 +68,7 @@ def test_root_restores_nothing_that_another_user_reported(pyplay: CommandLine, c
     assert (pyplay.root / "victim").read_text() == "good"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
 def test_root_deletes_nothing_that_another_user_claims_to_have_created(pyplay: CommandLine, command: str) -> None:
     forge(pyplay, created=True)
@@ -88,6 +89,7 @@ def make_app_say(pyplay: CommandLine, mode: str) -> None:
     pyplay.write({"home/lies.py": f"def lie(result):\n result['_resources'] = [{said!r}]\n"})
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("through", "command"), [("a task", "undo last"), ("accepted drift", "destroy site.yml")])
 def test_root_restores_no_mode_that_another_user_observed(pyplay: CommandLine, command: str, through: str) -> None:
     forge(pyplay)
@@ -121,6 +123,7 @@ def share(pyplay: CommandLine, mode: int, root_sets: str) -> Path:
     return path
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
 @pytest.mark.parametrize("root_sets", ["0644", "0600"])
 def test_a_file_that_root_and_its_owner_manage_is_restored(pyplay: CommandLine, command: str, root_sets: str) -> None:

@@ -43,7 +43,7 @@ def test_a_long_original_survives_many_changes(pyplay: CommandLine) -> None:
     assert (pyplay.root / "whole").read_text() == (pyplay.root / "edited").read_text() == original
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("stack", "words"),
     [("other.yml", "destroy site.yml"), ("other.yml", "undo last"), ("site.yml", "destroy site.yml --limit localhost")],

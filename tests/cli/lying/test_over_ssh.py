@@ -73,6 +73,7 @@ def site(pyplay: CommandLine, fleet: Path) -> Site:
     return Site(pyplay, fleet / "hosts/demo1", fleet / "hosts/demo2")
 
 
+@pytest.mark.long
 def test_no_task_is_sent_past_a_failure(site: Site) -> None:
     site.pyplay.write({"password": "x", "vault.yml": "secret: wombat", "secret.j2": "{{ secret }}"})
     site("vault encrypt vault.yml --vault-password-file password")
@@ -205,6 +206,7 @@ def test_a_rebuilt_host_is_recorded_in_full_by_its_first_run(site: Site) -> None
         assert site("ledger list").out.count("demo1:path:") == 3
 
 
+@pytest.mark.long
 def test_an_unchanged_delegate_is_not_taken_for_a_former_name(site: Site) -> None:
     site.tasks(
         """
@@ -256,6 +258,7 @@ def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: i
     assert not any(odd in done.out for done in shown for odd in ("\x1b", "\nFORGED"))
 
 
+@pytest.mark.long
 def test_what_a_host_said_stays_data_in_plans_and_destroy_actions(site: Site) -> None:
     site.tasks("""
     - {command: "true", register: said, check_mode: false, changed_when: false}
@@ -293,6 +296,7 @@ if result.get("changed"):
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", ["localhost", "127.0.0.1"])
 def test_a_host_under_a_name_of_localhost_gets_no_removal_on_the_controller(site: Site, name: str) -> None:
     victim = site.pyplay.root / "victim"
@@ -305,6 +309,7 @@ def test_a_host_under_a_name_of_localhost_gets_no_removal_on_the_controller(site
     assert victim.stat().st_mode & 0o777 == 0o600
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("marks", [["", "key"], None])
 def test_a_machine_that_withholds_its_id_adds_nothing_to_the_ledger(site: Site, marks: list[str] | None) -> None:
     site.tasks("  - copy: {dest: ~/withheld, content: '{{ 999999 | random }}'}")
@@ -321,6 +326,7 @@ def readdress_demo2(site: Site) -> str:
     return f"  - add_host: {json.dumps({'name': 'demo2', **variables})}\n"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("known_from", ["nowhere", "this run", pytest.param("a later run", marks=pytest.mark.slow)])
 def test_what_an_impostor_reported_is_not_undone_on_the_real_machine(site: Site, known_from: str) -> None:
     victim = site.pyplay.root / "victim"
@@ -370,6 +376,7 @@ def test_the_right_machine_id_and_quoted_key_prove_nothing(site: Site, command: 
     assert victim.stat().st_mode & 0o777 == 0o600
 
 
+@pytest.mark.long
 def test_another_machine_gets_no_arguments_for_an_endpoint(site: Site) -> None:
     site.pyplay.write({"resources.yml": REMOVABLE_QUEUE})
     site.tasks("  - queue: {name: a, server: mq, password: wombat}")
@@ -407,6 +414,7 @@ def test_another_machine_gets_no_action_of_a_delegate(site: Site) -> None:
     assert site("destroy site.yml -l demo1 --auto-approve").code == 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("connection", CONNECTIONS)
 def test_a_host_keeps_its_entries_at_a_new_address(site: Site, connection: str) -> None:
     site.tasks("  - copy: {dest: ~/moving, content: a}")
@@ -455,6 +463,7 @@ def test_a_destroy_action_for_the_host_does_not_run_on_the_controller(site: Site
     assert (site.honest / "told").exists()
 
 
+@pytest.mark.long
 def test_a_fact_that_a_plan_stored_overrides_no_variable_in_the_apply(site: Site) -> None:
     module = '#!/bin/sh\n# WANT_JSON, check_mode, facts\necho "{}"\n'
     site.pyplay.write({"group_vars/all": "source: mine", "library/own_info": module, "library/own": module})
@@ -520,6 +529,7 @@ def known_by_id(site: Site) -> None:
     assert site("site.yml -l demo1", PYPLAY_LEDGER="always").code == 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("honest", [True, False])
 @pytest.mark.parametrize("task", ["own: {name: planted}", "async_status: {jid: old, _async_dir: '{{ playbook_dir }}'}"])
 def test_every_kind_of_report_needs_the_machine_id(site: Site, task: str, *, honest: bool) -> None:
@@ -534,6 +544,7 @@ def test_every_kind_of_report_needs_the_machine_id(site: Site, task: str, *, hon
     assert ("planted" in site("ledger list").out) == honest
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", ["planned", "un{{ ran.stdout }}"])
 def test_a_machine_that_withholds_its_id_gets_no_intents(site: Site, name: str) -> None:
     known_by_id(site)
@@ -566,6 +577,7 @@ def share_a_queue(site: Site) -> None:
     assert site("site.yml", PYPLAY_LEDGER="always").code == 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("by", ["destroy", pytest.param("a saved plan", marks=pytest.mark.slow)])
 def test_a_destroy_action_runs_on_its_own_host_if_the_resource_is_shared(site: Site, by: str) -> None:
     share_a_queue(site)
@@ -604,6 +616,7 @@ if isinstance(result.get("_resources"), list):
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("known_from", ["this plan", pytest.param("the ledger", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("command", ["apply site.yml --no-refresh --auto-approve", "ledger import site.yml"])
 def test_what_an_impostor_told_a_plan_is_not_the_real_machines_record(

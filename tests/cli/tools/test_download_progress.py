@@ -7,12 +7,14 @@ import pty
 import subprocess
 from typing import TYPE_CHECKING
 
+import pytest
 from install_project import Project
 
 if TYPE_CHECKING:
     from pathlib import Path
 
 
+@pytest.mark.long
 def test_a_terminal_shows_download_progress_and_other_streams_get_a_line_per_download(tmp_path: Path) -> None:
     project = Project(tmp_path)
     try:

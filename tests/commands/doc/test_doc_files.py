@@ -120,6 +120,7 @@ def test_what_is_built_in_can_be_listed_by_its_collection(tree: CommandLine) -> 
     assert "mine" not in names
 
 
+@pytest.mark.long
 def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
     data = json.loads(tree.called("ansible-doc", "-j", "mine").out)["mine"]
     assert data["doc"]["options"]["name"] == {"description": "The name of C(it).", "required": True, "type": "str"}
@@ -149,6 +150,7 @@ def test_doc_refuses_what_it_cannot_describe(tree: CommandLine, words: list[str]
     assert (done.code, said in done.err) == (code, True), done.err
 
 
+@pytest.mark.long
 def test_modules_of_roles_and_of_the_user_are_described(tree: CommandLine) -> None:
     tree.write({"roles/web/library/inrole.py": MODULE, "home/.ansible/plugins/modules/own.py": MODULE})
     for name in ("inrole", "own"):

@@ -65,6 +65,7 @@ def test_a_group_with_this_machines_name_is_not_this_machine(origin):
     assert (done.code, done.out.count("ran "), "ran localhost within localhost," in done.out) == (0, 1, True), done
 
 
+@pytest.mark.long
 @pytest.mark.needs("ssh-keygen")
 def test_only_a_signed_commit_runs_under_verify_commit(pyplay, origin):
     for words in (["--verify-commit"], ["--verify-commit", "--force"]):
@@ -77,6 +78,7 @@ def test_only_a_signed_commit_runs_under_verify_commit(pyplay, origin):
     assert "ran local" in origin.pull("--verify-commit").out
 
 
+@pytest.mark.long
 def test_purge_removes_only_a_checkout(pyplay, origin):
     pyplay.write({"checkout/local.yml": play("mine")})
     forced = origin.pull("--purge", "--force")
@@ -93,6 +95,7 @@ def test_purge_keeps_what_the_run_wrote(pyplay, origin, path, is_kept):
     assert (done.code, (pyplay.root / "checkout" / path).exists()) == (int(is_kept), is_kept), done
 
 
+@pytest.mark.long
 def test_a_second_pull_does_not_overlap(pyplay, origin):
     inner = f'"{sys.executable}" -m pyplay pull -U {origin.url} -d {pyplay.root}/checkout'
     origin.commit({"outer.yml": f"- {{hosts: localhost, gather_facts: false, tasks: [command: '{inner}']}}"})
@@ -130,6 +133,7 @@ def test_purge_needs_proof_that_the_remote_has_everything(pyplay, origin, work):
     assert (refused.code, "--purge" in refused.err, (pyplay.root / "checkout").exists()) == (5, True, True), refused
 
 
+@pytest.mark.long
 def test_purge_deletes_a_shallow_checkout_of_a_tag(pyplay, origin):
     origin.git("tag", "v1")
     origin.commit({"later": ""})
@@ -137,6 +141,7 @@ def test_purge_deletes_a_shallow_checkout_of_a_tag(pyplay, origin):
     assert (origin.pull("-C", "v1", "--purge").code, (pyplay.root / "checkout").exists()) == (0, False)
 
 
+@pytest.mark.long
 @pytest.mark.needs("svn", "svnadmin")
 def test_a_subversion_checkout_is_updated_and_its_own_work_is_not_purged(pyplay):
     def svn(*words):
@@ -155,6 +160,7 @@ def test_a_subversion_checkout_is_updated_and_its_own_work_is_not_purged(pyplay)
     assert "exist only in" in pyplay(*pull, "--purge").err
 
 
+@pytest.mark.long
 @pytest.mark.needs("hg")
 def test_bzr_and_hg_without_its_collection_are_refused_and_an_hg_commit_is_not_purged(pyplay):
     def refusal(module, *words):

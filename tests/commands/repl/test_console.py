@@ -14,6 +14,7 @@ def console(pyplay, *lines):
     return pyplay.called("ansible-console", "-i", "hosts", stdin="\n".join(lines))
 
 
+@pytest.mark.long
 def test_connections_and_variables_last_and_failures_do_not(pyplay):
     count_runner = f'case "$*" in *PYPLAY-*) echo start >>{pyplay.root}/starts;; esac'  # a login check has no marker
     pyplay.write({"python": f'#!/bin/sh\n{count_runner}\nexec "{sys.executable}" "$@"\n'})
@@ -35,6 +36,7 @@ def test_connections_and_variables_last_and_failures_do_not(pyplay):
     assert "two |" not in done.out
 
 
+@pytest.mark.long
 def test_options_apply_and_mistakes_end_nothing(pyplay):
     mistakes = ["cd nope", "forks 0", "become maybe", "command", 'shell echo "a', "help nope"]
     done = console(pyplay, *mistakes, "forks 1", "check yes", "diff yes", "copy content=new dest=made", "list groups")

@@ -18,6 +18,7 @@ from waiting import shell_wait, wait_until
 from pyplay.base.source.vault import VaultSecret, encrypt
 
 
+@pytest.mark.long
 def test_hosts_go_to_their_zones_and_two_runs_share_the_cluster(run, cluster):
     content = os.urandom(8).hex()
     meet = "touch {{ playbook_dir }}/{{ me }}; " + shell_wait("{{ playbook_dir }}/{{ other }}")
@@ -78,6 +79,7 @@ REFUSALS = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "message", [pytest.param(text, marks=pytest.mark.slow if at % 3 else ()) for at, text in enumerate(REFUSALS)]
 )
@@ -90,11 +92,13 @@ def test_what_cannot_work_is_refused_before_any_host_is_touched(run, message):
     assert not (run.root / "touched").exists()
 
 
+@pytest.mark.long
 def test_a_plan_refuses_action_plugins(run):
     run.write({"site.yml": play({"own": {}}), "action_plugins/own.py": PLUGIN})
     assert "in a plan or an apply, the action plugin 'own' cannot" in run("plan", "site.yml").err
 
 
+@pytest.mark.long
 def test_what_is_found_late_fails_its_task(run):
     tasks = [
         {"own": {}},
@@ -251,6 +255,7 @@ def decoded(text):
             yield from decoded(base64.b64decode(word + "==").decode("latin-1"))
 
 
+@pytest.mark.long
 def test_a_run_without_an_executor_imports_no_cluster(pyplay):
     done = pyplay.play("- ping:", "--ex", "a=1", PYTHONPROFILEIMPORTTIME="1")
     assert done.code == 0

@@ -194,6 +194,7 @@ def test_hostvars_follows_the_run_whichever_worker_has_the_host(run):
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.long
 def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
     site = """
         - hosts: demo
@@ -217,6 +218,7 @@ def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
     assert (run.root / "demo2").exists()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "number", [signal.SIGINT, signal.SIGKILL, pytest.param(signal.SIGTERM, marks=pytest.mark.slow)]
 )

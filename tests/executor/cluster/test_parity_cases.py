@@ -11,6 +11,7 @@ from test_parity import CASES, command_lines, files, prepare, run, without
 SAMPLE = {"delegation", "files", "handlers", "includes", "loops", "roles", "serial", "templates"}
 
 
+@pytest.mark.sweep(8)
 @pytest.mark.parametrize(
     "case",
     [
@@ -18,6 +19,7 @@ SAMPLE = {"delegation", "files", "handlers", "includes", "loops", "roles", "seri
         for path in sorted(CASES.iterdir())
     ],
 )
+@pytest.mark.sample(2)
 def test_a_case_gives_the_same_results(case, cluster, tmp_path):
     ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
     seen = []

@@ -74,6 +74,7 @@ def test_a_damaged_mirror_is_not_merged(project: Project) -> None:
     assert len(mirror(project, "list", "one").splitlines()) == 1
 
 
+@pytest.mark.long
 def test_other_content_under_a_published_version_is_not_merged(project: Project) -> None:
     build(project, "one", app("1.0.0"))
     project.galaxy.collections.clear()
@@ -85,6 +86,7 @@ def test_other_content_under_a_published_version_is_not_merged(project: Project)
     assert "which is already published" in mirror(project, "merge", "one", "two", code=1)
 
 
+@pytest.mark.long
 def test_pruning_leaves_the_newest_of_all_kinds(project: Project) -> None:
     for version in ("1.0.0", "1.9.0", "1.10.0"):
         build(project, "one", app(version) + "\nroles: [acme.web]\n")

@@ -55,6 +55,7 @@ def listed(project: InProcess) -> list[str]:
 ALL = ["collection acme.app 1.0.0", "collection acme.base 1.2.0", "role acme.base 1.0", "role acme.web 1.0"]
 
 
+@pytest.mark.long
 def test_a_directory_is_a_source_without_any_server(project: InProcess) -> None:
     build(project)
     offline(project, "  - filesystem_mirror: m\n")
@@ -67,6 +68,7 @@ def test_a_directory_is_a_source_without_any_server(project: InProcess) -> None:
     assert listed(project) == ALL
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("site", SITES)
 def test_a_web_site_is_a_source(
     project: InProcess, tmp_path: Path, site: Callable[[Path, Path], AbstractContextManager[Site]]
@@ -80,6 +82,7 @@ def test_a_web_site_is_a_source(
     assert listed(project) == ALL
 
 
+@pytest.mark.long
 def test_building_again_downloads_nothing_and_keeps_what_is_there(project: InProcess) -> None:
     assert "added collection acme.app 1.0.0" in build(project)
     before = {path: path.read_bytes() for path in (project.root / "m").rglob("*") if path.is_file()}
@@ -93,6 +96,7 @@ def test_building_again_downloads_nothing_and_keeps_what_is_there(project: InPro
     assert index == {"versions": {"1.0.0": {}, "1.1.0": {}}}
 
 
+@pytest.mark.long
 def test_a_changed_archive_under_a_published_version_is_refused(project: InProcess) -> None:
     build(project)
     archive = project.root / "m" / HOME / "app/acme-app-1.0.0.tar.gz"
@@ -102,6 +106,7 @@ def test_a_changed_archive_under_a_published_version_is_refused(project: InProce
     assert "does not match" in project.run(words, 1)
 
 
+@pytest.mark.long
 def test_the_first_source_with_the_content_wins_and_a_failure_ends_the_search(project: InProcess) -> None:
     build(project)
     project.galaxy.add("acme.app", "2.0.0")
@@ -122,6 +127,7 @@ def test_the_first_source_with_the_content_wins_and_a_failure_ends_the_search(pr
     assert "no source is configured for it" in project("--upgrade", "acme.app", code=1)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("hashes", "said"),
     [
@@ -152,6 +158,7 @@ def test_hashes_of_a_mirror_are_all_checked(project: InProcess, hashes: list[str
         assert project.version("acme.app") == "1.0.0"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "url", ["../../../../../../secret", "file:///etc/passwd", "https://example.com/x.tar.gz", "/etc/passwd"]
 )

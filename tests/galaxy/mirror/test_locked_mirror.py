@@ -92,6 +92,7 @@ def test_providers_that_disagree_with_the_lock_are_refused(project: InProcess, c
     assert "the lock" in project.mirror("build", "m", *FILE, "--frozen", code=1)
 
 
+@pytest.mark.long
 def test_with_a_lock_the_mirror_replaces_every_remote_source(project: InProcess) -> None:
     origin, files = project.root / "origin", f"{project.galaxy.base}files"
     project.galaxy.add("acme.url", "1.0.0")
@@ -111,6 +112,7 @@ def test_with_a_lock_the_mirror_replaces_every_remote_source(project: InProcess)
     assert len(project("list").splitlines()) == 6
 
 
+@pytest.mark.long
 def test_a_mirror_is_not_its_own_source(project: InProcess) -> None:
     (project.root / "pyplay.yml").write_text("sources: [filesystem_mirror: m, direct]")
     for version in ("1.0.0", "2.0.0"):

@@ -299,6 +299,7 @@ def test_nginx_serves_the_mirror_by_the_written_snippet(tmp_path: Path) -> None:
         assert get(site, ".pyplay-mirror.lock")[0] == 404
 
 
+@pytest.mark.long
 def test_the_commands_build_list_and_verify(tmp_path: Path) -> None:
     provider(tmp_path / "a")
 

@@ -80,6 +80,7 @@ def test_only_opentofus_registry_may_lack_keys(project, registry):
     assert "has the SHA-256" in build(project, entry, "--platform", OTHER, code=1)
 
 
+@pytest.mark.long
 @real
 def test_opentofu_installs_from_a_mirror_of_its_lock_file(project, registry, tmp_path):
     registry.add("1.0.0", OWN, OTHER, **NO_KEYS)
@@ -113,6 +114,7 @@ def test_a_lock_file_that_is_not_followed(project, registry, text, keys, message
     assert not list(project.root.glob("m/*/*/*/*.zip"))
 
 
+@pytest.mark.long
 def test_one_provider_is_listed_as_outdated_and_upgraded(project, registry):
     for version in ("1.0.0", "1.1.0"):
         for name in ("acme/demo", "acme/other"):
@@ -122,6 +124,7 @@ def test_one_provider_is_listed_as_outdated_and_upgraded(project, registry):
     assert project("outdated", "-r", "requirements.yml") == "provider registry.terraform.io/acme/other 1.0.0 -> 1.1.0\n"
 
 
+@pytest.mark.long
 def test_remove_takes_one_version_and_keeps_dependencies(project):
     project.galaxy.add("acme.base", "1.0.0")
     project.galaxy.add("acme.web", "1.0.0", {"acme.base": "*"})

@@ -222,6 +222,7 @@ def registry(site: TlsSite, **more: Any) -> Registry:
     return Registry(web(), url=site.base, **more)
 
 
+@pytest.mark.long
 def test_a_registry_is_found_and_its_archives_are_checked(origin: OriginRegistry, tmp_path: Path) -> None:
     origin.add("1.0.0", LINUX, MAC)
     origin.add("1.1.0", LINUX)
@@ -248,6 +249,7 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
         registry(origin.site).versions(DEMO)
 
 
+@pytest.mark.sweep(4)
 @pytest.mark.parametrize(
     ("changes", "why"),
     [
@@ -497,6 +499,7 @@ def test_a_build_resumes_the_partial_downloads_of_an_earlier_one(origin: OriginR
     assert next(each.headers["Range"] for each in origin.site.asked if each.path == at).startswith("bytes=")
 
 
+@pytest.mark.long
 def test_a_killed_build_leaves_a_complete_site_and_can_be_resumed(origin: OriginRegistry, tmp_path: Path) -> None:
     """The second archive is held back until the build is dead."""
     for version in ("1.0.0", "1.1.0"):

@@ -47,6 +47,7 @@ def listed(project: InProcess) -> list[str]:
     return [line.partition("/acme.")[2] for line in project.mirror("list", "site").splitlines()]
 
 
+@pytest.mark.long
 def test_dependencies_stay_and_a_dry_run_changes_nothing(project: InProcess) -> None:
     galaxy = project.galaxy
     galaxy.add("acme.app", "1.0.0", {"acme.lib": ">=1.0.0,<3.0.0", "acme.mid": "*"})
@@ -87,7 +88,7 @@ def test_verify_finds_a_missing_dependency(project: InProcess) -> None:
     ]
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.long
 @pytest.mark.parametrize("then", ["nothing", "an older commit is mirrored from a lock", "the history is rewritten"])
 def test_the_newest_commit_of_a_branch_stays_and_is_installed(project: InProcess, then: str) -> None:
     wanted, expected = "roles: [{src: git+./web, name: acme.web, version: main}]", "commit4"

@@ -91,6 +91,7 @@ def installed(work: Workspace, version: str) -> bool:
     return any((work.directory / place / str(DEMO) / version).exists() for place in places)
 
 
+@pytest.mark.long
 @ALL_SITES
 def test_first_install_lock_and_upgrade(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror)
@@ -107,6 +108,7 @@ def test_first_install_lock_and_upgrade(program: Path, tmp_path: Path, mirror: M
     assert (code, installed(work, "1.1.0")) == (0, True), said
 
 
+@pytest.mark.long
 @EDGES
 def test_a_build_from_a_registry_serves_terraform(
     program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -134,6 +136,7 @@ def test_a_build_from_a_registry_serves_terraform(
         assert (code, installed(work, "1.0.0")) == (0, True), said
 
 
+@pytest.mark.sweep(4)
 @EDGE_SITES
 @pytest.mark.parametrize(
     ("hashes", "fits"),
@@ -153,6 +156,7 @@ def test_hashes_of_the_mirror(program: Path, tmp_path: Path, mirror: Mirror, has
         assert "checksum" in said
 
 
+@pytest.mark.long
 @ALL
 def test_old_versions_know_only_one_hash_scheme(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     """hashicorp/terraform 27984: a list of `zh:` alone is no use to 0.13. A pyplay mirror lists both."""
@@ -164,6 +168,7 @@ def test_old_versions_know_only_one_hash_scheme(program: Path, tmp_path: Path, m
     assert (code == 0) == (work.version >= (0, 14)), said
 
 
+@pytest.mark.long
 @LOCKING
 def test_an_archive_that_differs_from_the_lock_is_refused(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror)
@@ -177,6 +182,7 @@ def test_an_archive_that_differs_from_the_lock_is_refused(program: Path, tmp_pat
     assert "checksums" in said
 
 
+@pytest.mark.long
 @EDGE_SITES
 def test_missing_providers_and_versions(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror, ">= 9.0")
@@ -193,6 +199,7 @@ def test_missing_providers_and_versions(program: Path, tmp_path: Path, mirror: M
     assert work.want(demo=f"{DEMO} 1.0.0").init()[0] != 0
 
 
+@pytest.mark.long
 @EDGE_SITES
 def test_several_registries_and_build_metadata(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     add(mirror[1], "2.0.0+build.1")
@@ -204,6 +211,7 @@ def test_several_registries_and_build_metadata(program: Path, tmp_path: Path, mi
     assert "hashicorp/random v3.0.0" in said
 
 
+@pytest.mark.long
 @EDGES
 def test_base_urls_that_terraform_takes(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     """Without the slash the last part of the path is lost; http is an error of the settings."""
@@ -225,6 +233,7 @@ def copied(root: Path, site: TlsSite) -> None:
         site.answers[f"/{path.relative_to(root)}"] = Answer(path.read_bytes(), kind=kind)
 
 
+@pytest.mark.long
 @ALL
 def test_credentials_on_a_port(program: Path, tmp_path: Path) -> None:
     """A token for host:port is sent for documents and not for the archive, as pyplay does."""
@@ -242,6 +251,7 @@ def test_credentials_on_a_port(program: Path, tmp_path: Path) -> None:
     assert told == {("json", "Bearer one"), ("zip", None)}
 
 
+@pytest.mark.long
 @LOCKING
 def test_locks_for_all_platforms_come_from_the_mirror(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     """hashicorp/terraform 35106 and 27264: `providers lock` heeds a mirror only with -net-mirror; then h1 of each platform."""
@@ -257,6 +267,7 @@ def test_locks_for_all_platforms_come_from_the_mirror(program: Path, tmp_path: P
     assert (code, installed(work, "1.0.0")) == (0, True), said
 
 
+@pytest.mark.long
 @ALL
 def test_our_reader_reads_what_terraform_writes(program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """`terraform providers mirror` from a registry, served, read, and built into another mirror."""
@@ -288,6 +299,7 @@ def test_our_reader_reads_what_terraform_writes(program: Path, tmp_path: Path, m
             source.fetch(DEMO, "1.0.0", MAC, tmp_path / MAC, lambda _done, _total: None)
 
 
+@pytest.mark.long
 @NEWEST
 def test_constraints_choose_what_terraform_chooses(program: Path, tmp_path: Path) -> None:
     for version in VERSIONS:
@@ -300,6 +312,7 @@ def test_constraints_choose_what_terraform_chooses(program: Path, tmp_path: Path
             assert not newest or installed(work, newest), (constraint, newest, said)
 
 
+@pytest.mark.long
 @EDGES
 def test_mirror_and_registry_at_once(program: Path, tmp_path: Path) -> None:
     """hashicorp/terraform 39104: with `direct` beside a mirror, the newest version overall is requested from the first source with the provider. If that is a mirror without this version, or one that fails, nothing is installed."""
@@ -329,6 +342,7 @@ def test_mirror_and_registry_at_once(program: Path, tmp_path: Path) -> None:
         signer.close()
 
 
+@pytest.mark.long
 @NEWEST
 @WITH_NGINX
 def test_credentials_on_a_port_of_nginx(program: Path, tmp_path: Path) -> None:
@@ -341,6 +355,7 @@ def test_credentials_on_a_port_of_nginx(program: Path, tmp_path: Path) -> None:
     assert code == 0, said
 
 
+@pytest.mark.long
 @NEWEST
 def test_terraform_locks_by_downloading_and_cannot_copy_a_mirror(program: Path, tmp_path: Path) -> None:
     """hashicorp/terraform 27264 and 36006."""

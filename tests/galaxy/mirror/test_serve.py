@@ -24,7 +24,7 @@ def has_ipv6() -> bool:
     return True
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("bind", "answer"),
     [

@@ -143,6 +143,7 @@ TOML_VALUES = st.recursive(
 )
 
 
+@pytest.mark.long
 @given(st.dictionaries(st.text(), TOML_VALUES, max_size=4))
 def test_toml_is_read_back(data: dict[str, Any]) -> None:
     assert tomllib.loads(toml_text(data)) == data

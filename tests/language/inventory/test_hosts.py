@@ -44,6 +44,7 @@ def seen(inventory: Inventory) -> Any:
     return hosts, [(name, list(group.hosts)) for name, group in inventory.groups.items()], inventory.groups_map()
 
 
+@pytest.mark.long
 @given(SOURCES)
 def test_asking_for_hosts_changes_nothing(sources: list[list[str]]) -> None:
     asked, unasked = read(sources, asking=True), read(sources, asking=False)
@@ -52,6 +53,7 @@ def test_asking_for_hosts_changes_nothing(sources: list[list[str]]) -> None:
     assert seen(unasked) == seen(asked)
 
 
+@pytest.mark.long
 @given(SOURCES, st.lists(st.sampled_from([*NAMES, "none"])))
 def test_the_hosts_read_as_a_dict(sources: list[list[str]], names: list[str]) -> None:
     hosts = read(sources, asking=False).hosts

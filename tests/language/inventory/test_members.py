@@ -91,6 +91,7 @@ def copied(inventory: Inventory) -> Inventory:
     return pickle.loads(pickle.dumps(inventory))
 
 
+@pytest.mark.long
 @given(st.lists(CHANGES, max_size=8), st.lists(CHANGES, max_size=4))
 def test_a_copy_reads_and_changes_like_the_original(before: list[Change], after: list[Change]) -> None:
     inventory = Inventory()

@@ -154,6 +154,7 @@ def test_an_inventory_pickles_flat() -> None:
     assert again.hosts["h1"] == inventory.hosts["h1"]
 
 
+@pytest.mark.long
 @given(st.lists(st.tuples(st.sampled_from("abcdef"), st.sampled_from("abcdef")), max_size=20))
 def test_groups_never_form_a_cycle(links: list[tuple[str, str]]) -> None:
     inventory = Inventory()

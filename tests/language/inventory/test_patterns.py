@@ -186,6 +186,7 @@ def test_a_pattern_is_split(pattern: str, parts: list[str]) -> None:
 ATOMS = st.sampled_from(["a", "b", "c", "d", "e", "hc1", "hd2", "h*", "hx", "?c*", "z1", "all", "ungrouped"])
 
 
+@pytest.mark.long
 @given(st.lists(st.tuples(st.sampled_from(["", "!", "&"]), ATOMS), min_size=1, max_size=6))
 def test_patterns_are_sets(parts: list[tuple[str, str]]) -> None:
     inventory = tree()

@@ -60,6 +60,7 @@ def test_the_largest_allowed_range_is_expanded() -> None:
     assert (len(names), names[0], names[-1]) == (MAX_NAMES, "h1", f"h{MAX_NAMES}")
 
 
+@pytest.mark.long
 @given(st.lists(st.integers(0, 300), min_size=1, max_size=3))
 def test_ranges_multiply(ends: list[int]) -> None:
     text = "h" + "".join(f"[0:{end}]" for end in ends)

@@ -73,6 +73,7 @@ def test_an_unknown_key_of_a_group_is_left_out_with_a_warning() -> None:
 NAMES = st.sampled_from(["a", "b", "c", "d", "e", "f"])
 
 
+@pytest.mark.long
 @given(
     st.dictionaries(
         NAMES,

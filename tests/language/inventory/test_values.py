@@ -75,6 +75,7 @@ def test_a_printed_literal_comes_back(value: Any) -> None:
     assert parse_value(repr(value), HERE) == value
 
 
+@pytest.mark.long
 @given(st.text(st.characters(codec="ascii", exclude_characters="\n\r\x0b\x0c\x1c\x1d\x1e\x1f")))
 def test_values_are_what_literal_eval_gives_or_the_text(text: str) -> None:
     with warnings.catch_warnings():
@@ -88,6 +89,7 @@ def test_values_are_what_literal_eval_gives_or_the_text(text: str) -> None:
         assert value == expected or expected != expected  # not a number
 
 
+@pytest.mark.long
 @given(st.lists(st.sampled_from(["a", "b=1", " ", "  ", '"', "'", "\\", "#", "x y", "é", "="])).map("".join))
 def test_a_line_is_split_as_by_a_shell(line: str) -> None:
     try:

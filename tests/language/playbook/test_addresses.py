@@ -69,6 +69,7 @@ def test_an_id_must_be_unique(project: Any) -> None:
     assert project.faults(text) == [("duplicate-id", 4)]
 
 
+@pytest.mark.long
 @given(st.lists(st.lists(st.sampled_from(["a", "#2", " > ", "'"]), min_size=1, max_size=4).map("".join), max_size=12))
 def test_no_names_make_two_addresses_equal(names: list[str]) -> None:
     scope = AddressScope("top")

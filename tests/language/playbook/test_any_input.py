@@ -4,6 +4,7 @@ import json
 from contextlib import suppress
 from typing import Any
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from loading import plain_loader
@@ -32,6 +33,7 @@ PLAYS = st.lists(
 )
 
 
+@pytest.mark.long
 @settings(max_examples=300, deadline=None)
 @given(PLAYS | VALUES)
 def test_whatever_was_written_is_loaded_or_refused(playbook: Any) -> None:

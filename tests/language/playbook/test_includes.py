@@ -171,6 +171,7 @@ def test_a_missing_file_is_named_with_what_was_meant(project: Project) -> None:
     assert project.loader.find_tasks("gone.yml", include) is None
 
 
+@pytest.mark.long
 def test_loading_includes_is_linear_work(project: Project) -> None:
     (include,) = project.tasks("- include_tasks: t.yml", {"t.yml": "- debug: {msg: x}\n  when: y\n" * 3})
     assert runs_linearly(

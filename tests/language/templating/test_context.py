@@ -3,6 +3,8 @@
 import json
 import re
 
+import pytest
+
 PARTS = {
     "n.j2": "{{ n }}",
     "macros.j2": "{% macro m() %}{{ n }}{% endmacro %}",
@@ -27,6 +29,7 @@ VARIABLES = {
 }
 
 
+@pytest.mark.long
 def test_loops_macros_and_includes_share_a_variables_value(pyplay):
     pyplay.write(PARTS | {f"{number}.j2": text for number, text in enumerate(TEMPLATES)})
     shown = {"msg": "<{{ lookup('template', item ~ '.j2') }}>"}

@@ -7,6 +7,7 @@ import json
 import pickle
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -21,6 +22,7 @@ def double(value: Any) -> Any:
 RAW = st.lists(st.integers(-9, 9) | st.tuples(st.integers(-9, 9)), max_size=6)
 
 
+@pytest.mark.long
 @given(RAW)
 def test_a_lazy_list_reads_as_a_list(raw: list[Any]) -> None:
     expected = [double(value) for value in raw]

@@ -19,6 +19,7 @@ PROJECT = Path(__file__).with_name("reuse")
 WORDS = ("site.yml", "-i", "hosts", "-c", "local")
 
 
+@pytest.mark.long
 def test_the_playbook_passes(pyplay) -> None:
     shutil.copytree(PROJECT, pyplay.root, dirs_exist_ok=True)
     done = pyplay(*WORDS)

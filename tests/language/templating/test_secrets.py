@@ -177,6 +177,7 @@ def test_any_number_of_derived_values_is_remembered() -> None:
         assert texts.occur_in([text])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("between", ["','", "\\n"], ids=["values", "lines"])
 def test_no_number_of_derived_values_fails_a_template(make_templar: Callable[..., Templar], between: str) -> None:
     many = between.join(f"v{number:05}\\u0041" for number in range(20_500))
@@ -193,6 +194,7 @@ def test_the_public_lines_around_a_replaced_secret_stay_public() -> None:
     assert list(texts) == ["wombat", "allow WOMBAT"]
 
 
+@pytest.mark.long
 @given(st.text("ab '\"\\/+%\t\x1b\xa0é€😀", min_size=2, max_size=50))
 def test_one_of_very_many_secrets_is_found_in_all_its_forms(middle: str) -> None:
     index, secret = SecretIndex(), f"x{middle}y"
@@ -216,6 +218,7 @@ def test_a_secret_that_overlaps_another_uncovers_none_of_it(order: str) -> None:
     assert texts.mask("wombat") == MASK
 
 
+@pytest.mark.long
 def test_a_very_long_secret_is_masked_whole() -> None:
     texts, secret = SecretTexts(), "-".join(map(str, range(100_000)))
     texts.add(secret)
@@ -237,6 +240,7 @@ def test_an_unchanged_secret_does_not_excuse_one_that_a_filter_changes() -> None
     assert texts.mask("wombat bilby") == MASK
 
 
+@pytest.mark.long
 def test_many_parts_of_an_output_with_a_secret_are_not_secrets() -> None:
     texts = SecretTexts()
     texts.add("wombat-bilby")
@@ -254,6 +258,7 @@ def test_what_a_plugin_filter_makes_of_a_secret_is_masked(others: list[Any]) -> 
     assert texts.mask(mirror("", words=["wombat", *others])) == MASK
 
 
+@pytest.mark.sweep(4)
 @pytest.mark.parametrize(
     "expression",
     [

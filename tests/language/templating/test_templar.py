@@ -383,6 +383,7 @@ DATA = st.recursive(
 )
 
 
+@pytest.mark.long
 @settings(max_examples=60, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(DATA)
 def test_data_is_never_evaluated(templar: Templar, data: Any) -> None:

@@ -54,6 +54,7 @@ def shape(value: Any) -> Any:
     return type(value), value, origin_of(value)
 
 
+@pytest.mark.long
 @given(VALUES)
 def test_values_survive(value: Any) -> None:
     assert shape(decode(encode(value))) == shape(value)

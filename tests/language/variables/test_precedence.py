@@ -83,6 +83,7 @@ def test_every_level_counts(world: Any, level: int) -> None:
     assert world.render("{{ v }}") == 7
 
 
+@pytest.mark.long
 @settings(max_examples=40, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.sets(st.integers(0, len(LEVELS) - 1), min_size=1))
 def test_the_highest_of_any_levels_wins(new_world: Any, levels: set[int]) -> None:

@@ -6,7 +6,7 @@ import os
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-import pytest  # noqa: TC002  # conventional
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from profiled import calls_of
@@ -37,6 +37,7 @@ def everything(store: Store) -> dict[str, Any]:
     return found | {"a of the play": store.play_value("a")}
 
 
+@pytest.mark.long
 @given(st.lists(DELTAS, max_size=12), st.lists(st.booleans(), min_size=12, max_size=12))
 def test_a_follower_sees_what_was_applied_wherever_it_stops(deltas: list[Delta], stops: list[bool]) -> None:
     writer = LogWriter()

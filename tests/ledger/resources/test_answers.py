@@ -39,6 +39,7 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("case", [{}])
 def test_a_report_that_cannot_be_true_fails_the_call(machine: Machine) -> None:
     async def go() -> None:
@@ -84,6 +85,7 @@ def test_only_an_unchanged_call_with_permission_may_send_the_short_answer(
     assert (finding.result["failed"], finding.resources, finding.is_as_approved) == (True, (), False)
 
 
+@pytest.mark.long
 @given(st.sampled_from([*ENTRY, "needs", "reads", "moving", "endpoint"]), VALUES)
 def test_any_field_is_read_or_refused(key: str, value: Any) -> None:
     with contextlib.suppress(BadEntryError):

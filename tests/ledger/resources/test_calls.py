@@ -45,7 +45,7 @@ async def assert_observed(caller: Caller, done: Finding) -> None:
         assert (applied[seen.id] or {}).items() <= (seen.after or {}).items()
 
 
-@pytest.mark.sweep(19)
+@pytest.mark.long
 @pytest.mark.parametrize("case", rows(CALLS))
 def test_a_call_does_what_was_planned_or_nothing(machine: Machine) -> None:
     case, (name, args) = machine.case, call_of(machine.case)
@@ -101,6 +101,7 @@ def test_the_approved_version_is_taken_unless_a_newer_one_is_allowed(machine: Ma
     drive(go(), 300)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("case", rows(CALLS, "withdraws"))
 def test_an_approved_version_that_is_gone_is_a_contradiction(machine: Machine) -> None:
     name, args = call_of(machine.case)

@@ -54,6 +54,7 @@ def test_nothing_runs_after_a_contradiction(machine: Machine, tmp_path: Path) ->
     assert machine.shell("ls; cat raced").split() == [*machine.case.get("left", "raced").split(), "mine"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "case", [{"setup": "mkdir gone", "tasks": [REMOVAL, {"block": MISSING, "ignore_errors": True}]}]
 )

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
-@pytest.mark.sweep(11)
+@pytest.mark.long
 @pytest.mark.parametrize("name", SHAPES)
 def test_lines_and_bytes_grow_linearly(name: str, tmp_path: Path) -> None:
     sizes: list[int] = []

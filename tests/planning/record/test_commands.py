@@ -50,6 +50,7 @@ def test_the_commands_on_postgresql(pyplay: Any) -> None:
     assert not (pyplay.root / ".pyplay").exists()
 
 
+@pytest.mark.long
 def test_planted_secrets_are_in_no_file(pyplay: Any) -> None:
     vault = encrypt(b"vaulted: planted-vault", VaultSecret("default", b"password"))
     pyplay.write(

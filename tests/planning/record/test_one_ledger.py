@@ -56,7 +56,7 @@ def test_settings_that_are_not_read_make_no_second_ledger(pyplay, run):
     assert (done.code, "sets `ledger_url`, but is not read" in done.err, ledgers(pyplay)) == (1, True, [])
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize(("directory", "records_in"), [("copy/plays", "copy"), ("away", "shop"), ("blog", "shop")])
 def test_a_plan_records_in_the_checkout_that_applies_it(pyplay, run, directory, records_in):
     shutil.copytree(pyplay.root / "shop", pyplay.root / "copy")

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
 
+
+@pytest.mark.long
 def test_a_handler_that_includes_tasks_stays_pending_until_they_succeed(pyplay):
     playbook = """
     - hosts: localhost

@@ -82,6 +82,7 @@ def test_a_renamed_stack_keeps_its_project_and_frees_its_old_name(pyplay: Any) -
     assert "example.com/ops/shop" in blog("ledger", "mv", "stack:site.yml", "stack:main.yml").err
 
 
+@pytest.mark.long
 def test_undo_last_spares_a_named_stack_of_another_project(pyplay: Any) -> None:
     shop, blog = shop_and_blog(pyplay)
     assert shop("apply", "site.yml", "--stack=shop", "--auto-approve").code == 0
@@ -90,6 +91,7 @@ def test_undo_last_spares_a_named_stack_of_another_project(pyplay: Any) -> None:
     assert not (shop.root / "made").exists()
 
 
+@pytest.mark.long
 def test_a_local_ledger_knows_its_project_when_it_is_shared(pyplay: Any) -> None:
     shop, blog = shop_and_blog(pyplay)
     assert shop("apply", "site.yml", "--auto-approve", PYPLAY_LEDGER_URL="").code == 0

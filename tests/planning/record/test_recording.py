@@ -144,6 +144,7 @@ def test_a_job_at_an_endpoint_is_pending_until_it_is_seen(pyplay: Any) -> None:
     assert [path.name for path in pyplay.root.glob("cloud/*")] == ["theirs"]
 
 
+@pytest.mark.long
 def test_drift_keeps_to_the_limit_among_hosts_of_one_machine(pyplay: Any) -> None:
     tasks = [{"copy": {"dest": "{{ inventory_hostname }}", "content": "ours"}}]
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}])})
@@ -165,6 +166,7 @@ def test_a_third_party_module_is_called_again_in_the_environment_of_its_task(pyp
     assert ((pyplay.root / "cloud/north-a").exists(), (pyplay.root / "planted/north-a").exists()) == (True, False)
 
 
+@pytest.mark.long
 def test_hosts_that_edit_one_file_of_a_delegate_lose_no_line(pyplay: Any) -> None:
     slowly = {"path": "pool", "line": "{{ inventory_hostname }}", "validate": "sh -c 'sleep 0.1' %s"}
     play = {"hosts": "all", "gather_facts": False, "tasks": [{"lineinfile": slowly, "delegate_to": "localhost"}]}
@@ -182,6 +184,7 @@ def test_hosts_whose_lines_on_a_delegate_only_may_change_share_a_block(pyplay: A
     assert pyplay("plan", "site.yml", "-ia,b,c", "-v").out.count(", may change") == 2
 
 
+@pytest.mark.long
 def test_a_resource_that_several_hosts_report_as_created_counts_once(pyplay: Any) -> None:
     always = """#!/bin/sh\n# WANT_JSON, check_mode\necho '{"changed": true}'\n"""
     tasks = [{"bucket": {"name": "{{ item }}", "region": "north"}, "loop": ["shared", "{{ inventory_hostname }}"]}]

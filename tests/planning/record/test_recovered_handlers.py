@@ -17,6 +17,7 @@ if not os.path.exists('killed'):
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("arrives", [True, False])
 def test_a_handler_is_pending_from_the_intent_until_no_change_is_found(pyplay, arrives):
     def apply(*tasks):

@@ -85,6 +85,7 @@ def files(root, count):
     return {"copy": {"dest": f"{root}/f{{{{ item }}}}", "content": "new {{ item }}"}, "loop": list(range(count))}
 
 
+@pytest.mark.long
 def test_a_host_that_differs_starts_none_of_the_items_that_were_sent_ahead(pyplay):
     root = pyplay.root
     tasks = [{"shell": f"echo other > '{root}/f45'", "changed_when": False}, files(root, 60)]
@@ -139,6 +140,7 @@ def test_an_interrupted_loop_is_reported_as_partly_applied_and_can_be_undone(pyp
     assert (pyplay("undo", "last", "--auto-approve").code, (root / "a").exists()) == (0, False)
 
 
+@pytest.mark.long
 def test_a_call_into_a_lost_connection_claims_nothing_new(pyplay):
     root = pyplay.root
     # The validator runs within the call, after the intent was written.

@@ -82,6 +82,7 @@ def absent(name: str, **keywords: Any) -> dict[str, Any]:
     return {"file": {"path": f"{{{{ playbook_dir }}}}/{name}", "state": "absent"}, "ignore_errors": True, **keywords}
 
 
+@pytest.mark.long
 def test_a_plain_run_respects_prevent_destroy(pyplay: Any) -> None:
     pyplay.write({"dir/.keep": "", "other": ""})
     apply(pyplay, *(copy(name, lifecycle={"prevent_destroy": True}) for name in ("data", "dir/data", "lifted")))

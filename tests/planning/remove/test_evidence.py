@@ -30,6 +30,7 @@ def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
     assert judge(evidence) == (has_ended, reason)
 
 
+@pytest.mark.long
 def test_only_configuration_is_evidence(pyplay):
     conditions = {
         "configured": ("on", NOT_ASKED_FOR),
@@ -67,6 +68,7 @@ def test_the_kind_of_machine_selects_configuration(pyplay):
     check(judged(pyplay, "-ia,"), {"b": NOT_ASKED_FOR})
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("play", "missing"),
     [
@@ -106,6 +108,7 @@ def test_a_host_leaves_a_play_only_in_the_same_complete_inventory(pyplay):
     check(judged(pyplay, *both), {"served": HOST_HAS_LEFT})
 
 
+@pytest.mark.long
 def test_a_limit_retires_nothing(pyplay):
     grouping = {"tasks": [{"group_by": {"key": "all_up"}}, {"set_fact": {"ready": True}}]}
     loops = {
@@ -181,7 +184,7 @@ PROBE = {"stat": {"path": "{{ playbook_dir }}/flag"}, "register": "probe"}
 WANT = {"set_fact": {"wanted": True}}
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("play", "missing"),
     [
@@ -207,7 +210,7 @@ def test_a_variable_that_the_hosts_state_has_left_unset_is_no_evidence(pyplay, p
     check(judged(pyplay, "-ia,"), {"live": missing})
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("lost", "missing"),
     [

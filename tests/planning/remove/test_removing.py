@@ -145,6 +145,7 @@ def test_what_other_tasks_rely_on_is_not_pruned(pyplay: CommandLine) -> None:
     assert tree(pyplay) == dict.fromkeys(("source", "created", "copy"), "ours") | {"lines": "port 2\n"}
 
 
+@pytest.mark.long
 def test_the_working_directory_of_a_command_is_not_pruned(pyplay: CommandLine) -> None:
     directory = pyplay.root / "build"
     command = {"command": "true", "args": {"chdir": f"{directory}/"}}
@@ -264,6 +265,7 @@ def test_undo_follows_what_was_renamed_after_the_run(pyplay: CommandLine) -> Non
     assert "Done: 1 removed." in pyplay("undo", "last", "--auto-approve").out
 
 
+@pytest.mark.long
 def test_only_a_plan_that_asks_the_host_promises_a_removal(pyplay: CommandLine) -> None:
     apply(pyplay, [{"file": {"path": "made", "state": "directory"}}])
     pyplay.write({"made/theirs": "", "site.yml": "- {hosts: localhost, gather_facts: false}"})

@@ -68,6 +68,7 @@ def test_a_plan_shows_the_mode_that_a_link_gives_to_a_future_target(pyplay):
     assert "mode: 0600" in apply(pyplay, {"command": "touch job creates=job"}, {"file": link})
 
 
+@pytest.mark.long
 def test_an_undo_that_leaves_a_change_fails_and_the_plan_has_said_so(pyplay):
     pyplay.write({"large": "x" * 2_000_000})
     assert "cannot be undone" in apply(pyplay, {"copy": {"dest": "large", "content": "small"}})
@@ -82,6 +83,7 @@ def test_an_apply_does_not_count_what_is_only_reported_as_changed(pyplay):
     assert "Applied: 1 action." in apply(pyplay, dry, loud, {"command": "true"})
 
 
+@pytest.mark.long
 def test_a_plain_run_warns_if_it_changes_a_recorded_stack(pyplay):
     def warns(name, content):
         write(pyplay, {"copy": {"dest": name + ".conf", "content": content}}, {"command": "true"}, name=name)
@@ -92,6 +94,7 @@ def test_a_plain_run_warns_if_it_changes_a_recorded_stack(pyplay):
     assert [warns("site.yml", "1"), warns("other.yml", "2"), warns("site.yml", "2")] == [False, False, True]
 
 
+@pytest.mark.long
 def test_an_apply_that_prunes_does_not_report_no_changes(pyplay):
     apply(pyplay, {"copy": {"dest": "{{ playbook_dir }}/old", "content": "x"}})
     assert "Applied: no changes." in apply(pyplay, {"debug": {}})

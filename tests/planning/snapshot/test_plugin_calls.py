@@ -29,6 +29,7 @@ def plan(pyplay, tasks):
     return planned.out
 
 
+@pytest.mark.long
 def test_an_apply_writes_what_the_filters_returned_in_the_plan(pyplay):
     content = "{{ 'a' | tag }} {{ 'a' | tag }} {{ 'a' | tags | join(' ') }} {{ ('l' | pair)[0].right }}"
     shown = plan(pyplay, f'copy: {{dest: out, content: "{content}"}}')

@@ -89,6 +89,7 @@ def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
     assert "snippet printed: chatter" in done.out + done.err
 
 
+@pytest.mark.long
 def test_a_connection_plugin_is_started_reset_and_closed(project: CommandLine) -> None:
     project.write({"hosts": "".join(f"{name} ansible_connection={name}\n" for name in ("plain", "piped", "kept"))})
     passes(project, "connections.yml", "-i", "hosts")
@@ -96,11 +97,13 @@ def test_a_connection_plugin_is_started_reset_and_closed(project: CommandLine) -
     assert {path.name for path in project.root.glob("was_*")} == {"was_reset", "was_closed"}
 
 
+@pytest.mark.long
 def test_a_become_plugin_works_and_hides_its_password(project: CommandLine) -> None:
     done = passes(project, "become.yml", "-vvv")
     assert "sesame" not in done.out + done.err
 
 
+@pytest.mark.long
 def test_hosts_choose_no_plugin_and_set_no_option(project: CommandLine) -> None:
     project.write({"hosts": "a ansible_plain_label=mine\n"})
     passes(project, "hostile.yml", "-i", "hosts", "-c", "plain")
@@ -166,6 +169,7 @@ def test_a_plan_changes_nothing_and_its_apply_everything(project: CommandLine) -
     assert len(list(project.root.glob("made-*"))) == 8
 
 
+@pytest.mark.long
 def test_a_plugin_cannot_swallow_a_contradiction(project: CommandLine) -> None:
     project.write({"p.yml": """
         - hosts: all
@@ -258,6 +262,7 @@ def test_neither_an_interruption_nor_an_alarm_confuses_a_forked_plugin(project: 
     assert (done.code, "PART" in done.err, "16 kB or more" in done.err) == (0, False, True), done.out + done.err
 
 
+@pytest.mark.long
 def test_forked_plugins_stay_within_the_limit_of_open_files(project: CommandLine) -> None:
     project.write({"p.yml": "- {hosts: all, gather_facts: false, tasks: [snippet: {do: pass}]}", "hosts": "h[1:40]"})
     line = f"ulimit -n 64; exec '{sys.executable}' -m pyplay p.yml -i hosts -c local -f 40"
@@ -265,5 +270,6 @@ def test_forked_plugins_stay_within_the_limit_of_open_files(project: CommandLine
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.long
 def test_become_and_connection_plugins_hurt_only_their_task(project: CommandLine) -> None:
     passes(project, "routes.yml", *LOCAL)

@@ -132,7 +132,7 @@ def test_each_command_is_one_run_and_an_apply_has_the_id_of_the_ledger(pyplay, r
     assert (later_changes(ids[4], ["localhost"]), later_changes("unknown", ["localhost"])) == ({}, None)
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("number", "outcome"), [(signal.SIGINT, "interrupted"), (signal.SIGTERM, "interrupted"), (signal.SIGKILL, "killed")]
 )

@@ -44,6 +44,7 @@ def open_report(browser, state, tmp_path):
     assert seen == [path.as_uri()]
 
 
+@pytest.mark.long
 def test_click_through_a_report(state, open_report) -> None:
     changed = {"status": "changed", "path": f"/etc/{MARKUP}", "diff": DIFF}
     tasks = {
@@ -82,6 +83,7 @@ def test_click_through_a_report(state, open_report) -> None:
     assert page.evaluate("getComputedStyle(document.body).backgroundColor") != light
 
 
+@pytest.mark.long
 def test_a_thousand_hosts_and_a_hundred_tasks(state, open_report, tmp_path) -> None:
     results = dict.fromkeys((f"web{number}" for number in range(1000)), "ok")
     tasks = {f"Task {number}": results for number in range(99)} | {"Last": results | {"web777": "failed"}}
@@ -104,6 +106,7 @@ def test_diffs_are_in_the_file_only_on_request(state, runs, tmp_path) -> None:
     assert ("port=81" in path.read_text(), stat.S_IMODE(path.stat().st_mode)) == (False, 0o600)
 
 
+@pytest.mark.long
 def test_a_report_says_what_is_left_to_do(state, open_report) -> None:
     recorder = begin(state, "20260101-abc")
     recorder.handler_changed(("/ops", "site.yml"), "web1", "key", MARKUP, is_pending=True)
@@ -114,6 +117,7 @@ def test_a_report_says_what_is_left_to_do(state, open_report) -> None:
     assert [part in text for part in (MARKUP, "web1", "pyplay resume 20260101-abc")] == [True] * 3
 
 
+@pytest.mark.long
 def test_click_through_the_fleet(state, open_report, tmp_path) -> None:
     hosts = dict.fromkeys((f"web{number}" for number in range(60)), "ok")
     record(state, "first", {"Task": hosts | {MARKUP: "changed"}}, job="javascript:alert(1)")

@@ -15,6 +15,7 @@ def listed(site):
     return json.loads(site.resume("--list", "--json").out)
 
 
+@pytest.mark.long
 def test_an_older_run_does_not_stand_in_for_one_that_cannot_be_resumed(site):
     site.stop(play(gate(), say("old")))
     (old,) = listed(site)
@@ -30,6 +31,7 @@ def test_an_older_run_does_not_stand_in_for_one_that_cannot_be_resumed(site):
     assert site.log() == {"a": ["old"]}
 
 
+@pytest.mark.long
 def test_resuming_twice_does_not_take_an_older_run(site):
     site.stop(play(gate()), words=("-l", "a"))
     site.stop(play(gate()), broken="b", words=("-l", "b"))
@@ -40,6 +42,7 @@ def test_resuming_twice_does_not_take_an_older_run(site):
     assert f"pyplay resume {old['id']}" in refusal
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("words", [("resume",), ("-i", "hosts", "site.yml")])
 def test_resume_says_that_the_run_has_been_finished(site, words):
     site.stop(play(gate()))
@@ -47,6 +50,7 @@ def test_resume_says_that_the_run_has_been_finished(site, words):
     assert "has finished successfully, and there is no stopped run" in site.refusal()
 
 
+@pytest.mark.long
 def test_the_success_of_another_playbook_does_not_finish_a_run(site):
     site.stop(play(gate()))
     site.resume("--discard")
@@ -55,6 +59,7 @@ def test_the_success_of_another_playbook_does_not_finish_a_run(site):
     assert "has no checkpoint" in site.refusal()
 
 
+@pytest.mark.long
 def test_a_mistyped_playbook_does_not_displace_the_stopped_run(site):
     site.stop(play(gate(), say("old")))
     assert site.pyplay("-i", "hosts", "stie.yml").code == 1
@@ -62,6 +67,7 @@ def test_a_mistyped_playbook_does_not_displace_the_stopped_run(site):
     assert site.log() == {"a": ["old"]}
 
 
+@pytest.mark.long
 def test_the_run_before_a_broken_playbook_is_offered(site):
     site.stop(play(gate()))
     (old,) = listed(site)
@@ -72,6 +78,7 @@ def test_the_run_before_a_broken_playbook_is_offered(site):
     assert f"pyplay resume {old['id']}" in refusal
 
 
+@pytest.mark.long
 def test_check_shows_the_places_and_touches_nothing(site):
     loop = {"name": "loop", "shell": "test {{ inventory_hostname }}{{ item }} != b2", "loop": [1, 2, 3]}
     site.stop(play(say("one", notify="restart"), gate(), loop))
@@ -84,6 +91,7 @@ def test_check_shows_the_places_and_touches_nothing(site):
     assert (site.log(), {path: path.read_bytes() for path in site.state.rglob("*") if path.is_file()}) == ({}, before)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_limit_keeps_the_other_hosts_for_later(site, strategy):
     first = play(say("one", notify="restart", register="out"), gate(), say("two-{{ out.rc }}"), strategy=strategy)
@@ -98,6 +106,7 @@ def test_limit_keeps_the_other_hosts_for_later(site, strategy):
     assert site.files("checkpoints") == site.files("pending-handlers") == []
 
 
+@pytest.mark.long
 def test_what_concerns_a_held_host_is_asked_when_it_goes_on(site):
     site.stop(play(say("{{ word | d(1) }}"), gate()), broken="ab")
     assert site.pyplay("adhoc", "-i", "hosts", "a", "-a", "true").code == 0
@@ -107,12 +116,14 @@ def test_what_concerns_a_held_host_is_asked_when_it_goes_on(site):
     assert all(words in asked for words in ("a: leads elsewhere", "a: was changed by the later run", "(variable word)"))
 
 
+@pytest.mark.long
 def test_a_batch_whose_other_hosts_are_held_still_stops_the_run_when_it_fails(site):
     site.stop(play(gate(), say("two"), serial=2), broken="ab")
     (site.root / "broken-b").touch()
     assert (site.pyplay("resume", "-l", "b,c").code, site.log()) == (2, {})
 
 
+@pytest.mark.long
 def test_a_task_that_runs_once_is_not_repeated_for_a_held_host(site):
     site.stop(play({**gate(run_once=True), "shell": "test ! -e broken-a && echo o once >> log"}, say("two")))
     site.resume("-l", "b")
@@ -120,6 +131,7 @@ def test_a_task_that_runs_once_is_not_repeated_for_a_held_host(site):
     assert site.log() == {"o": ["once"], "a": ["two"], "b": ["two"], "c": ["two"]}
 
 
+@pytest.mark.long
 def test_checkpoints_are_listed_completed_and_discarded(site, monkeypatch):
     site.stop(play(gate()))
     (run,) = listed(site)
@@ -135,6 +147,7 @@ def test_checkpoints_are_listed_completed_and_discarded(site, monkeypatch):
     assert listed(site) == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "tasks",
     [
@@ -151,6 +164,7 @@ def test_a_task_whose_condition_picked_another_host_needs_a_decision(site, tasks
     assert "a: 'migrate' may run here as well, although its condition had picked b" in site.refusal()
 
 
+@pytest.mark.long
 def test_a_condition_that_still_picks_the_same_host_needs_none(site):
     site.stop(
         play(gate(), say("migrate", when=FIRST_HOST), say("all", when="ansible_play_hosts | length > 1")), broken="b"
@@ -159,6 +173,7 @@ def test_a_condition_that_still_picks_the_same_host_needs_none(site):
     assert site.log() == {"b": ["all"]}
 
 
+@pytest.mark.long
 def test_a_check_that_fails_again_on_an_old_value_offers_from(site):
     probe = {"name": "Probe it", "shell": "test -e broken-a && echo no || echo yes", "register": "out"}
     derived = {"set_fact": {"answer": "{{ out.stdout }}"}}

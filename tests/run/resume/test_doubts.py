@@ -32,6 +32,7 @@ def linked(site):
     return site
 
 
+@pytest.mark.long
 def test_only_the_task_in_flight_is_in_doubt_and_it_may_be_declared_done(linked):
     migrate = {"name": "migrate", "shell": f"echo a migrate >> log; {CUT}", "notify": "restart", "register": "out"}
     assert "pending handlers: restart" in linked.lose(say("one"), migrate, say("{{ out is changed }}")).err
@@ -40,6 +41,7 @@ def test_only_the_task_in_flight_is_in_doubt_and_it_may_be_declared_done(linked)
     assert linked.log() == {"a": ["True", "restart"]}
 
 
+@pytest.mark.long
 def test_all_items_that_were_sent_ahead_are_named_and_notify(linked):
     command = f"echo a {{{{ item }}}} >> log; test {{{{ item }}}} != 2 || {{ {CUT}; }}"
     loop = {"name": "loop", "shell": command, "loop": [1, 2, 3, 4], "notify": "on-{{ item }}"}
@@ -51,6 +53,7 @@ def test_all_items_that_were_sent_ahead_are_named_and_notify(linked):
     assert linked.log() == {"a": ["2", "3", "4", "on-1", "on-2", "on-3", "on-4"]}
 
 
+@pytest.mark.long
 def test_a_single_item_may_be_declared_done(linked):
     command = f"echo a {{{{ item }}}} >> log; test {{{{ item }}}} != 2 || {{ {CUT}; }}"
     linked.lose({"name": "loop", "shell": command, "loop": [1, 2, 3], "loop_control": {"pause": 0.001}})
@@ -58,6 +61,7 @@ def test_a_single_item_may_be_declared_done(linked):
     assert linked.log() == {"a": ["3"]}
 
 
+@pytest.mark.long
 def test_a_host_that_is_lost_in_a_rescue_goes_on_there(linked):
     rescue = [say("first"), {"name": "second", "shell": CUT}, say("third")]
     linked.lose({"block": [{"fail": {}}], "rescue": rescue})
@@ -66,6 +70,7 @@ def test_a_host_that_is_lost_in_a_rescue_goes_on_there(linked):
     assert linked.log() == {"a": ["third"]}
 
 
+@pytest.mark.long
 def test_a_task_in_doubt_is_named_although_the_host_goes_back_to_its_failure(linked):
     linked.lose({"block": [{"fail": {}}], "always": [{"name": "tidy", "shell": CUT}]})
     listed = linked.refusal()
@@ -73,6 +78,7 @@ def test_a_task_in_doubt_is_named_although_the_host_goes_back_to_its_failure(lin
     assert "failed at 'fail', and then `rescue` or `always`" in listed
 
 
+@pytest.mark.long
 def test_a_doubt_outlives_a_resume_that_cannot_connect(linked):
     linked.lose({"name": "migrate", "shell": CUT})
     (linked.root / "state/down-a").touch()
@@ -80,6 +86,7 @@ def test_a_doubt_outlives_a_resume_that_cannot_connect(linked):
     assert "the outcome of 'migrate' is unknown" in linked.refusal()
 
 
+@pytest.mark.long
 def test_a_message_does_not_put_a_task_in_doubt(site):
     echo = 'echo \'{"failed": true, "msg": "it may still be running; outcome unknown; "}\''
     site.pyplay.write({"library/worry": f"#!/bin/sh\ntest -e broken-a && {echo} || echo {{}}"})
@@ -97,6 +104,7 @@ def test_a_task_that_timed_out_is_in_doubt(site, action):
     assert "the outcome of 'wait' is unknown" in site.refusal()
 
 
+@pytest.mark.long
 def test_a_cancelled_module_is_named_and_notifies_without_a_question(site):
     site.pyplay.write({"library/slow": f"#!/bin/sh\ntouch waiting; {shell_wait('go')}; echo {{}}"})
     site.write(play({"slow": None, "notify": "restart"}))
@@ -107,6 +115,7 @@ def test_a_cancelled_module_is_named_and_notifies_without_a_question(site):
     assert site.log() == {"a": ["restart"]}
 
 
+@pytest.mark.long
 def test_an_interrupt_leaves_only_the_running_item_in_doubt(linked):
     command = f"echo a {{{{ item }}}} >> log; test {{{{ item }}}} != 3 || {{ touch waiting; {shell_wait('go')}; }}"
     loop = {"name": "loop", "shell": {"cmd": command + "; test {{ item }} != 1", "chdir": str(linked.root)}}

@@ -21,6 +21,7 @@ def check_both_say_interrupted(site, changes):
     assert [each["task"] for each in run["changes"]] == changes
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("numbers", [(signal.SIGTERM, signal.SIGTERM), (signal.SIGTERM, signal.SIGHUP)])
 def test_signals_at_once_are_one_request(site, numbers):
     site.write(play(say("one"), WAIT))
@@ -31,6 +32,7 @@ def test_signals_at_once_are_one_request(site, numbers):
     check_both_say_interrupted(site, ["one"])
 
 
+@pytest.mark.long
 def test_a_terminal_that_is_closed(site):
     site.write(play(say("one"), WAIT))
     with EmulatedTerminal([*PYPLAY, *RUN, "-l", "a"], site.root, site.pyplay.environ) as terminal:
@@ -39,6 +41,7 @@ def test_a_terminal_that_is_closed(site):
     check_both_say_interrupted(site, ["one"])
 
 
+@pytest.mark.long
 def test_ctrl_c_that_also_ends_the_reader_of_the_output(site):
     site.write(play(say("one"), WAIT))
     with site.waiting("-l", "a") as process:
@@ -49,6 +52,7 @@ def test_ctrl_c_that_also_ends_the_reader_of_the_output(site):
     check_both_say_interrupted(site, ["one"])
 
 
+@pytest.mark.long
 def test_a_reader_that_leaves(site):
     site.write(play({**WAIT, "name": "one"}, say("wait")))
     with site.waiting("-l", "a") as process:

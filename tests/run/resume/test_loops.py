@@ -7,6 +7,7 @@ ONLY_A = {"broken": "", "words": ("-l", "a")}
 FROM_FILE = "{{ lookup('file', 'items').split() }}"
 
 
+@pytest.mark.long
 def test_equal_items_go_on_by_position(site):
     command = "test {{ n }} != 0 -o -e fixed && echo a {{ n }} >> log"
     site.stop(play({"shell": command, "loop": ["x"] * 3, "loop_control": {"index_var": "n"}}), **ONLY_A)
@@ -15,6 +16,7 @@ def test_equal_items_go_on_by_position(site):
     assert site.log() == {"a": ["0"]}
 
 
+@pytest.mark.long
 def test_a_list_that_a_lookup_has_changed_is_matched_by_value(site):
     site.pyplay.write({"items": "x y z", "bad-ay": ""})
     site.stop(play({"name": "loop", "shell": FRAGILE, "loop": FROM_FILE}), **ONLY_A)
@@ -25,6 +27,7 @@ def test_a_list_that_a_lookup_has_changed_is_matched_by_value(site):
     assert site.log() == {"a": ["y2"]}
 
 
+@pytest.mark.long
 def test_a_list_that_changes_after_the_question_stops_the_host_without_a_rescue(site):
     loop = {"name": "loop", "shell": FRAGILE, "loop": FROM_FILE}
     site.pyplay.write({"items": "x y", "bad-ay": ""})
@@ -38,6 +41,7 @@ def test_a_list_that_changes_after_the_question_stops_the_host_without_a_rescue(
     assert site.log() == {"a": ["w"]}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_the_item_that_failed_may_be_corrected_in_a_loop_over_an_include(site, strategy):
     def plays(*items):
@@ -51,6 +55,7 @@ def test_the_item_that_failed_may_be_corrected_in_a_loop_over_an_include(site, s
     assert site.log() == {"a": ["in-y", "y", "in-z", "z", "end"]}
 
 
+@pytest.mark.long
 def test_a_corrected_item_keeps_its_position_beside_a_finished_host(site):
     site.write(say("in-{{ item }}"), {"shell": FRAGILE}, name="inner.yml")
     site.pyplay.write({"bad-bx": "", "group_vars/all.yml": "things: [w, x, z]"})
@@ -60,6 +65,7 @@ def test_a_corrected_item_keeps_its_position_beside_a_finished_host(site):
     assert site.log() == {"b": ["in-y", "y", "in-z", "z"]}
 
 
+@pytest.mark.long
 def test_the_item_in_which_a_host_stopped_goes_on_among_new_ones_in_nested_includes(site):
     site.write({"include_tasks": "inner.yml", "loop": FROM_FILE}, name="outer.yml")
     site.write(say("{{ outer }}{{ item }}"), gate(when="outer ~ item == '2y'"), say("end-{{ item }}"), name="inner.yml")
@@ -71,6 +77,7 @@ def test_the_item_in_which_a_host_stopped_goes_on_among_new_ones_in_nested_inclu
     assert site.log() == {"a": ["end-y", "2new", "end-new"]}
 
 
+@pytest.mark.long
 def test_an_include_whose_condition_its_own_tasks_have_made_false_goes_on(site):
     site.write({"shell": "touch made"}, gate(), say("rest"), name="inner.yml")
     include = {"include_tasks": "inner.yml", "loop": [1], "when": "(playbook_dir ~ '/made') is not exists"}
@@ -79,6 +86,7 @@ def test_an_include_whose_condition_its_own_tasks_have_made_false_goes_on(site):
     assert site.log() == {"a": ["rest"]}
 
 
+@pytest.mark.long
 def test_an_include_whose_list_cannot_be_evaluated_any_more_needs_a_decision(site):
     site.write(gate(), say("{{ item }}"), name="inner.yml")
     site.pyplay.write({"items": "x y"})

@@ -19,6 +19,7 @@ from stopping_site import FRAGILE, RUN, Site, gate, play, say
 from waiting import shell_wait, wait_until
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_a_failed_host_goes_on_with_its_variables_and_handlers(site, strategy):
     site.write(say("in-{{ item }}"), gate(when="item == 2"), say("{{ out.stdout }}-{{ mine }}"), name="inner.yml")
@@ -41,6 +42,7 @@ def test_a_failed_host_goes_on_with_its_variables_and_handlers(site, strategy):
     assert "no stopped run" in site.refusal()
 
 
+@pytest.mark.long
 def test_finished_items_and_run_once_tasks_do_not_repeat_over_two_resumes(site):
     loop = {
         "name": "loop", "register": "out", "notify": "restart", "loop": ["x", "y", "z"], "changed_when": "item == 'x'",
@@ -60,6 +62,7 @@ def test_finished_items_and_run_once_tasks_do_not_repeat_over_two_resumes(site):
     assert site.log() == {"a": ["z", "3-0", "restart"]}
 
 
+@pytest.mark.long
 def test_an_unfinished_item_may_be_corrected(site):
     loop = {"name": "on {{ inventory_hostname }}", "shell": "test {{ item }} != bad && echo a {{ item }} >> log"}
     stopped = site.stop(play({**loop, "loop": ["x", "bad"]}), broken="", words=("-l", "a"))
@@ -69,6 +72,7 @@ def test_an_unfinished_item_may_be_corrected(site):
     assert site.log() == {"a": ["good"]}
 
 
+@pytest.mark.long
 def test_the_failing_item_may_be_removed_although_other_hosts_and_tasks_have_used_it(site):
     def plays(*names):
         first = say("{{ item.key }}", name="first", with_dict="{{ app.sites }}")
@@ -84,12 +88,14 @@ def test_the_failing_item_may_be_removed_although_other_hosts_and_tasks_have_use
     assert site.log() == {"a": ["end"]}
 
 
+@pytest.mark.long
 def test_a_removed_item_that_is_still_in_a_registered_value_needs_a_decision(site):
     site.stop(play(say("first", loop=[1, 2], register="out"), gate()))
     site.write(play(say("first", loop=[1], register="out"), gate()))
     assert "  a: 'first' has run, but has changed since (loop)\nerror" in site.refusal()
 
 
+@pytest.mark.long
 def test_the_failing_item_may_be_removed_from_an_include(site):
     def plays(*items):
         return play({"include_tasks": "inner.yml", "loop": "{{ things }}"}, say("end"), vars={"things": list(items)})
@@ -109,6 +115,7 @@ def test_the_failing_item_may_be_removed_from_an_include(site):
     assert site.log() == {host: ["in-z", "z", "end", "restart"] for host in "ab"}
 
 
+@pytest.mark.long
 def test_from_says_that_it_goes_back_to_the_first_item_of_an_include(site):
     site.write({"name": "fragile", "shell": FRAGILE}, name="inner.yml")
     (site.root / "bad-ay").touch()
@@ -118,6 +125,7 @@ def test_from_says_that_it_goes_back_to_the_first_item_of_an_include(site):
     assert "has reached" not in site.pyplay("resume", "--from", "one", "--check").out
 
 
+@pytest.mark.long
 def test_a_renamed_pending_handler_runs_under_its_new_name(site):
     def plays(named, listening):
         tasks = [say("one", notify=named), say("two", notify="topic"), gate(), {"meta": "flush_handlers"}]
@@ -135,6 +143,7 @@ def test_a_renamed_pending_handler_runs_under_its_new_name(site):
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["bounce", "refresh", "end"]}, [])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("notified", "named"), [("restart", "restart"), ("restrat", "restrat")])
 def test_a_change_with_a_misspelt_notify_keeps_its_handlers(site, notified, named):
     def plays(notified, named):
@@ -158,6 +167,7 @@ def test_an_error_that_ends_the_run_shows_no_secret(site):
     assert "Zebra" not in stopped.out + stopped.err + "".join(map(Path.read_text, site.files("pending-handlers")))
 
 
+@pytest.mark.long
 def test_the_handler_that_failed_may_be_renamed_and_a_deleted_one_is_named(site):
     def plays(*handlers):
         tasks = [say(f"notify-{n}", notify=handler["name"]) for n, handler in enumerate(handlers)]
@@ -170,6 +180,7 @@ def test_the_handler_that_failed_may_be_renamed_and_a_deleted_one_is_named(site)
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["fixed"]}, [])
 
 
+@pytest.mark.long
 def test_a_renamed_handler_runs_after_from_and_is_not_forgotten_silently_by_a_new_run(site):
     def plays(name, **keywords):
         return play(say("one", notify=name, **keywords), gate(), handlers=[say(name)])
@@ -184,6 +195,7 @@ def test_a_renamed_handler_runs_after_from_and_is_not_forgotten_silently_by_a_ne
     assert site.files("pending-handlers") == []
 
 
+@pytest.mark.long
 def test_the_options_of_the_stopped_run_hold_and_new_files_are_found_from_the_callers_directory(site):
     def plays(**keywords):
         return play(gate(), hosts="a"), play(say("one", **keywords), gate(), {"command": "echo {{ word }}"}, hosts="b")
@@ -199,6 +211,7 @@ def test_the_options_of_the_stopped_run_hold_and_new_files_are_found_from_the_ca
     assert (done.returncode, "[b] spoken" in done.stdout, site.log()) == (0, True, {"b": ["one", "restart"]}), done
 
 
+@pytest.mark.long
 def test_a_stepped_run_does_not_go_on_unasked(site):
     site.write(play(gate()))
     (site.root / "broken-a").touch()
@@ -209,6 +222,7 @@ def test_a_stepped_run_does_not_go_on_unasked(site):
     assert "had --step" in site.refusal()
 
 
+@pytest.mark.long
 def test_later_batches_and_plays_run_after_a_failed_batch(site):
     batched = play(say("one", notify="restart"), gate(), say("once", run_once=True), serial=1)
     stopped = site.stop(batched, play(say("later"), name="second"), broken="b")
@@ -217,6 +231,7 @@ def test_later_batches_and_plays_run_after_a_failed_batch(site):
     assert site.log() == {"a": ["later"], "b": ["once", "restart", "later"], "c": ["one", "once", "restart", "later"]}
 
 
+@pytest.mark.long
 def test_the_failed_task_may_be_fixed_and_others_added_before_it(site):
     site.stop(play(say("one"), gate(), say("two")), broken="abc")
     site.write(play(say("one"), say("new"), say("fixed", name="gate"), say("two")))
@@ -224,6 +239,7 @@ def test_the_failed_task_may_be_fixed_and_others_added_before_it(site):
     assert site.log()["a"] == ["new", "fixed", "two"]
 
 
+@pytest.mark.long
 def test_a_place_that_is_gone_or_ambiguous_is_refused(site):
     unnamed = {"shell": "test ! -e broken-a"}
     site.stop(play(say("one", notify="restart"), unnamed), broken="a")
@@ -236,6 +252,7 @@ def test_a_place_that_is_gone_or_ambiguous_is_refused(site):
     assert site.log() == {host: ["one", "restart"] for host in "abc"}
 
 
+@pytest.mark.long
 def test_edits_of_what_has_run_are_listed_and_need_a_decision(site):
     site.pyplay.write({"templates/t.j2": "{% include 'part.j2' %}", "templates/part.j2": "{{ port }}"})
     render = {"name": "render", "template": {"src": "t.j2", "dest": "out-{{ inventory_hostname }}"}}
@@ -254,6 +271,7 @@ def test_edits_of_what_has_run_are_listed_and_need_a_decision(site):
     assert (site.root / "out-b").read_text() == "port 2"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("strategy", ["linear", "graph"])
 def test_a_rollback_needs_a_decision(site, strategy):
     block = {"block": [say("deploy"), gate()], "rescue": [say("roll-back"), {"fail": {}}], "always": [say("tidy")]}
@@ -263,6 +281,7 @@ def test_a_rollback_needs_a_decision(site, strategy):
     assert site.log() == {"a": ["tidy", "end"]}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("stops_before", [False, True])
 def test_a_pending_handler_that_an_included_role_has_hidden_does_not_run(site, stops_before):
     site.write(say("of-the-role", name="restart"), name="roles/app/handlers/main.yml")
@@ -280,6 +299,7 @@ def test_a_pending_handler_that_an_included_role_has_hidden_does_not_run(site, s
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["of-the-role"]}, [])
 
 
+@pytest.mark.long
 def test_a_forced_handler_does_not_run_again(site):
     site.stop(play(say("one", notify="restart"), gate(), say("two"), force_handlers=True))
     assert site.first_log["a"] == ["one", "restart"]
@@ -287,6 +307,7 @@ def test_a_forced_handler_does_not_run_again(site):
     assert site.log() == {"a": ["two"]}
 
 
+@pytest.mark.long
 def test_a_host_goes_on_at_a_meta_task_and_in_a_handler_that_was_left_pending(site):
     site.stop(play(say("one"), {"meta": "end_host", "when": "leave"}, say("two")), broken="", words=("-l", "a"))
     site.resume("-e", '{"leave": false}')
@@ -298,6 +319,7 @@ def test_a_host_goes_on_at_a_meta_task_and_in_a_handler_that_was_left_pending(si
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["restart"]}, [])
 
 
+@pytest.mark.long
 def test_a_handler_that_includes_tasks_is_pending_until_they_have_run(site):
     site.write(say("stop"), gate(), say("start"), name="restart.yml")
     handlers = [{"name": "restart", "include_tasks": "restart.yml"}]
@@ -308,6 +330,7 @@ def test_a_handler_that_includes_tasks_is_pending_until_they_have_run(site):
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["start"]}, [])
 
 
+@pytest.mark.long
 def test_an_unreachable_host_goes_on_and_sees_the_facts_of_the_others(site):
     hosts = (site.root / "hosts").read_text()
     site.pyplay.write({"hosts": hosts + "d ansible_connection=ssh ansible_host=127.0.0.1 ansible_port=1\n"})
@@ -323,12 +346,14 @@ def test_an_unreachable_host_goes_on_and_sees_the_facts_of_the_others(site):
     assert site.log() == {"d": ["True"]}
 
 
+@pytest.mark.long
 def test_a_later_change_of_the_host_needs_a_decision(site):
     site.stop(play(gate(), say("two")))
     assert site.pyplay("adhoc", "-i", "hosts", "a", "-a", "true").code == 0
     assert "a: was changed by the later run" in site.refusal()
 
 
+@pytest.mark.long
 def test_an_interrupted_run_goes_on(site):
     wait = {"name": "wait", "shell": f"touch waiting; {shell_wait('go')}"}
     site.write(play(say("one", notify="restart"), wait, say("two")))
@@ -341,6 +366,7 @@ def test_an_interrupted_run_goes_on(site):
     assert site.log() == {"a": ["two", "restart"]}
 
 
+@pytest.mark.long
 def test_pending_handlers_survive_a_kill_and_run_only_on_request(site):
     commands = ["touch conf", f"touch waiting; {shell_wait('go')}"]
     files = "{{ 'conf' if item == commands[0] else 'go' }}"
@@ -358,12 +384,14 @@ def test_pending_handlers_survive_a_kill_and_run_only_on_request(site):
     assert site.log() == {"a": ["restart"]}
 
 
+@pytest.mark.long
 def test_a_long_result_survives(site):
     site.stop(play({"command": "seq 30000", "register": "out"}, gate(), say("{{ out.stdout_lines[-1] }}")))
     site.resume()
     assert site.log() == {"a": ["30000"]}
 
 
+@pytest.mark.long
 def test_a_checkpoint_is_private_and_holds_no_password(site):
     site.pyplay.write({"password": "vault-password-1", "secret.yml": "token: very-secret-token"})
     assert site.pyplay("vault", "encrypt", "--vault-password-file", "password", "secret.yml").code == 0
@@ -381,6 +409,7 @@ def test_a_checkpoint_is_private_and_holds_no_password(site):
     assert "very-secret-token" not in shown
 
 
+@pytest.mark.long
 def test_checkpoints_expire_and_yield_to_a_successful_run(site):
     site.stop(play(gate()))
     notes = site.state / "checkpoints/notes"
@@ -396,6 +425,7 @@ def test_checkpoints_expire_and_yield_to_a_successful_run(site):
     assert site.files("checkpoints") == [notes]
 
 
+@pytest.mark.long
 def test_check_mode_and_an_unwritable_state_directory_leave_nothing(site):
     plays = play({"debug": {}, "changed_when": True, "notify": "restart"}, {"fail": {}})
     assert "Unfinished" not in site.stop(plays, words=("--check",)).err
@@ -487,6 +517,7 @@ def test_many_failures_and_resumes_do_what_one_clean_run_does(plays, failing, br
     check_that_resuming_equals_a_clean_run(plays, failing, broken)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("broken", ["c", "abc"])
 def test_a_run_once_handler_runs_once(site, broken):
     handlers = [say("migrate", name="migrate", run_once=True)]
@@ -496,12 +527,14 @@ def test_a_run_once_handler_runs_once(site, broken):
     assert site.files("pending-handlers") == []
 
 
+@pytest.mark.long
 def test_hosts_that_a_limit_holds_back_stay_among_the_plays_hosts(site):
     site.stop(play(gate(), say("one"), say("{{ ansible_play_hosts | join }}")), broken="abc")
     site.pyplay("resume", "--limit", "b")
     assert site.log() == {"b": ["one", "abc"]}
 
 
+@pytest.mark.long
 def test_batches_keep_their_hosts_if_the_inventory_changes(site):
     site.stop(play(gate(), say("{{ ansible_play_batch | join }}"), serial=2), broken="ab")
     inventory = site.root / "hosts"
@@ -512,6 +545,7 @@ def test_batches_keep_their_hosts_if_the_inventory_changes(site):
     assert site.log() == {"b": ["b"], "c": ["c"]}
 
 
+@pytest.mark.long
 def test_a_computed_name_of_a_vars_file_does_not_stand_for_the_playbook(site):
     (site.root / "vars").mkdir()
     (site.root / "vars/x.yml").write_text("a: 1")
@@ -522,6 +556,7 @@ def test_a_computed_name_of_a_vars_file_does_not_stand_for_the_playbook(site):
     assert site.log() == {"a": ["corrected"]}
 
 
+@pytest.mark.long
 def test_ending_a_play_with_forced_handlers_keeps_the_failure_of_a_host_that_has_none(site):
     site.stop(play(gate(), {"meta": "end_play"}, force_handlers=True), play(say("next")), broken="b")
     assert site.first_log == {"a": ["next"], "c": ["next"]}

@@ -22,6 +22,7 @@ def two_sites(site):
     return site
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("then", "now"),
     [
@@ -37,6 +38,7 @@ def test_settings_from_the_environment_hold(two_sites, then, now):
     assert two_sites.log() == {"a": ["staging"]}
 
 
+@pytest.mark.long
 def test_settings_hold_against_an_edit_of_the_file_but_not_against_an_option(two_sites):
     two_sites.write(play(gate(), WHERE, say("{{ ansible_forks }}")))
     assert two_sites.pyplay("site.yml", ANSIBLE_FORKS="3").code == 2
@@ -46,6 +48,7 @@ def test_settings_hold_against_an_edit_of_the_file_but_not_against_an_option(two
     assert two_sites.log() == {"a": ["production", "7"]}
 
 
+@pytest.mark.long
 def test_a_success_with_another_inventory_leaves_the_checkpoint(two_sites):
     assert two_sites.pyplay("site.yml", ANSIBLE_INVENTORY="staging").code == 2
     two_sites.mend()
@@ -53,6 +56,7 @@ def test_a_success_with_another_inventory_leaves_the_checkpoint(two_sites):
     assert len(two_sites.files("checkpoints")) == 1
 
 
+@pytest.mark.long
 def test_a_host_or_a_delegate_that_leads_elsewhere_needs_a_decision(site):
     site.stop(play(gate(), say("end", delegate_to="c")))
     site.pyplay.write({"group_vars/all.yml": "ansible_user: other", "host_vars/a.yml": "ansible_port: 2222"})
@@ -63,6 +67,7 @@ def test_a_host_or_a_delegate_that_leads_elsewhere_needs_a_decision(site):
     site.resume("-u", "other", "-e", "ansible_port=2222")
 
 
+@pytest.mark.long
 def test_a_name_that_the_ssh_configuration_leads_elsewhere_needs_a_decision(site):
     site.pyplay.write({"hosts": "a ansible_ssh_args='-F ssh_config'", "ssh_config": "HostName 127.0.0.1\nPort 1"})
     site.write(play(say("one")))
@@ -71,6 +76,7 @@ def test_a_name_that_the_ssh_configuration_leads_elsewhere_needs_a_decision(site
     assert "a: leads elsewhere: address '127.0.0.1' is now '127.0.0.2'" in site.refusal()
 
 
+@pytest.mark.long
 def test_only_the_variables_that_were_read_are_compared(site):
     first = play(say("{{ lookup('env', 'RELEASE') }}"), gate(), say("{{ lookup('env', 'LATER') }}"))
     first["hosts"] = "{{ lookup('env', 'ANSIBLE_OWN') }}"
@@ -82,6 +88,7 @@ def test_only_the_variables_that_were_read_are_compared(site):
     assert site.log() == {"a": ["new"]}
 
 
+@pytest.mark.long
 def test_no_password_of_the_environment_is_stored(site):
     ledger = "postgresql://me:hunter-3@127.0.0.1:1/db"
     secrets = {"ANSIBLE_BECOME_PASS": "hunter-1", "ANSIBLE_NET_PASSWORD": "hunter-2", "PYPLAY_LEDGER_URL": ledger}
@@ -99,6 +106,7 @@ def test_no_password_of_the_environment_is_stored(site):
     site.resume(TOKEN="hunter-4", PYPLAY_LEDGER_URL=ledger.replace("hunter", "new"))
 
 
+@pytest.mark.long
 def test_a_password_file_that_is_gone_yields_to_the_present_one(site):
     site.pyplay.write({"old": "open", "secret.yml": "word: spoken"})
     assert site.pyplay("vault", "encrypt", "secret.yml", "--vault-password-file", "old").code == 0

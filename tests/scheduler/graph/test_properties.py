@@ -46,6 +46,7 @@ def draft(needs: Needs, changes: list[str] | None = None) -> Draft:
     return Draft(tasks, edges, {task: [Item("", change)] for task, change in zip(tasks, changes or (), strict=False)})
 
 
+@pytest.mark.long
 @patient
 @given(dags(), st.sets(st.integers(0, 8)), st.integers(1, 5), st.data())
 def test_the_walk_keeps_edges_and_bounds_and_isolates_failures(
@@ -79,6 +80,7 @@ def test_the_walk_keeps_edges_and_bounds_and_isolates_failures(
     assert set(skipped) == {node for node in range(len(needs)) if above(needs, node) & failing}
 
 
+@pytest.mark.long
 @patient
 @given(graphs)
 def test_cycles_are_always_found_and_the_first_is_minimal(needs: Needs) -> None:
@@ -90,6 +92,7 @@ def test_cycles_are_always_found_and_the_first_is_minimal(needs: Needs) -> None:
     assert lengths[:1] == [len(cycle) for cycle in every[:1]]
 
 
+@pytest.mark.long
 @patient
 @given(dags())
 def test_the_reduction_keeps_exactly_the_edges_that_no_path_implies(needs: Needs) -> None:
@@ -106,12 +109,14 @@ def test_soft_edges_never_break_a_need(needs: Needs, data: st.DataObject) -> Non
     assert all(needs[node] <= set(order[:at]) for at, node in enumerate(order))
 
 
+@pytest.mark.long
 @patient
 @given(dags(), st.lists(st.sampled_from(["update", "replace", "create_then_remove"]), min_size=9, max_size=9))
 def test_replacements_make_no_cycle(needs: Needs, changes: list[str]) -> None:
     assert not cycles(build(draft(needs, changes)).needs)
 
 
+@pytest.mark.long
 @patient
 @given(dags())
 def test_orphans_go_in_the_reverse_order_of_need(needs: Needs) -> None:
@@ -127,6 +132,7 @@ def removal(task: int, path: str) -> Removal:
     )
 
 
+@pytest.mark.long
 @patient
 @given(dags(), st.data())
 def test_destroy_walks_the_reverse_also_through_tasks_without_resources(needs: Needs, data: st.DataObject) -> None:

@@ -47,7 +47,7 @@ def state_of(top):
     )
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("options", "keywords", "blocked"),
     [

@@ -51,6 +51,7 @@ def test_copy_says_what_is_wrong(bench: Bench, options: str, said: str) -> None:
     assert said in bench.run(f"copy: {{{options}}}").result["msg"]
 
 
+@pytest.mark.long
 def test_structures_become_json_and_other_values_become_text(bench: Bench, there: Path) -> None:
     bench.run(f"copy: {{content: {{a: [1, é]}}, dest: {there}/f}}")
     assert (there / "f").read_text() == '{"a": [1, "\\u00e9"]}'
@@ -161,6 +162,7 @@ def test_template_sees_its_own_variables(bench: Bench, tmp_path: Path, there: Pa
     assert (there / "t.j2").read_text() == "# Ansible managed\n5 t.j2\n"
 
 
+@pytest.mark.sweep(4)
 @pytest.mark.parametrize(
     ("options", "source", "expected"),
     [
@@ -203,6 +205,7 @@ def test_fetch_downloads_only_changed_files(bench: Bench, tmp_path: Path, there:
     assert found[1].result["dest"] == str(place)
 
 
+@pytest.mark.long
 def test_fetch_flat_and_missing(bench: Bench, tmp_path: Path, there: Path) -> None:
     (there / "f").write_bytes(b"")
     bench.run(f"fetch: {{src: {there}/f, dest: flat/, flat: true}}")
@@ -332,6 +335,7 @@ def test_assemble_joins_alike_on_the_host_and_the_controller(
         assert (there / "f").read_bytes() == joined
 
 
+@pytest.mark.long
 def test_a_task_in_the_background(bench: Bench, tmp_path: Path) -> None:
     bench.variables["ansible_async_dir"] = str(tmp_path / "jobs")
     result = bench.run(f"command: echo hi\nasync: {LONG}\npoll: 1")
@@ -343,6 +347,7 @@ def test_a_task_in_the_background(bench: Bench, tmp_path: Path) -> None:
     assert "does not support async" in bench.run("debug:\nasync: 5").result["msg"]
 
 
+@pytest.mark.long
 def test_a_background_job_knows_about_check_mode(bench: Bench, tmp_path: Path) -> None:
     bench.variables["ansible_async_dir"] = str(tmp_path / "jobs")
     touched = tmp_path / "touched"
@@ -385,6 +390,7 @@ def test_the_diff_of_local_fragments_is_one_mapping(bench: Bench, tmp_path: Path
     assert (found.result["diff"]["before"], found.result["diff"]["after"]) == ("", "one\n")
 
 
+@pytest.mark.long
 def test_async_status_uses_the_job_directory_from_the_variable(bench: Bench, tmp_path: Path) -> None:
     jobs = tmp_path / "jobs"
     jobs.mkdir()

@@ -39,6 +39,7 @@ def echo() -> Iterator[str]:
         thread.join()
 
 
+@pytest.mark.long
 def test_an_archive_is_found_sent_and_unpacked_once(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "files").mkdir()
     (tmp_path / "member").write_text("content")
@@ -56,6 +57,7 @@ def test_an_archive_is_found_sent_and_unpacked_once(bench: Bench, tmp_path: Path
     assert bench.run("unarchive: {src: a.tgz}").result["failed"] is True
 
 
+@pytest.mark.long
 def test_files_are_sent_with_requests(bench: Bench, tmp_path: Path, echo: str) -> None:
     (tmp_path / "files").mkdir()
     (tmp_path / "files" / "f.bin").write_bytes(b"\x00 data")

@@ -201,6 +201,7 @@ def test_every_kind_of_task_goes_through(bench: Bench, tmp_path: Path, monkeypat
     assert setup["ansible_facts"]["ansible_system"] == os.uname().sysname
 
 
+@pytest.mark.long
 @pytest.mark.skipif(shutil.which("rsync") is None, reason="rsync is not installed")
 def test_rsync_starts_its_remote_side_through_the_engine(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -232,6 +233,7 @@ def test_a_container_that_is_gone_is_unreachable(bench: Bench, tmp_path: Path, m
         assert found.result["msg"].endswith("the host: Error: No such container: h1")
 
 
+@pytest.mark.long
 def test_a_container_that_stops_between_tasks_is_unreachable_from_then_on(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -303,6 +305,7 @@ def test_the_names_cover_every_supported_plugin_of_ansible() -> None:
     assert {engine_of(row).name for row in KNOWN} == {engine.name for engine in ALL_ENGINES} - {"nspawn", "machinectl"}
 
 
+@pytest.mark.sweep(4)
 @pytest.mark.parametrize(("plugin", "way", "name"), named())
 def test_every_name_takes_effect_or_says_why_not(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, plugin: str, way: str, name: str

@@ -203,6 +203,7 @@ def test_the_setting_switches_it_off(tmp_path: Path, setting: str, ahead: int) -
     assert len([place for place in places if place and place.follows is not None]) == ahead
 
 
+@pytest.mark.long
 def test_content_goes_with_the_calls_once_a_file_has_needed_it(tmp_path: Path) -> None:
     for number in range(1, 40, 2):
         (tmp_path / str(number)).write_text("text")
@@ -214,6 +215,7 @@ def test_content_goes_with_the_calls_once_a_file_has_needed_it(tmp_path: Path) -
     assert len(requests) == 1
 
 
+@pytest.mark.long
 def test_items_after_one_that_ended_the_runner_run_in_a_new_one(tmp_path: Path) -> None:
     kill = "kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"
     line = f"echo {{{{ item }}}} >> {tmp_path}/log; {{{{ '{kill}' if item == 1 else 'true' }}}}"

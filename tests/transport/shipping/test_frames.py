@@ -50,6 +50,7 @@ def test_frames_survive_any_cut(frames: list[tuple[FrameKind, int, dict | None, 
     assert [(f.kind, f.call, f.header or None, f.body) for f in found] == [(k, c, h, b) for k, c, h, b in frames]
 
 
+@pytest.mark.long
 @given(FRAMES)
 def test_both_ends_write_the_same(frame: tuple[FrameKind, int, dict | None, bytes]) -> None:
     kind, call, header, body = frame

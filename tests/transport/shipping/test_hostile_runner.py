@@ -150,6 +150,7 @@ def test_a_stream_of_empty_pieces_ends(tmp_path: Path) -> None:
         call_it(tmp_path, "called()\nwhile True: out(frame(STREAM, 1))", limits=limits, sink=lambda _: None)
 
 
+@pytest.mark.long
 def test_a_flood_of_frames_is_read_slowly(tmp_path: Path) -> None:
     begin = time.monotonic()
     call_it(tmp_path, f"called()\nout(frame(OUT, 1) * 30_000)\nout({DONE})\nsys.exit()")

@@ -21,6 +21,7 @@ def test_aliases_that_expand_too_far_are_reported(text: str) -> None:
         check_aliases(yaml.safe_load(text), text)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "merges", ["[" + "{<<: *a}, " * 2000 + "]", "{<<: [" + "*a, " * 2000 + "]}"], ids=["many", "one"]
 )

@@ -111,11 +111,13 @@ values = st.recursive(
 )
 
 
+@pytest.mark.long
 @given(values, values)
 def test_frozen_values_are_equal_exactly_if_the_values_are(left: Any, right: Any) -> None:
     assert (freeze(left) == freeze(right)) is (left == right)
 
 
+@pytest.mark.long
 @given(values)
 def test_json_and_yaml_come_back(value: Any) -> None:
     assert from_json(to_json(value)) == value
@@ -128,6 +130,7 @@ def _is_odd_yaml(value: Any) -> bool:
     return yaml.safe_load(yaml.safe_dump([value], allow_unicode=True)) != [value]
 
 
+@pytest.mark.long
 @given(st.lists(values, max_size=5), st.lists(values, max_size=5))
 def test_lists_as_sets(left: list[Any], right: list[Any]) -> None:
     both = union(left, right)
@@ -151,11 +154,13 @@ mappings = st.dictionaries(
 )
 
 
+@pytest.mark.long
 @given(mappings, mappings, mappings)
 def test_merging_is_associative(one: dict[str, Any], two: dict[str, Any], three: dict[str, Any]) -> None:
     assert combine(combine(one, two), three) == combine(one, combine(two, three)) == combine([one, two, three])
 
 
+@pytest.mark.long
 @given(mappings, mappings)
 def test_merging_leaves_its_arguments_alone(one: dict[str, Any], two: dict[str, Any]) -> None:
     before = json.dumps([one, two])

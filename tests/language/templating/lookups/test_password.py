@@ -63,6 +63,7 @@ def test_a_stored_line_is_parsed(line: str, kept: StoredPassword) -> None:
 words = st.text("abcXYZ019./", min_size=1, max_size=8)
 
 
+@pytest.mark.long
 @given(st.builds(StoredPassword, words, words, st.none() | words))
 def test_lines_are_read_as_they_are_written(kept: StoredPassword) -> None:
     assert StoredPassword.parse(kept.line()) == kept

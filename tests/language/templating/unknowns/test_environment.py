@@ -122,6 +122,7 @@ EXPRESSIONS = st.recursive(
 )
 
 
+@pytest.mark.long
 @settings(max_examples=400)
 @given(EXPRESSIONS)
 def test_what_a_plan_knows_is_what_every_run_finds(expression: str) -> None:

@@ -175,6 +175,7 @@ class _Api(http.server.BaseHTTPRequestHandler):
         """Log nothing."""
 
 
+@pytest.mark.long
 @needs("kubectl")
 @needs("openssl")
 def test_the_real_kubectl_logs_in_with_the_secrets_file(tmp_path: Path) -> None:

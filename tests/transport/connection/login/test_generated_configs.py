@@ -99,6 +99,7 @@ def resolved_by_us(path, host):
     }
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
 @pytest.mark.parametrize("seeds", [range(150), pytest.param(range(150, 1000), marks=pytest.mark.slow)], ids=str)
 def test_a_generated_config_resolves_as_in_ssh(tmp_path, seeds):

@@ -285,6 +285,7 @@ assert os.listdir(os.environ["TMPDIR"]) == []
 """
 
 
+@pytest.mark.long
 def test_nothing_is_left_behind(tmp_path: Path) -> None:
     with tempfile.TemporaryDirectory(prefix="left-", dir="/tmp") as short:
         environ = {**os.environ, "TMPDIR": short, "PYTHONPATH": os.pathsep.join(sys.path)}

@@ -606,6 +606,7 @@ def test_a_passphrase_opens_a_key_in_a_variable(tmp_path: Path) -> None:
     drive(go())
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
 def test_a_passphrase_opens_a_key_file(tmp_path: Path) -> None:
     async def go() -> None:
@@ -620,6 +621,7 @@ def test_a_passphrase_opens_a_key_file(tmp_path: Path) -> None:
     drive(go())
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "bcrypt", [False, pytest.param(True, marks=pytest.mark.needs("ssh-keygen"))], ids=["PKCS#8", "OpenSSH"]
 )
