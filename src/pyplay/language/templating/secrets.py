@@ -18,11 +18,13 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.text import Trusted
-from pyplay.language.templating.secrecy import cut, exact, forms, index, short
+from pyplay.language.templating.secrecy import exact, forms, index, short
 from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
+
+    from pyplay.language.templating.secrecy.cut import SecretStarts
 
 _LARGE = 1 << 17  # characters; the lines of a larger secret are indexed on demand, and all that is made of it is secret
 _MAX_SEARCHED_CHARS = 1 << 28  # characters to scan when checking one result against its arguments
@@ -77,8 +79,10 @@ class SecretTexts:
         return index.SecretIndex()
 
     @cached_property
-    def _starts(self) -> cut.SecretStarts:
-        return cut.SecretStarts(self._history)
+    def _starts(self) -> SecretStarts:
+        from pyplay.language.templating.secrecy.cut import SecretStarts  # noqa: PLC0415  # few messages are cut
+
+        return SecretStarts(self._history)
 
     def add(self, text: str, *, derived: bool = False) -> None:
         """Add the secret `text`. Each of its lines is added, too, because programs may print them separately."""
@@ -261,7 +265,7 @@ class SecretTexts:
         if isinstance(text, short.SecretPair):
             return MASK if text in self._texts else text
         spans = self.spans(text)
-        if cut.ELLIPSIS in text:
+        if forms.ELLIPSIS in text:
             spans = sorted((*spans, *self._starts.spans(text)))
         if spans:
             text = index.mask_spans(text, spans)

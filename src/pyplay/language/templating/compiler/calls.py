@@ -27,7 +27,6 @@ from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.guarded import Guard
 from pyplay.language.templating.identity import identified
 from pyplay.language.templating.marks import is_builtin_function, is_lazy
-from pyplay.language.templating.plugin_calls import call_plugin
 from pyplay.language.templating.read_hook import Reader, hooked
 from pyplay.language.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.language.templating.values import MET_UNDEFINED, cache_for, plain, plain_keeping_trust, undefined_member
@@ -156,7 +155,11 @@ def wrap_function(
         else _argument_preparer(name, function)
     )
     is_plugin = not is_builtin_function(function)
-    run = functools.partial(call_plugin, _compute, function) if is_plugin else function
+    run = function
+    if is_plugin:
+        from pyplay.language.templating.plugin_calls import call_plugin  # noqa: PLC0415  # most projects have none
+
+        run = functools.partial(call_plugin, _compute, function)
     hands_fields_on = effects_of(name, function).passes_fields
 
     def derive_secrets(args: tuple[Any, ...], kwargs: dict[str, Any], result: Any) -> None:

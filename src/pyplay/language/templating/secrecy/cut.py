@@ -5,12 +5,11 @@ from __future__ import annotations
 from bisect import bisect_left
 from typing import TYPE_CHECKING
 
-from pyplay.language.templating.secrecy.forms import MIN_LENGTH
+from pyplay.language.templating.secrecy.forms import ELLIPSIS, MIN_LENGTH
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-ELLIPSIS = "…"
 _MAX_QUOTED = 200  # characters; no message quotes more of a value that it cuts
 
 

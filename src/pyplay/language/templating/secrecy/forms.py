@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import re
 
+ELLIPSIS = "…"  # ends a value that a message has cut
 MIN_LENGTH = 4
 """Shorter secrets are not searched for in texts: replacing every `1` would reveal more than it hides."""
 _READABLE_RUN = r"[^\0-\x08\n-\x1f\x7f\ufffd\udc80-\udcff]{8,}"
