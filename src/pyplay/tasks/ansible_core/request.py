@@ -56,6 +56,7 @@ class CoreRequest:
     def __init__(self, request: RemoteRequest, context: TaskContext, sources: OptionSources, kind: str) -> None:
         self._request, self._context, self._sources, self._kind = request, context, sources, kind
         self._placeholder, self._templates = f"pyplay-{secrets.token_hex(8)}-", list["Callable[[], Any]"]()
+        self.errors: list[AuthorError] = []  # of the placeholders
 
     def setup(self) -> JsonObject:
         """Return what a new process needs to find the same collections and modules, and to read encrypted files."""
@@ -98,6 +99,7 @@ class CoreRequest:
         try:
             value = self._templates[number]()
         except AuthorError as error:
+            self.errors.append(error)
             return {"error": str(error)}
         return {"value": None if value is OMIT else for_json(value)}
 
