@@ -360,3 +360,27 @@ def test_a_plugin_is_called_with_an_undefined_argument(pyplay: CommandLine) -> N
 def test_broken_conditions_can_still_be_refused(pyplay: CommandLine) -> None:
     done = pyplay.play("- {debug: null, when: 1 + 1}", PYPLAY_COMPAT="2.16", ANSIBLE_ALLOW_BROKEN_CONDITIONALS="0")
     assert "must have a boolean result" in done.out
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["[...]", "[1j]", "{(1, 2): 3}", "[len('a')]", "[0x" + "f" * 5000 + "]", "[" * 500 + "]" * 500],
+    ids=range(6),
+)
+def test_a_hosts_text_that_spells_no_plain_data_stays_text(pyplay: CommandLine, text: str) -> None:
+    tasks = f"""
+        - {{command: {{argv: [echo, "{text}"]}}, register: said}}
+        - debug: {{msg: "{{{{ said.stdout }}}}"}}
+    """
+    assert _messages(pyplay.play(tasks, PYPLAY_COMPAT="2.16").out) == [f'"{text}"']
+
+
+def test_debug_shows_a_value_that_is_passed_as_var_without_evaluating_it(pyplay: CommandLine) -> None:
+    tasks = """
+        - {command: echo 6 * 7, register: said}
+        - debug: {var: "{{ said.stdout }}"}
+        - debug: {var: "{{ said.stdout_lines }}"}
+    """
+    done = pyplay.play(tasks, PYPLAY_COMPAT="2.16")
+    assert done.code == 0
+    assert done.out.count('"6 * 7"') == 2

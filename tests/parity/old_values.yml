@@ -93,11 +93,18 @@ templates:
   - "{{ lookup('file', 'missing', errors='ignore') }}"
   - "{{ 'x' | vault('p', vaultid='old') | unvault('p', vaultid='old') }}"
   - "{{ ansible_version.major }}.{{ ansible_version.minor }}.x"
+  - "{{ [missing is string, missing is mapping, missing is none, missing is sequence, missing is sameas true] }}"
+  - "{{ missing | type_debug }}"
+  - "{{ [{'a': 1}, {}] | rejectattr('a', 'none') | map(attribute='a') | list | length }}"
+  - "{{ d.get('b', missing) }}"
   - "yes"
   - "No"
   - "{{ 'FALSE' }}"
 conditions:
   - word
+  - [[false]]
+  - {a: b}
+  - missing is not none
   - indirect_null
   - "{{ check }}"
   - "not {{ check }}"

@@ -15,7 +15,7 @@ from __future__ import annotations
 import asyncio
 import functools
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
@@ -79,6 +79,12 @@ class GuardedLookup:
         """The options that the lookup documents, or None if it is built in."""
         self._require_thread()
         return getattr(self._run, "definitions", None)
+
+    @property
+    def option(self) -> Any:
+        """The function that gives an option's value to the `config` lookup. A built-in lookup raises AttributeError."""
+        self._require_thread()
+        return cast("Any", self._run).option
 
     def _require_thread(self) -> None:
         if must_not_block():

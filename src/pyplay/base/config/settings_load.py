@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import re
+from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
@@ -87,7 +88,9 @@ def read_settings(
     errors: list[Diagnostic] = []
     no_effect: list[str] = []
     parser = _ValueParser(environ, cwd, path)
-    compat = environ.get("PYPLAY_COMPAT", config.get(OWN_SECTION, {}).get("compat"))
+    compat = None  # it decides how other settings are read
+    with suppress(InvalidValueError):  # reported below
+        compat = next((_read_setting(row, environ, config, parser)[0] for row in table if row.name == "compat"), None)
     for row in table:
         try:
             value, source = _read_setting(_as_before(row, compat) if compat else row, environ, config, parser)

@@ -70,6 +70,8 @@ def read_field(
     """
     if row.takes is Takes.VARS:
         value = merged_vars(workspace, value, origin)
+    elif row.takes is Takes.CONDITIONS and workspace.settings.gives_old_values:
+        value = [_old_condition(workspace, condition) for condition in _list(value)]
     try:
         parsed = READERS[row.takes](value)
     except BadValueError as error:
@@ -105,6 +107,15 @@ def merged_vars(workspace: Workspace, value: Any, origin: Origin | None = None) 
         add_vars(merged, part, merging=workspace.settings.hash_behaviour == "merge")
         merged.key_origins.update(getattr(part, "key_origins", {}))
     return merged
+
+
+def _old_condition(workspace: Workspace, condition: Any) -> Any:
+    """Return `condition`, or its truth value if it is a list or mapping: ansible-core 2.16 did not look inside."""
+    if not (is_list(condition) or is_map(condition)):
+        return condition
+    message = f"the condition is {describe(condition)}, so it is always {str(bool(condition)).lower()}"
+    workspace.warn("broken-condition", message, origin_of(condition), hint="write an expression, in quotes")
+    return bool(condition)
 
 
 def _warn_about_reserved_names(workspace: Workspace, variables: Mapping[Any, Any]) -> None:

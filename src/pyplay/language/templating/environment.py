@@ -114,8 +114,6 @@ class JinjaEnvironment(SandboxedEnvironment):
         )
         if owner.old is not None:
             untyped_self.concat = owner.old.join
-            operate = owner.old.operate
-            self.binop_table = {name: partial(operate, operator) for name, operator in self.binop_table.items()}
         self.filters = table(
             "filter", filters, {**untyped_self.filters, **ENGINE_FILTERS}, short_name_finders.get("filter")
         )
@@ -170,7 +168,7 @@ class JinjaEnvironment(SandboxedEnvironment):
             return obj
         if not isinstance(obj, Macro) and obj is not Namespace:
             for value in (*args, *kwargs.values()) if kwargs else args:
-                if type(value) is Undefined and not is_lazy(obj):
+                if type(value) is Undefined and not is_lazy(obj) and not self._is_old_container_method(obj):
                     return value
         if not _is_pure_callable(obj):
             note_impure()
@@ -183,6 +181,10 @@ class JinjaEnvironment(SandboxedEnvironment):
             options = [value for name, value in kwargs.items() if name not in _JINJA_OPTIONS]
             self.owner.secrets.derive((scalar, *args, *options), result)
         return result
+
+    def _is_old_container_method(self, obj: Any) -> bool:
+        """Whether `obj` takes undefined arguments because it did in 2.16, as in `mapping.get(key, missing)`."""
+        return self.owner.old is not None and isinstance(getattr(obj, "__self__", None), list | dict)
 
     @property
     def intercepted_binops(self) -> frozenset[str]:  # pyright: ignore[reportIncompatibleVariableOverride]
@@ -197,10 +199,14 @@ class JinjaEnvironment(SandboxedEnvironment):
 
         `%` may cut or escape a secret. `+` and `*` leave a secret string whole, but may extend a list of its letters.
         """
-        del context
         if operator == "*":
             check_repetition(left, right)
-        result, secrets = self.binop_table[operator](left, right), self.owner.secrets
+        try:
+            result, secrets = self.binop_table[operator](left, right), self.owner.secrets
+        except TypeError:
+            if self.owner.old is None or not (numbers := self.owner.old.numbers(left, right)):
+                raise
+            return self.call_binop(context, operator, *numbers)
         if secrets and (isinstance(left, str) if operator == "%" else secrets.has_split_secret((left, right))):
             secrets.derive((left, right), result)
         return result

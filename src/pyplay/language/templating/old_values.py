@@ -11,6 +11,7 @@ Source: the changelog of ansible-core 2.19; observed with ansible-core 2.16.
 from __future__ import annotations
 
 import functools
+import operator
 import re
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, cast
@@ -34,6 +35,9 @@ if TYPE_CHECKING:
 
 _TEXT_FILTERS = frozenset({"string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "ppretty", "json"})
 _EXISTENCE = frozenset({"default", "d", "defined", "undefined"})
+_TYPE_TESTS = frozenset({
+    "boolean", "false", "float", "integer", "mapping", "none", "number", "sameas", "sequence", "string", "true",
+})  # fmt: skip
 _ORDERINGS = {"gt": ">", "gteq": ">=", "lt": "<", "lteq": "<="}
 _NUMERIC = frozenset({
     *_ORDERINGS.values(), "gt", "ge", "lt", "le", "abs", "divisibleby", "even", "log", "odd", "pow", "root", "round",
@@ -77,7 +81,7 @@ class OldValues:
 
     def _parse(self, text: str) -> Any:
         value = parse_literal(text, json=not self.native)
-        if value is text or isinstance(value, (str, bytes, complex)):
+        if value is text or isinstance(value, str):
             return text
         self._secrets.derive((text,), value)
         return value
@@ -94,16 +98,20 @@ class OldValues:
         @functools.wraps(call)
         def adapted(*given: Any, **options: Any) -> Any:
             args = list(given)
-            subject = args[first] if len(args) > first else ...
+            subject: Any = args[first] if len(args) > first else ...
             if short in _EXISTENCE and (member := _undefined_member(subject)) is not None:
                 args[first] = member
             elif subject is OMIT and (kind == "filter" or short == "string"):
                 args[first] = OMIT_TEXT
-            elif short == "type_debug" and type(subject) is Trusted:
-                return "AnsibleUnicode"
+            elif short == "type_debug" and (type(subject) is Trusted or _is_missing(subject)):
+                return "AnsibleUnicode" if type(subject) is Trusted else "AnsibleUndefined"
+            elif kind == "test" and short in _TYPE_TESTS and _is_missing(subject):
+                return False
             result = call(*args, **options)
-            if short in _NUMERIC and is_failed(result):
-                result = call(*map(as_number, args), **options)
+            if short == "list" and _is_missing(result) and isinstance(subject, list):
+                return [*cast("list[Any]", subject)]  # it may hold undefined items, until they are used
+            if short in _NUMERIC and is_failed(result) and (numbers := self.numbers(*args)):
+                result = call(*numbers, **options)
             if subject is OMIT and isinstance(result, str) and result == OMIT_TEXT:
                 return OMIT
             return self.verbatim(result) if name in _TEXT_FILTERS and kind == "filter" else result
@@ -118,12 +126,10 @@ class OldValues:
         return tree
 
     @staticmethod
-    def operate(operator: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
-        """Apply an arithmetic operator. Text that it refuses counts as the number that later releases would have."""
-        try:
-            return operator(left, right)
-        except TypeError:
-            return operator(as_number(left), as_number(right))
+    def numbers(*operands: Any) -> list[Any] | None:
+        """Return `operands` with the numbers that later releases would have in place of text, or None if none does."""
+        converted = [*map(_as_number, operands)]
+        return converted if any(map(operator.is_not, converted, operands)) else None
 
 
 class _Rewriter(NodeTransformer):
@@ -142,7 +148,7 @@ class _Rewriter(NodeTransformer):
         return node
 
 
-def as_number(value: Any) -> Any:
+def _as_number(value: Any) -> Any:
     """Return the number that the text `value` spells, or else `value`."""
     match = _NUMBER.fullmatch(value) if isinstance(value, str) else None
     return value if match is None else float(value) if match[1] else int(value)
@@ -150,27 +156,31 @@ def as_number(value: Any) -> Any:
 
 def old_text(value: Any) -> str:
     """Return the text of one output part. Unlike in `text_of`, tuples keep their parentheses. Raises UndefinedUse."""
-    return str(_with_tuples(value)) if isinstance(value, Iterable) and _has_members(value) else text_of(value)
+    return str(_with_tuples(value)) if _has_members(value) else text_of(value)
 
 
-def _has_members(value: Iterable[Any]) -> bool:
-    return not isinstance(value, (str, bytes, Undefined, Undecryptable, Placeholder))
+def _has_members(value: object) -> bool:
+    return isinstance(value, Iterable) and not isinstance(value, (str, bytes, Undefined, Undecryptable, Placeholder))
 
 
 def _with_tuples(value: Any) -> Any:
-    if not (isinstance(value, Iterable) and _has_members(cast("Iterable[Any]", value))):
+    if not _has_members(value):
         return finish(value)
     if isinstance(value, Mapping):
         pairs = cast("Mapping[Any, Any]", value).items()
         return {key: _with_tuples(member) for key, member in pairs if member is not OMIT}
-    members = [_with_tuples(member) for member in cast("Iterable[Any]", value) if member is not OMIT]
+    members = [_with_tuples(member) for member in value if member is not OMIT]
     return tuple(members) if isinstance(value, tuple) else members
+
+
+def _is_missing(value: object) -> bool:
+    return type(value) is Undefined and not is_failed(value)
 
 
 def _undefined_member(value: Any) -> Undefined | None:
     """Return an undefined value inside the variable `value`. In 2.16, that made the whole variable undefined."""
     if not isinstance(value, (LazyMap, LazyList)):
-        return value if type(value) is Undefined and not is_failed(value) else None
+        return value if _is_missing(value) else None
     for member in value.values() if isinstance(value, LazyMap) else value:
         if (undefined := _undefined_member(member)) is not None:
             return undefined

@@ -77,7 +77,7 @@ def explain_diagnostic(diagnostic: Diagnostic) -> str:
     text = diagnostic.message
     if diagnostic.origin is not None and diagnostic.origin.shown:
         text += f" ({diagnostic.origin})"
-    return "; ".join(filter(None, (text, diagnostic.help, COMPAT_NOTE in diagnostic.notes and COMPAT_NOTE)))
+    return "; ".join(filter(None, (text, diagnostic.help, COMPAT_NOTE if COMPAT_NOTE in diagnostic.notes else "")))
 
 
 def variable(templar: Templar, name: str) -> Any:

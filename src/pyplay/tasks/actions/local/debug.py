@@ -59,10 +59,12 @@ async def run(call: ActionCall) -> Result:
 
 
 def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
-    if not isinstance(expression, str):
-        raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}")
     raw = call.task.args.get("var")
     text = raw if isinstance(raw, str) and raw == expression else expression
+    if call.templar.environment.old is not None and not may_be_evaluated(text):
+        return {"var": expression}  # `var: "{{ result }}"` did not fail in 2.16
+    if not isinstance(expression, str):
+        raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}")
     if not may_be_evaluated(text):
         raise ActionRefused(
             f"'var' contains an expression that is not trusted: '{expression}'; only playbooks, inventories and "
