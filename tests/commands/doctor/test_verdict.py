@@ -53,6 +53,13 @@ def test_old_syntax_leads_to_compat(pyplay, task: str) -> None:
     assert doctor(pyplay, "tasks: [include_tasks: inner.yml]", PYPLAY_COMPAT="2.16").code == 0
 
 
+def test_a_removed_setting_leads_to_compat_and_then_counts(pyplay) -> None:
+    module = "vendor/ansible_collections/team/tools/plugins/modules/probe.py"
+    files = {"ansible.cfg": "[defaults]\ncollections_paths = vendor", module: ""}
+    out = doctor(pyplay, "tasks: [team.tools.probe: ]", files).out
+    assert out.startswith("Ready after this step.\n\nSteps\n  set compat = 2.16"), out
+
+
 def test_what_old_syntax_hides_is_found_at_once(pyplay) -> None:
     out = doctor(pyplay, "tasks: [include: inner.yml]", {"inner.yml": "- copy: {dest: /x, sauce: y}"}).out
     assert (out.startswith("Blocked by"), "sauce" in out, "set compat" in out) == (True, True, True), out

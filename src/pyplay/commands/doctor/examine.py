@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import sys
 from contextlib import closing, contextmanager, nullcontext, redirect_stdout, suppress
@@ -11,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import nodes
 
-from pyplay.base.config.settings import SETTINGS
+from pyplay.base.config.settings import SETTINGS, load_settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PluginExit
 from pyplay.base.diagnostics.model import AD_HOC, Origin, Severity
@@ -89,7 +90,7 @@ def examine(request: RunRequest, caller: Caller, unknown: UnknownSettings, *, po
         first = _Examination(request, caller)
         findings = first.run(unknown, portable=portable)
         if places := findings.places.get(SET_COMPAT):
-            caller = replace(caller, settings=first.project.settings.changed(compat="2.16"))
+            caller = replace(caller, settings=load_settings({**os.environ, "PYPLAY_COMPAT": "2.16"}, str(Path.cwd())))
             findings = _Examination(request, caller, first.project).run(unknown, portable=portable)
             for place in places:
                 findings.add_step(SET_COMPAT, place, certain=True)
