@@ -143,6 +143,8 @@ tasks:
     loop_control: {label: omitted}
   - {ping: {data: "{{ item }}"}, loop: [a], register: pinged}
   - debug: {msg: "U:{{ pinged.skipped }} {{ pinged.failed is defined }} {{ pinged.results[0].invocation.module_args.data }}"}
+  - {ping: null, when: n == 0, register: skipped}
+  - debug: {msg: "U:{{ skipped.failed is defined }}"}
   - debug: {var: d.b}
   - debug: {var: missing}
   - {command: "echo '[1, 2]'", register: echoed}

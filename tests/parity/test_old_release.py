@@ -12,7 +12,6 @@ from projects import OLD_ORACLE, needs_old_oracle
 from random_projects.generate import Project
 from random_projects.old_release import LATER_BEHAVIOUR, old_project
 from random_projects.runs import Pair
-from seeds import seeds
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -31,6 +30,7 @@ def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pair]:
 
 @pytest.mark.parity
 @needs_old_oracle
+@pytest.mark.sample
 def test_values_and_conditions_are_those_of_the_old_release(pair: Pair) -> None:
     stored = {f"v{index}": template for index, template in enumerate(VALUES["templates"])}
     tasks: list[Any] = [
@@ -48,8 +48,8 @@ def test_values_and_conditions_are_those_of_the_old_release(pair: Pair) -> None:
 
 @pytest.mark.parity
 @needs_old_oracle
-@pytest.mark.sample(5)
-@pytest.mark.parametrize("seed", seeds(range(1, 51), fresh=20))
+@pytest.mark.sample(7)
+@pytest.mark.parametrize("seed", range(1, 51))
 def test_random_projects_agree_or_differ_as_documented(pair: Pair, seed: int) -> None:
     candidates = map(old_project, count(seed, 1000))
     # Others may differ between two runs of ansible-core.

@@ -145,6 +145,8 @@ class TaskRun:
             self._private = private
             return None
         result = outcome.skipped(false_condition.condition)
+        if self.context.settings.gives_old_values:
+            outcome.use_old_keys(result, looped=False)
         task_result = TaskResult(
             host=self.host,
             task_id=task.id,
