@@ -45,6 +45,7 @@ async def assert_observed(caller: Caller, done: Finding) -> None:
         assert (applied[seen.id] or {}).items() <= (seen.after or {}).items()
 
 
+# `rows` adds `pytest.mark.lab` to the cases that need a real host.
 @pytest.mark.long
 @pytest.mark.parametrize("case", rows(CALLS))
 def test_a_call_does_what_was_planned_or_nothing(machine: Machine) -> None:

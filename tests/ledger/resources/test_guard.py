@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 LATER = {"file": {"path": "$D/later", "state": "touch"}}
 LOOP = {"copy": {"content": "a", "dest": "$D/{{ item }}"}, "loop": ["1", "2", "raced", "4", "5"]}
 JOB = {"async": 30, "poll": 1}
+# `rows` adds `pytest.mark.lab` to the cases that need a real host.
 RACES = {
     "items that were sent ahead": {"lab": True, "tasks": [{"ping": {}}, LOOP, LATER], "left": "1 2 raced"},
     "a job": {"tasks": [{"lineinfile": {"path": "$D/raced", "line": "a", "create": True}, **JOB}, LATER]},

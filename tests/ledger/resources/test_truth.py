@@ -73,6 +73,7 @@ def planned(machine: Machine, project: Project) -> dict[str, Any]:
     return steps
 
 
+# `rows` adds `pytest.mark.lab` to the cases that need a real host.
 class TestRun:
     @pytest.mark.long
     @pytest.mark.sample(7)

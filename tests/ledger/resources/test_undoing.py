@@ -30,6 +30,7 @@ def playbooks() -> dict[str, Any]:
     return cases
 
 
+# `rows` adds `pytest.mark.lab` to the cases that need a real host.
 @pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("case", rows(playbooks()))
