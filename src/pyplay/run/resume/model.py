@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.loop_progress import LoopProgress
     from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
-FORMAT = 4
+FORMAT = 5
 """Raise this whenever a stored record changes, including the results of `contract.messages`."""
 KEY_PURPOSE = "checkpoint"
 RUN_AGAIN = "run the playbook again, with --run-pending-handlers"
