@@ -384,3 +384,9 @@ def test_debug_shows_a_value_that_is_passed_as_var_without_evaluating_it(pyplay:
     done = pyplay.play(tasks, PYPLAY_COMPAT="2.16")
     assert done.code == 0
     assert done.out.count('"6 * 7"') == 2
+
+
+@pytest.mark.parametrize(("compat", "keys"), [("2.16", ["hostvars"]), ("2.18", ["hostvars", "profile"])])
+def test_the_inventory_names_no_profile_for_the_oldest_release(pyplay: CommandLine, compat: str, keys) -> None:
+    done = pyplay("inventory", "-i", "one,", "--list", PYPLAY_COMPAT=compat)
+    assert list(json.loads(done.out)["_meta"]) == keys

@@ -101,7 +101,8 @@ class PluginServices:
     @property
     def action_folders(self) -> list[str]:
         """The directories that may contain the user's action plugins, apart from those in roles."""
-        return [*(f"{directory}/action_plugins" for directory in self.directories), *self._settings.action_plugins]
+        local = (f"{directory}/action_plugins" for directory in self.directories)
+        return [*local, *inputs.with_subdirectories(self._settings.action_plugins)]
 
     def add_playbook(self, directory: str) -> None:
         """Append the plugins and modules next to an imported playbook to the search paths."""

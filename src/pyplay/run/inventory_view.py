@@ -36,6 +36,7 @@ def view_of(project: Project, *, export: bool) -> InventoryView:
         extra_vars=project.extra_vars,
         with_facts=partial(_with_facts, project),
         hidden=_HIDDEN,
+        names_profile=not project.settings.gives_old_values,
     )
 
 

@@ -257,7 +257,7 @@ class Project:
         playbook_directories += [os.path.dirname(inputs.abspath(path)) for path in self.request.playbooks]  # noqa: PTH120  # str paths
         explicit_folders = {
             *(f"{directory}/{kind}_plugins" for directory in playbook_directories),
-            *getattr(self.settings, f"{kind}_plugins"),
+            *inputs.with_subdirectories(getattr(self.settings, f"{kind}_plugins")),
         }
         return [
             folder for folder in folders if folder in explicit_folders or folder != f"{inputs.getcwd()}/{kind}_plugins"

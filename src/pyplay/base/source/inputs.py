@@ -29,7 +29,7 @@ from pyplay.base.source import limits, read_log
 
 if TYPE_CHECKING:
     import datetime as dt
-    from collections.abc import Callable, Generator, Iterator, Mapping
+    from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
     from random import Random
 
     StrPath = str | os.PathLike[str]
@@ -262,6 +262,23 @@ def stat(path: StrPath) -> os.stat_result:
 def listdir(path: StrPath) -> list[str]:
     """Return the names in a directory. Raises OSError."""
     return _view.query_path(os.listdir, path)
+
+
+def with_subdirectories(folders: Iterable[str]) -> list[str]:
+    """Return the directories that a setting for plugins covers: each of `folders`, after two levels of those in it."""
+
+    def inside(folder: str) -> list[str]:
+        try:
+            names = sorted(name for name in listdir(folder) if not name.startswith((".", "__pycache__")))
+        except OSError:
+            return []
+        return [path for name in names if is_dir(path := os.path.join(folder, name))]
+
+    found: list[str] = []
+    for folder in folders:
+        children = inside(folder) if is_dir(folder) else []
+        found += [*children, *(each for child in children for each in inside(child)), folder]
+    return found
 
 
 def readlink(path: str) -> str:

@@ -40,6 +40,7 @@ class InventoryView:
         extra_vars: Variables to show with every host.
         with_facts: A function that takes a host's name and layers of variables, and adds the host's cached facts.
         hidden: The names of variables to leave out.
+        names_profile: Whether `_meta` names the JSON profile, as it does since ansible-core 2.19.
     """
 
     def __init__(
@@ -53,11 +54,12 @@ class InventoryView:
         extra_vars: Variables | None = None,
         with_facts: Callable[[str, list[Layer]], list[Layer]] = lambda _, layers: layers,
         hidden: Container[str] = (),
+        names_profile: bool = True,
     ) -> None:
         self.inventory, self.export, self.with_facts = inventory, export, with_facts
         self.playbook_vars, self.extra_vars = playbook_vars, extra_vars or {}
         self.inventory_vars = inventory.vars_files if inventory_vars is None else inventory_vars
-        self._hidden = hidden
+        self._hidden, self._names_profile = hidden, names_profile
         self.allowed = None if hosts is None else frozenset(hosts)
 
     # -- variables
@@ -105,7 +107,9 @@ class InventoryView:
             non_empty = {key: value for key, value in entry.items() if value}
             if non_empty:
                 result[name] = non_empty
-        meta: dict[str, Any] = {"hostvars": {}, "profile": Trusted("inventory_legacy")}
+        meta: dict[str, Any] = {"hostvars": {}}
+        if self._names_profile:
+            meta["profile"] = Trusted("inventory_legacy")
         for name, host in self.inventory.hosts.items():
             values = self.host_vars(host) if self.allowed is None or name in self.allowed else {}
             if values:

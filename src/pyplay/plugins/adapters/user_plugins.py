@@ -332,7 +332,7 @@ class UserPlugins:
 
     def folders(self, kind: str) -> list[str]:
         """Return the existing directories with users' plugins of `kind`, in the order in which they are searched."""
-        configured: Sequence[str] = getattr(self._settings, f"{kind}_plugins", None) or ()
+        configured = inputs.with_subdirectories(getattr(self._settings, f"{kind}_plugins", None) or ())
         local = [os.path.join(path, f"{kind}_plugins") for path in list(self._base_directories)]
         return [folder for folder in (*local, *configured) if inputs.is_dir(folder)]
 

@@ -157,7 +157,7 @@ class ModuleSearch:
         self._roles: dict[str, None] = {}
         directories = (*module_path, *configured, inputs.expanduser(USERS_MODULES))
         self._configured_dirs = [os.path.normpath(path) for path in directories]
-        self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
+        self._action_folders = inputs.with_subdirectories(getattr(settings, "action_plugins", ()))
         self._filters_file: str | None = getattr(settings, "plugin_filters_cfg", None)
         self._actions: dict[tuple[object, ...], ResolvedPlugin | None] = {}
         self._is_dir = cache(inputs.is_dir)
