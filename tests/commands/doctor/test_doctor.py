@@ -57,6 +57,8 @@ def test_what_is_missing_or_unsupported(pyplay):
     steps = section(done, "Steps")
     assert steps.startswith("  pyplay install ansible.utils community.general  #")
     for text in (
+        "'ansible.utils.ipaddr' was not found (templates/t.j2)",
+        "portinstall",
         " cloud_lib filter_lib needed_lib  #",
         "lookup acme.tools.ask",
         "module acme.tools.cloud",

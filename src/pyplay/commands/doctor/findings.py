@@ -64,6 +64,7 @@ class Findings:
         self.places: dict[Finding, dict[str, None]] = {}
         self.missing: dict[str, dict[str, bool]] = {"role": {}, "module": {}, "collection": {}, "library": {}}
         self.not_found: dict[tuple[str, str], Diagnostic] = {}  # the first error for each missing role and module
+        self.first_uses: dict[str, str] = {}  # of each missing collection, whose name may be mistyped
         self.library_users: dict[str, None] = {}
 
     def add(self, section: Section, message: str, place: Origin | str | None = None, hint: str = "") -> None:
@@ -80,6 +81,7 @@ class Findings:
         """Add something that fails. `certain` is whether every run would meet it."""
         if match := _COLLECTION.search(hint):
             self.add_missing("collection", match[1], certain=certain)
+            self.first_uses.setdefault(match[1], f"{message} ({shown_place(place)})" if place else message)
         else:
             self.add("blocker" if certain else "if_reached", message, place, hint)
 

@@ -46,7 +46,8 @@ def add_installs(project: Project, findings: Findings) -> None:
         del sources[command]
     has_sources = len(missing) < count
     collections = {key[1]: missing.pop(key) for key in sorted(missing) if key[0] == "collection"}
-    _add_step(findings, f"pyplay install {' '.join(collections)}", collections)
+    uses = {findings.first_uses.get(name, name): certain for name, certain in collections.items()}
+    _add_step(findings, f"pyplay install {' '.join(collections)}", uses)
     if has_sources or collections:
         findings.add("not_checked", "what the steps install; run doctor again after them")
     for (kind, name), certain in missing.items():  # no advice to fetch a role by name: Galaxy may have a stranger's
