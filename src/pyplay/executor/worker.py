@@ -179,7 +179,7 @@ def _assemble(
         prompter=prompter,
         sleep=asyncio.sleep,
         names=setup.search,
-        hand_over=HandOver(setup.search, lambda *plugin: setup.plugins.classes.find(*plugin)),  # noqa: PLW0108  # on first use
+        hand_over=HandOver(setup.search, lambda kind, name, among: setup.plugins.classes.find(kind, name, among)),  # noqa: PLW0108  # on first use
     )
     return context, access
 

@@ -98,7 +98,8 @@ class ItemRun:
         gate: Gate,
         private: bool | None = None,
     ) -> None:
-        self.context, self.task, self.play, self.host, self.base = context, task, play, host, base
+        self.task: Task = task
+        self.context, self.play, self.host, self.base = context, play, host, base
         self.item_vars, self.loop_state, self._register, self._on_retry = item_vars, loop_state, register, on_retry
         self.gate, self._named_by_data, self.unexpected_facts = gate, False, set[str]()
         self._when_checked, self.outcome = private is not None, ItemOutcome({}, private=bool(private))

@@ -99,7 +99,7 @@ class StrategyModule(StrategyBase):
         self._directories: set[str] = set()
         self._last: dict[str, Any] = {}  # by target, the last request
         signal.signal(signal.SIGINT, signal.default_int_handler)  # pyplay's workers ignore it
-        signal.signal(signal.SIGALRM, lambda *_: channel.send("."))
+        signal.signal(signal.SIGALRM, lambda _number, _frame: channel.send("."))
         try:
             while request := channel.receive():
                 signal.setitimer(signal.ITIMER_REAL, 1, 1)
