@@ -1,7 +1,7 @@
 """Send a list or mapping that a loop builds up as its additions.
 
 Every item of `set_fact: names={{ names + [item] }}` has the whole list in its result. The members are shared in the
-worker (see `templating.accumulation`), and this module keeps them shared in the controller.
+worker (see `language.templating.accumulation`), and this module keeps them shared in the controller.
 
 A pickle holds each object once, and may hold a call that makes an object. So the second item's list is pickled as
 "the first item's list, plus these members". The controller unpickles ordinary lists, and needs no code for this.

@@ -1,4 +1,4 @@
-"""The control messages between the controller and a worker. Task results are in `contract.messages`."""
+"""The control messages between the controller and a worker. Task results are in `tasks.contract.messages`."""
 
 from __future__ import annotations
 

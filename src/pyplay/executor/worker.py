@@ -205,7 +205,7 @@ async def exit_after_bug(outbox: Outbox, error: BaseException, verbosity: int) -
 
 
 class RemotePrompter:
-    """Forwards prompts to the controller, which owns the terminal. Implements `actions.base.Prompter`."""
+    """Forwards prompts to the controller, which owns the terminal. Implements `tasks.actions.base.Prompter`."""
 
     def __init__(self, send: Callable[[PromptRequest], None], *, interactive: bool) -> None:
         self._send, self._interactive = send, interactive

@@ -34,7 +34,7 @@ MANY_CLAIMS = 16
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Report:
-    """What one module call found or did to one resource. `blob` holds the call's arguments, encoded by `Codec`."""
+    """What one module call found or did to one resource. `blob` holds the call's arguments, encoded by `RowCodec`."""
 
     key: Key
     claim: Claim

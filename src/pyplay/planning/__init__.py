@@ -24,7 +24,7 @@ The *ledger* is the database of applied *resources*, such as files and packages.
 playbook, and a *scope* is the machine or server that has the resource. `ledger/model.py` has the details. These terms
 are used throughout, too:
 
-- An *address* is a name for a task that stays the same between runs (see `playbook/addresses.py`).
+- An *address* is a name for a task that stays the same between runs (see `language/playbook/addresses.py`).
 - A *probe* is a module call in check mode, from which a step is predicted.
 - The *forecast* of a machine holds the predicted effects of the steps so far, which the machine does not show yet.
 - A step is *settled* if no earlier step can affect what its probe saw.

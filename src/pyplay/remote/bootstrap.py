@@ -4,8 +4,8 @@ The Runner is the process that runs modules on the host. The program does three 
 
 1. It exits with `TOO_OLD` on a Python older than 3.6.
 2. It prints one line. The line holds its first argument (a marker), the Python version, the system, the bytecode tag
-   and the interpreter's path. `shipping.interpreter.parse_hello` reads that line.
-3. It reads the Runner's code from standard input, and executes it. `shipping.payload` builds that input.
+   and the interpreter's path. `transport.shipping.interpreter.parse_hello` reads that line.
+3. It reads the Runner's code from standard input, and executes it. `transport.shipping.payload` builds that input.
 
 The text must not contain a single quote, backslash, newline or exclamation mark, so that sh, csh and fish all pass it
 on unchanged between single quotes.

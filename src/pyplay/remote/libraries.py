@@ -18,7 +18,7 @@ from pyplay.remote.child import run_site
 from pyplay.remote.login import read_until_exit, stamps_of
 
 # These start no thread and keep no file open. Beside their code, they read only OpenSSL's settings: see
-# `login.LIBRARY_FILES` and `shipping.client.STARTUP_VARIABLES`.
+# `login.LIBRARY_FILES` and `transport.shipping.client.STARTUP_VARIABLES`.
 SUBMODULES = {
     "cryptography": (
         "x509",

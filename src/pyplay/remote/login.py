@@ -79,7 +79,7 @@ CLOCK_TICK = 0.01
 
 
 class Login:
-    """The login that started the Runner. The arguments come from `shipping.login.describe_login`."""
+    """The login that started the Runner. The arguments come from `transport.shipping.login.describe_login`."""
 
     def __init__(self, *, become: bool, shell: "str | None", profile: bool, launcher: "list | None" = None) -> None:
         self._become = become

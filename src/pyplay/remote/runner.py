@@ -1,8 +1,9 @@
 """The Runner: the Python process that stays on a connected host and runs modules there.
 
-A worker process on the controller starts the Runner through `bootstrap` and `sources`. `shipping.session` then talks to
-it over standard input and output. The Runner runs from memory and knows nothing about playbooks. For each *call* of a
-module it forks a child (`child`). Small built-in modules instead reuse one child, the *shared child* (`shared_child`).
+A worker process on the controller starts the Runner through `bootstrap` and `sources`. `transport.shipping.session`
+then talks to it over standard input and output. The Runner runs from memory and knows nothing about playbooks. For each
+*call* of a module it forks a child (`child`). Small built-in modules instead reuse one child, the *shared child*
+(`shared_child`).
 
 Messages are *frames*. A frame starts with 13 bytes: its kind (1 byte), then the call id, the header length and the body
 length (4 bytes each, big-endian). A JSON header, which may be empty, and a raw body follow. docs/internals/runner.md

@@ -1,7 +1,7 @@
 """Run one module call in a short-lived Runner, for connections that cannot keep a process running.
 
-`shipping.single_calls` sends this program to the host for each call. A Runner (see `runner`) is the process that runs
-modules on a host, and its messages are called *frames*.
+`transport.shipping.single_calls` sends this program to the host for each call. A Runner (see `runner`) is the process
+that runs modules on a host, and its messages are called *frames*.
 
 The program's input is everything that the controller would write to a Runner. Its output is the Runner's frames,
 followed by a line with a dot. Both are in base64, because these connections may pass them through a terminal.

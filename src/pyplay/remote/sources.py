@@ -4,7 +4,7 @@ Each of those files is called a *part*. Parts are kept in memory and never writt
 
 `bootstrap` executes this file first, with a global `PARTS` that holds the Runner's own files. `PARTS` maps each module
 name to (digest, path, is_package, data, is_bytecode). The last lines of this file then start the Runner, the process
-that runs modules on the host. `shipping.payload` builds all this on the controller. Python 3.6 and up.
+that runs modules on the host. `transport.shipping.payload` builds all this on the controller. Python 3.6 and up.
 """
 
 import marshal

@@ -1,5 +1,6 @@
-"""The output of a run, and the text of plans, removals and drift.
+"""The output of a run. The text of plans, removals and drift is made in `planning.render`.
 
-The scheduler sends events (`events`) to reporters (`reporters/`), which are pyplay's equivalent of Ansible's callbacks.
-Real callback plugins are supported by `callbacks/`. Throughout this package, `private` means that a task has `no_log`.
+The scheduler sends events (`tasks.contract.events`) to reporters (`reporters/`), which are pyplay's equivalent of
+Ansible's callbacks. Real callback plugins are supported by `plugins.callbacks`. Throughout this package, `private`
+means that a task has `no_log`.
 """

@@ -1,6 +1,6 @@
 """The `Project`: the settings, inventory, plugins and playbooks that one command reads.
 
-Files and the environment are read through `source.inputs`, so that a plan can record those reads and an apply can
+Files and the environment are read through `base.source.inputs`, so that a plan can record those reads and an apply can
 replay them.
 """
 

@@ -1,6 +1,6 @@
 """Read a play's vars_files for every host at the start, and again when new facts select another file.
 
-See `playbook.vars_files` for the search order.
+See `language.playbook.vars_files` for the search order.
 """
 
 from __future__ import annotations

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 class TaskVariables(Protocol):
-    """The part of `variables.manager.VariableManager` that running tasks needs."""
+    """The part of `language.variables.manager.VariableManager` that running tasks needs."""
 
     def templar(self, host: str, play: Play, task: Task | None) -> Templar:
         """Return a templar with the variables of `task` in `play` on `host`."""

@@ -4,7 +4,7 @@ A compiled template renders in about 20 µs, so nearly all rendering happens on 
 program or uses the network must not stall the connections of other hosts. The worker therefore wraps such lookups, so
 that they raise `BlockingLookup` on the loop's thread. The `Evaluator` then repeats the whole rendering in a thread.
 A third party's filter or test has the same effect. That is safe, because nothing with side effects has run by then.
-A rendering that computes for long is repeated in a thread, too (`templating.watch`).
+A rendering that computes for long is repeated in a thread, too (`language.templating.watch`).
 
 Some values, such as names, are rendered without the `Evaluator`. They cannot be retried, so their lookups run on the
 loop, and they have a lower time limit (`seconds_on_loop`).

@@ -1,1 +1,1 @@
-"""Reading configuration. The table of our own settings is `config.settings`."""
+"""Reading configuration. The table of our own settings is `base.config.settings`."""

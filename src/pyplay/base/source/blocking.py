@@ -1,8 +1,8 @@
 """Keep slow work off a worker's event loop, where it would hold up the worker's other hosts.
 
 A worker first tries to evaluate a template directly on its event loop, inside `without_blocking`. Code that is about to
-do something slow calls `require_thread`, which aborts that attempt. So does `templating.watch` if the attempt turns out
-to be slow. The worker then evaluates the template again in a thread; see `tasks.evaluate`.
+do something slow calls `require_thread`, which aborts that attempt. So does `language.templating.watch` if the attempt
+turns out to be slow. The worker then evaluates the template again in a thread; see `tasks.evaluate`.
 
 A third party's filter or test may have side effects, so it must not run in an evaluation that may be thrown away.
 `before_side_effect` aborts such an evaluation before the first call.

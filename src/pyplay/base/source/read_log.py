@@ -57,7 +57,7 @@ class ReadLog:
     """Collects the reads of each part.
 
     Attributes:
-        fields: By key, the reads that have only filled the values of mappings. See `templating.field_reads`.
+        fields: By key, the reads that have only filled the values of mappings. See `language.templating.field_reads`.
         listing: The ids of those sets in `parts` from which such reads are set aside.
     """
 

@@ -1,6 +1,6 @@
 """Run a worker's lookups on the controller: those that start programs, write files or use the network, and all plugins.
 
-The other lookups read only through `source.inputs`, so they run in the worker with the controller's files.
+The other lookups read only through `base.source.inputs`, so they run in the worker with the controller's files.
 """
 
 from __future__ import annotations

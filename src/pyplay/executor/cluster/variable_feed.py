@@ -174,7 +174,7 @@ def _only(values: Variables, name: str) -> Variables:
 
 
 def _membership(change: Variables) -> Variables:
-    """Return a change of the inventory (see `variables.changes`) without its variables."""
+    """Return a change of the inventory (see `language.variables.changes`) without its variables."""
     return {
         kind: without_variables(details) if kind == "refresh" else {**details, "vars": {}}
         for kind, details in change.items()

@@ -1,7 +1,7 @@
 """Find the collection that a short plugin name belongs to: `ufw` is now `community.general.ufw`.
 
 Playbooks written before Ansible had collections use such short names. If a short name is neither built in nor one of
-the user's own plugins, it is looked up in the tables of `collection_names`. These list only common names; for other
+the user's own plugins, it is looked up in the tables of `names`. These list only common names; for other
 names, callers search the installed collections.
 Source: the indexes of the collections' documentation.
 """

@@ -1,4 +1,4 @@
-"""The data behind `collection_homes`: for each kind of plugin, the short names that each collection provides."""
+"""The data behind `homes`: for each kind of plugin, the short names that each collection provides."""
 
 from __future__ import annotations
 

@@ -60,8 +60,8 @@ class ActionTraits:
     says what is the case if the attribute is true.
 
     In `TRAITS`, `facts` and `touches` are mappings of their classes' fields. `name` and `file` follow from the path. A
-    member of ansible.builtin sets no variables by default; in `actions/local` it contacts no host and makes nothing;
-    and if it has neither a controller side nor facts, it may be sent ahead.
+    member of ansible.builtin sets no variables by default; in `tasks/actions/local` it contacts no host and makes
+    nothing; and if it has neither a controller side nor facts, it may be sent ahead.
 
     Attributes:
         name: The action's name within `collection`.

@@ -1,7 +1,7 @@
 """Score how much a YAML node tree looks like valid plays, tasks or variables.
 
-When a file has a YAML syntax error, `source/yaml_fixes.py` tries several repairs and suggests the one with the lowest
-penalty. The weights are heuristic.
+When a file has a YAML syntax error, `base/source/yaml_fixes.py` tries several repairs and suggests the one with the
+lowest penalty. The weights are heuristic.
 """
 
 from __future__ import annotations

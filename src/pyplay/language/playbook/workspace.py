@@ -126,7 +126,7 @@ class Workspace:
         self.services.warn(Diagnostic(code, message, origin, help=hint, length=length, label=label, severity=severity))
 
     def deprecate(self, code: str, origin: Origin | None, *, length: int = 0, **placeholders: str) -> None:
-        """Report deprecated syntax. `placeholders` fill in the message for `code` in `diagnostics.deprecated`."""
+        """Report deprecated syntax. `placeholders` fill in the message for `code` in `base.diagnostics.deprecated`."""
         self.services.warn(deprecated(code, placeholders, origin, length))
 
     def old_form(self, code: str, origin: Origin | None, *, length: int = 0, **placeholders: str) -> None:

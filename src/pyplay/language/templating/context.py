@@ -84,7 +84,7 @@ class VarsView(NameView):
 def option_variable(variables: Any, name: str) -> Any:
     """Return the value of the variable `name` for use as a plugin option, or None if it is unset or is a fact.
 
-    Raises OptionsError if the variable accepts only user-written values (see `source.reads`) but holds data.
+    Raises OptionsError if the variable accepts only user-written values (see `base.source.reads`) but holds data.
     """
     variables = getattr(variables, "pyplay_view", variables)  # the dict that a plugin got
     if isinstance(variables, VarsView):

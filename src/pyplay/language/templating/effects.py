@@ -33,7 +33,7 @@ class Reads(Enum):
     RANDOM = auto()
     CLOCK = auto()
     SOURCES = auto()  # the playbook's own files, such as templates, or where they are
-    FILES = auto()  # any files of the controller; as for SOURCES, `source.inputs` hears of each path
+    FILES = auto()  # any files of the controller; as for SOURCES, `base.source.inputs` hears of each path
     SERVER = auto()
     ANYTHING = auto()
 
@@ -42,10 +42,10 @@ class Effects(NamedTuple):
     """The declaration of one function.
 
     Attributes:
-        is_direct: It reads without `source.inputs`. A plan records its result, and a cluster's worker leaves such a
-            lookup to the controller.
+        is_direct: It reads without `base.source.inputs`. A plan records its result, and a cluster's worker leaves such
+            a lookup to the controller.
         acts: It may wait, or have side effects. Such a lookup runs in a thread, and never just for a preview.
-        logs_reads: It tells `source.read_log` what it reads. Otherwise a prune takes that for the host's state.
+        logs_reads: It tells `base.source.read_log` what it reads. Otherwise a prune takes that for the host's state.
         passes_values: The lookup returns values unchanged, so a secret term does not make all results secret.
         passes_unknowns: The lookup's terms may hold a plan's unknown values, because it does not look at them.
         passes_fields: It hands on the values of mappings; see `field_reads`.

@@ -385,7 +385,7 @@ class TemplateEnvironment:
         return globals_of(self.jinja).get(name, missing)
 
     def deprecate(self, code: str, **details: str) -> None:
-        """Record that the current template uses the deprecated feature `code`; see `diagnostics.deprecated`.
+        """Record that the current template uses the deprecated feature `code`; see `base.diagnostics.deprecated`.
 
         `details` fill the placeholders in the warning's text.
         """

@@ -1,4 +1,4 @@
-"""Tell what decides which items a list has from what only fills them, for `source.read_log`.
+"""Tell what decides which items a list has from what only fills them, for `base.source.read_log`.
 
     settings:
       - {name: sender, value: "root@{{ ansible_facts.hostname }}"}

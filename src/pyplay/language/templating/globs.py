@@ -1,6 +1,6 @@
 """Find the files on the controller that match a shell pattern, which a host may have chosen.
 
-Unlike `glob.glob`, this has a limit, and it reads through `source.inputs`, so that plans record what it reads.
+Unlike `glob.glob`, this has a limit, and it reads through `base.source.inputs`, so that plans record what it reads.
 """
 
 # ruff: noqa: PTH118  # paths stay as users wrote them

@@ -1,4 +1,4 @@
-"""Tell `source.read_log` which keys of `ansible_facts` and `groups` templates read."""
+"""Tell `base.source.read_log` which keys of `ansible_facts` and `groups` templates read."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Read the variables that control pyplay itself, such as `ansible_ssh_args`, so that a host cannot influence them.
 
-`source.reads` lists these variables, and who may set each.
+`base.source.reads` lists these variables, and who may set each.
 """
 
 from __future__ import annotations

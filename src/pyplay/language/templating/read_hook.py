@@ -4,7 +4,7 @@ It tells those who watch reads, by the function's declared `Effects`:
 
 - look-ahead, which evaluates nothing early that an earlier item may change;
 - `memo`, which keeps no value that depends on more than variables;
-- `source.read_log`, for which an undeclared read is the host's state, so that `--prune` can only keep too much;
+- `base.source.read_log`, for which an undeclared read is the host's state, so that `--prune` can only keep too much;
 - a plan, which records the result for its apply, or leaves it unknown.
 
 For reads of variables, see `variables.read_watch`.

@@ -1,4 +1,4 @@
-"""Refuse results of templates that exceed the limits in `source.limits`, before their memory is allocated.
+"""Refuse results of templates that exceed the limits in `base.source.limits`, before their memory is allocated.
 
 Integers that Python cannot print are refused too.
 """

@@ -163,7 +163,7 @@ def _parse_option(name: str, value: str, origin: Origin | None) -> Any:
 
 
 def decode_template(data: bytes, path: str) -> str:
-    """Return the text of the template at `path`, with its BOM and stray bytes (see `source.decoding`).
+    """Return the text of the template at `path`, with its BOM and stray bytes (see `base.source.decoding`).
 
     Its bytes reach the output unchanged, so nothing is normalised here.
     Raises TemplateError for UTF-16. ansible-core finds no `{{` in such a file, and installs it without rendering it.

@@ -1,4 +1,4 @@
-"""Tell `source.read_log` where the value of a variable comes from."""
+"""Tell `base.source.read_log` where the value of a variable comes from."""
 
 from __future__ import annotations
 

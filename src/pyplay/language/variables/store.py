@@ -38,8 +38,8 @@ _EMPTY: Mapping[str, Any] = {}
 UNEXPECTED_PREFIX = "_ansible_unexpected:"
 """Among a host's facts, the key `UNEXPECTED_PREFIX + name` marks the fact `name` as unexpected.
 
-Such a fact has the lowest precedence, because the host may have made it up (see `shipping.fact_rules`). Fact caches
-store the marker too.
+Such a fact has the lowest precedence, because the host may have made it up (see `transport.shipping.fact_rules`). Fact
+caches store the marker too.
 """
 
 _FACT_PREFIX = "ansible_"

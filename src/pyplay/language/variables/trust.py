@@ -1,7 +1,7 @@
 """Find out whether a rendered value depends on untrusted data.
 
 A value is *trusted* if the user wrote it. Any other value, such as a fact or a task result, is called *data*. A host
-can control data, so variables such as `ansible_ssh_executable` accept only trusted values (see `source.reads`).
+can control data, so variables such as `ansible_ssh_executable` accept only trusted values (see `base.source.reads`).
 
 The functions here render a *raw* (unrendered) value while watching which variables it reads. That lets `set_fact`
 produce a trusted value from trusted inputs.

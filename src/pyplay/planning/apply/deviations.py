@@ -4,7 +4,7 @@ An apply repeats the tasks that only read. Say that `stat` found no file in the 
 with `when: not file.stat.exists` would then be skipped, although the user has approved its change. That is a
 *deviation*, and it stops the host.
 
-A variable that has changed in this way has a version for each of three *views* (see `variables.versions`):
+A variable that has changed in this way has a version for each of three *views* (see `language.variables.versions`):
 
 - PLANNED: the value that the plan saw.
 - FRESH: the value that was just read. Conditions see this one.

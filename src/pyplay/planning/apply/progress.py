@@ -1,7 +1,7 @@
 """Record what an apply leaves undone: its pending handlers, and the hosts that it has not finished.
 
 A handler is *pending* if it was notified but has not run. The next apply runs it, and `pyplay status` shows both. A
-plain run keeps the same records in `resume.journal`. An apply cannot be resumed, so it needs only this part.
+plain run keeps the same records in `run.resume.journal`. An apply cannot be resumed, so it needs only this part.
 """
 
 from __future__ import annotations

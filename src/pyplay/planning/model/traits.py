@@ -2,7 +2,7 @@
 
 A plan does not run commands, and cannot try a task whose condition is unknown. It must still know what such a task
 may do to later ones. A `stat` changes nothing, a `copy` at most its `dest`, and a `shell` anything. The answers come
-from the action's *traits* in `playbook.action_table`. Their `name` is empty unless the action is built in.
+from the action's *traits* in `language.playbook.action_table`. Their `name` is empty unless the action is built in.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 Say that an apply changes `nginx.conf`, and fails before "Restart nginx". The next apply finds the file right and
 notifies nothing, so nginx would keep its old configuration. With this record, it runs the handler, whoever starts it.
-`resume.pending_handlers` decides when; this module stores them.
+`run.resume.pending_handlers` decides when; this module stores them.
 """
 
 from __future__ import annotations

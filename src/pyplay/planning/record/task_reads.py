@@ -7,7 +7,7 @@ A prune needs this to tell why a resource is no longer asked for. Only some read
         content: "{{ text }}"           # only fills it, and is left out
       when: enabled                     # decides, if it is false
 
-`source.read_log` collects the reads of each such part, and this module sorts them into a `TaskReads`.
+`base.source.read_log` collects the reads of each such part, and this module sorts them into a `TaskReads`.
 """
 
 from __future__ import annotations

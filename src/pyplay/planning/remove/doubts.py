@@ -5,7 +5,7 @@ not installed.stat.exists` is false because the task has done its work. And `loo
 shorter under `--limit`, although nobody has retired a host.
 
 A *doubt* is the phrase that tells the user such a reason for keeping a resource, and "" means that there is none. The
-reads are logged during evaluation (`source.read_log`); no template's text is searched.
+reads are logged during evaluation (`base.source.read_log`); no template's text is searched.
 """
 
 from __future__ import annotations

@@ -62,7 +62,7 @@ def _edges(project: Project) -> Iterator[tuple[str, str]]:
 def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) -> list[Removal]:
     """Return `removals` sorted so that a task's resources are removed before the resources of its dependencies.
 
-    All `removals` must belong to one machine or API endpoint, and be in the order that `dispositions.decide` returns.
+    All `removals` must belong to one machine or API endpoint, and be in the order that `staying.decide` returns.
     Each edge is a pair of task addresses: `(task, dependency)`.
 
     Resources also depend on each other, as a file depends on its directory. If such a dependency conflicts with an

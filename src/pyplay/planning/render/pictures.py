@@ -58,7 +58,7 @@ def pictures(
     """Return the graphs of all plays, plus the graphs of the resources that `plan` would remove as orphans.
 
     An orphan is a resource that no task manages any more. If `only` is given, the result covers just that host. If the
-    loader `auditing` is given, it loads the plays' includes, and the graphs are audited (see `graph.audit`).
+    loader `auditing` is given, it loads the plays' includes, and the graphs are audited (see `scheduler.graph.audit`).
     """
     # By host, the symbolic and hard links that the plays so far create. If one play links `/srv/current` to `/srv/v2`,
     # the audit of a later play must know that tasks which use these two paths touch the same files.

@@ -1,6 +1,6 @@
 """Record what a plan reads on the controller, such as files and environment variables, for its apply.
 
-`Recorder` is installed in `source/inputs.py`, through which all these reads go. It performs each read only once.
+`Recorder` is installed in `base/source/inputs.py`, through which all these reads go. It performs each read only once.
 If a template is edited after the review, the apply still gets the text that was recorded here (see `replay`).
 
 Credentials must not be stored, so they are read under the replay key `LIVE`, and only their names are noted.

@@ -1,8 +1,8 @@
 """During an apply, answer reads of the controller's files and environment with what the plan recorded.
 
-`Replay` is installed in `source/inputs.py`, through which all these reads go. Files that the apply itself writes are
-the exception, and are read from disk. So are credentials, which are read under the replay key `LIVE`. The key `NESTED`
-is in effect inside a lookup that has no recorded answer, which sees the real environment.
+`Replay` is installed in `base/source/inputs.py`, through which all these reads go. Files that the apply itself writes
+are the exception, and are read from disk. So are credentials, which are read under the replay key `LIVE`. The key
+`NESTED` is in effect inside a lookup that has no recorded answer, which sees the real environment.
 
 So a template that is edited after the review does not reach a host, but a file that one task fetches reaches the next.
 """

@@ -38,7 +38,7 @@ _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
 
 
 class Reserve:
-    """Adds files to `recorder`, which must be installed in `source/inputs.py`.
+    """Adds files to `recorder`, which must be installed in `base/source/inputs.py`.
 
     `passwords` holds the paths of password files, which are never added.
     """

@@ -1,4 +1,4 @@
-"""Load a playset's files, deciding which unquoted numbers and dates are text. See `source.as_typed`."""
+"""Load a playset's files, deciding which unquoted numbers and dates are text. See `base.source.as_typed`."""
 
 from __future__ import annotations
 

@@ -136,7 +136,7 @@ class ClassPlugins:
         """Return the plugin `name`, or None if no user or collection has it. Raises PlaybookError if it was removed.
 
         A short name is searched first in `collections`, the value of the play's keyword. Next come the user's plugin
-        directories, and last the collection that `collection_homes` lists for the name.
+        directories, and last the collection that `language.collections.homes` lists for the name.
         """
         name = name.removeprefix(LEGACY_PREFIX)
         if name.startswith(BUILTIN_PREFIX):

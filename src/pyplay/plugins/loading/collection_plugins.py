@@ -69,8 +69,8 @@ class CollectionPlugins:
     def find_short(self, name: str) -> Function | None:
         """Return the plugin with the short `name`, or None.
 
-        It is taken from the collection that `collection_homes` lists for it, or else from the only installed collection
-        that has it. Raises TemplateError if several collections have it.
+        It is taken from the collection that `language.collections.homes` lists for it, or else from the only installed
+        collection that has it. Raises TemplateError if several collections have it.
         """
         qualified_name = full_name(self._kind, name)
         if qualified_name is not None and (function := self.find(qualified_name)) is not None:

@@ -74,7 +74,7 @@ class _Seat:
 
 
 class Devices:
-    """The devices of one worker. Implements `hosts.access.Sessions`."""
+    """The devices of one worker. Implements `tasks.hosts.access.Sessions`."""
 
     def __init__(self, classes: ClassPlugins, threads: PluginThreads, search: ModuleSearch, access: HostAccess) -> None:
         self.plugins, self.threads, self.search, self.access = DevicePlugins(classes), threads, search, access

@@ -1,4 +1,4 @@
-"""Adapt a user's become plugin to the `BecomeMethod` interface of `connection.become`.
+"""Adapt a user's become plugin to the `BecomeMethod` interface of `transport.connection.become`.
 
 The plugin runs in a separate process, where a `_PluginWrapper` holds it. The worker asks that process to build the
 command line and to recognize password prompts in the output.

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 FORMAT = 5
-"""Raise this whenever a stored record changes, including the results of `contract.messages`."""
+"""Raise this whenever a stored record changes, including the results of `tasks.contract.messages`."""
 KEY_PURPOSE = "checkpoint"
 RUN_AGAIN = "run the playbook again, with --run-pending-handlers"
 

@@ -1,7 +1,7 @@
 """Resolve the references in `depends_on` and `replace_triggered_by` to tasks.
 
 A reference is a task's name, id or address, the name of a block, or `role:NAME`. An *address* identifies a task by the
-path of plays, roles and includes that leads to it (see `playbook/addresses.py`).
+path of plays, roles and includes that leads to it (see `language/playbook/addresses.py`).
 """
 
 from __future__ import annotations

@@ -27,7 +27,8 @@ if TYPE_CHECKING:
 REQUEST_KEY = "_ansible_asks"
 """The result key with which an action asks the controller for a change: "add_host", "add_group" or "stats".
 
-Only built-in actions can set this key, because `shipping.sanitizer` strips `_ansible_` keys from a host's results.
+Only built-in actions can set this key, because `transport.shipping.sanitizer` strips `_ansible_` keys from a host's
+results.
 """
 
 NO_LOG_KEY = "_ansible_no_log"

@@ -1,6 +1,6 @@
 """synchronize: run rsync on the controller or the delegate, with the task's host as rsync's remote side.
 
-rsync reaches the host over SSH, or through a container engine (see `connection.containers`). In this file,
+rsync reaches the host over SSH, or through a container engine (see `transport.connection.containers`). In this file,
 `login` is a mapping that describes how to reach the host: `host`, and optionally `user`, `port`, `key` and `ssh_args`.
 """
 

@@ -50,7 +50,7 @@ class OptionTable:
         options: Its options by canonical name, including the common file options.
         names: The canonical name for each option name and alias.
         value_checks: The options whose value can be invalid, each with its kind of check (see `_value_check`).
-        passed_keys: The cache keys of arguments that passed the check (see `checks.options`).
+        passed_keys: The cache keys of arguments that passed the check (see `run.checks.options`).
     """
 
     spec: Mapping[str, Any]

@@ -55,7 +55,7 @@ class Subject:
     """Identifies the run, play and task that an event belongs to. `play` and `task` are 0 outside a play or task.
 
     The ids of plays and tasks are valid only within one run. `address` is a name for the task that stays the same from
-    run to run (see `playbook.addresses`).
+    run to run (see `language.playbook.addresses`).
     """
 
     run: str = ""

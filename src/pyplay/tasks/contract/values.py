@@ -83,7 +83,7 @@ def explain_diagnostic(diagnostic: Diagnostic) -> str:
 def variable(templar: Templar, name: str) -> Any:
     """Return the rendered value of a variable that pyplay itself uses, such as `ansible_host`.
 
-    `source.reads` defines which of these variables a host may influence.
+    `base.source.reads` defines which of these variables a host may influence.
     """
     return read_option(templar, name)
 

@@ -1,6 +1,6 @@
 """Resolve the options of connections to containers, pods and chroots from variables and settings.
 
-An *engine* is the program behind such a connection, such as docker or kubectl (see `connection.containers`).
+An *engine* is the program behind such a connection, such as docker or kubectl (see `transport.connection.containers`).
 """
 
 from __future__ import annotations

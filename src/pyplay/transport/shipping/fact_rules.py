@@ -1,8 +1,8 @@
 """Decide which facts a module call may return, and which of those may override a user's variables.
 
-A compromised host could put any fact into a result. For each built-in module, `playbook.action_table` lists the facts
-that it really returns. For third-party modules there is no such list, so the rule is guessed from the module's code
-and the task's arguments.
+A compromised host could put any fact into a result. For each built-in module, `language.playbook.action_table` lists
+the facts that it really returns. For third-party modules there is no such list, so the rule is guessed from the
+module's code and the task's arguments.
 """
 
 from __future__ import annotations

@@ -22,7 +22,7 @@ def raise_undefined(value: Undefined) -> NoReturn:
 
 
 def note_deprecated(environment: Any, code: str, **details: str) -> None:
-    """Record that a filter was used in a deprecated way; see `diagnostics.deprecated`.
+    """Record that a filter was used in a deprecated way; see `base.diagnostics.deprecated`.
 
     `environment` is the Jinja environment that was passed to the filter. `details` fill the placeholders in the
     warning's text.

@@ -121,7 +121,7 @@ class LookupCall:
         return may_be_evaluated(term) or f"'{term}'" in self.template or f'"{term}"' in self.template
 
     def deprecate(self, code: str, **details: str) -> None:
-        """Record that the call uses the deprecated feature `code`; see `diagnostics.deprecated`."""
+        """Record that the call uses the deprecated feature `code`; see `base.diagnostics.deprecated`."""
         self.on_warning(deprecated(code, details))
 
     def find_file(self, subdir: str, name: str) -> str | None:
