@@ -57,15 +57,15 @@ def _mentions(path: Path, text: str) -> bool:
     return text in path.read_text()
 
 
-def _sampling(item: pytest.Item, table: object) -> tuple[object, int]:
-    """Return the group of tests that `item` is in, and n: CI runs every nth of them."""
+def _sampling(item: pytest.Item, table: object) -> list[tuple[object, int]]:
+    """Return the groups that `item` is in, each with an n. CI runs every nth test of what the groups before have left."""
     if sample := item.get_closest_marker("sample"):
-        return table, sample.args[0] if sample.args else 1
+        return [(table, sample.args[0])] if sample.args else []
     if item.get_closest_marker("parity"):
-        return item.path, 8
+        return [(item.path, 8)]
     if item.get_closest_marker("lab"):
-        return ("lab", item.path), 4
-    return (("long", table), 8) if item.get_closest_marker("long") else (None, 1)
+        return [(("lab", item.path), 4)]
+    return [(("long", table), 8), (("long", item.path), 4)] if item.get_closest_marker("long") else []
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -81,7 +81,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         table = item.parent, item.originalname
         if (sweep := item.get_closest_marker("sweep")) and is_left_out(("sweep", table), sweep.args[0]):
             item.add_marker(pytest.mark.long)
-        if not item.get_closest_marker("slow") and is_left_out(*_sampling(item, table)):
+        if not item.get_closest_marker("slow") and any(is_left_out(*each) for each in _sampling(item, table)):
             item.add_marker(pytest.mark.slow)
         for name in ("lab", "parity"):
             if item.get_closest_marker(name) and not _mentions(item.path, f"mark.{name}"):

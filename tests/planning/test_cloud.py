@@ -38,7 +38,7 @@ def network(vpc="main", group="web", instance="web-server"):
     ]
 
 
-@pytest.mark.long
+@pytest.mark.slow
 def test_an_instance_keeps_its_id_when_its_name_is_changed_or_removed(aws):
     aws.write(machine("web-server"))
     assert "aws_instance web-server (new)" in aws.run("apply")

@@ -52,7 +52,7 @@ def test_a_limit_that_is_set_counts_output_once(pyplay: CommandLine) -> None:
     assert done.code == 0, done
 
 
-@pytest.mark.long
+@pytest.mark.slow
 def test_the_default_takes_a_file_of_100_megabytes(pyplay: CommandLine) -> None:
     pyplay.write({"big": "x" * 100_000_000})
     done = pyplay.play("- {slurp: {src: big}, register: r}\n- assert: {that: r.content | length == 133333336}")
