@@ -390,3 +390,48 @@ def test_debug_shows_a_value_that_is_passed_as_var_without_evaluating_it(pyplay:
 def test_the_inventory_names_no_profile_for_the_oldest_release(pyplay: CommandLine, compat: str, keys) -> None:
     done = pyplay("inventory", "-i", "one,", "--list", PYPLAY_COMPAT=compat)
     assert list(json.loads(done.out)["_meta"]) == keys
+
+
+def test_an_old_plugins_own_templates_are_rendered_and_a_hosts_text_is_not(pyplay: CommandLine) -> None:
+    pyplay.write({
+        "templates/t.j2": "file {{ n }}",
+        "action_plugins/render.py": """
+            from ansible.plugins.action import ActionBase
+            class ActionModule(ActionBase):
+                def run(self, tmp=None, task_vars=None):
+                    text = open(self._find_needle("templates", "t.j2")).read()
+                    said = self._low_level_execute_command("printf '{%s n }}' '{'")["stdout"]
+                    return {"texts": self._templar.template(["own {{ n }}", text, "host " + said])}
+        """,
+        "site.yml": """
+            - hosts: localhost
+              gather_facts: false
+              vars: {n: 5}
+              tasks:
+                - {render: , register: r}
+                - copy: {content: "{{ r.texts | map('trim') | join(', ') }}", dest: out}
+        """,
+    })  # fmt: skip
+    done = pyplay("site.yml", PYPLAY_COMPAT="2.16")
+    assert (pyplay.root / "out").read_text() == "own 5, file 5, host {{ n }}"
+    assert "render.py passes a template that is not rendered" in done.err
+
+
+def test_bytes_json_text_and_null_items_are_as_in_the_oldest_release(pyplay: CommandLine) -> None:
+    pyplay.write({
+        "filter_plugins/raw.py": "class FilterModule:\n def filters(self): return {'raw': str.encode}",
+        "site.yml": """
+            - hosts: localhost
+              gather_facts: false
+              tasks:
+                - {debug: , with_items: ["{{ [1, 2] | to_json }}", null], register: r}
+                - copy: {content: "{{ 'a' | raw }}={{ r.results | map(attribute='item') | list }}", dest: out}
+        """,
+    })  # fmt: skip
+    assert pyplay("site.yml", PYPLAY_COMPAT="2.16").code == 0
+    assert (pyplay.root / "out").read_text() == "a=['[1, 2]', None]"
+
+
+def test_doctor_says_where_a_misplaced_setting_belongs(pyplay: CommandLine) -> None:
+    pyplay.write({"ansible.cfg": "[defaults]\ncompat = 2.16\n"})
+    assert "it belongs under [pyplay]" in pyplay("doctor").out

@@ -315,6 +315,7 @@ class ScriptedLoader:
     loads: list[str] = field(default_factory=list)
     params: list[Any] = field(default_factory=list)
     values: dict[str, Any] = field(default_factory=dict)
+    tag_changes: int = 0
 
     def read_file(self, path: str) -> Any:
         self.loads.append(path)

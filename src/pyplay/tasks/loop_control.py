@@ -41,7 +41,7 @@ class LoopControl:
         """
         loop = self._loop
         hidden = [] if loop.extended else ["ansible_loop"]
-        if item_vars[loop.loop_var] is None:  # as in ansible-core, a null item is omitted
+        if item_vars[loop.loop_var] is None and not self._context.settings.gives_old_values:  # as since 2.19
             hidden.append(loop.loop_var)
         result_keys = result.keys() - _LOOP_OVERRIDES
         shown = {name: value for name, value in item_vars.items() if name not in hidden and name not in result_keys}

@@ -279,7 +279,7 @@ def test_a_setting_includes_two_levels_of_subdirectories(project: Path) -> None:
     for folder, names in {"own": "a", "own/x": "ab", "own/x/y": "bc", "own/x/y/z": "d"}.items():
         (project / folder).mkdir()
         filters = f"dict.fromkeys({names!r}, lambda _: {folder!r})"
-        (project / folder / "f.py").write_text(f"class FilterModule:\n    def filters(self): return {filters}\n")
+        (project / folder / f"{names}.py").write_text(f"class FilterModule:\n    def filters(self): return {filters}\n")
     world = World(project, SimpleNamespace(filter_plugins=(f"{project}/own",), test_plugins=(), lookup_plugins=()))
     assert world("[1 | a, 1 | b, 1 | c, 'd' is filter]") == ["own/x", "own/x", "own/x/y", False]
 

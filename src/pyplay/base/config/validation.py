@@ -42,14 +42,16 @@ def unknown_in_file(path: str, plugin_rows: Sequence[Setting]) -> list[Diagnosti
                 errors.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=hint))
             continue
         unknown = [key for key in values if key not in known_keys[section]]
-        errors += [_unknown_key(path, section, key, known_keys[section]) for key in unknown]
+        errors += [_unknown_key(path, section, key, known_keys) for key in unknown]
     return errors
 
 
-def _unknown_key(path: str, section: str, key: str, known_keys: set[str]) -> Diagnostic:
+def _unknown_key(path: str, section: str, key: str, known_keys: Mapping[str, set[str]]) -> Diagnostic:
     origin, length = find_key(path, section, key)
     message = f"[{section}] has no setting '{key}'"
-    return Diagnostic("unknown-setting", message, origin, length=length, help=did_you_mean(key, known_keys))
+    home = next((name for name, keys in known_keys.items() if key in keys), None)
+    hint = f"it belongs under [{home}]" if home else did_you_mean(key, known_keys[section])
+    return Diagnostic("unknown-setting", message, origin, length=length, help=hint)
 
 
 def unknown_variables(environ: Mapping[str, str], plugin_rows: Sequence[Setting]) -> list[Diagnostic]:

@@ -6,6 +6,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source import inputs
 from pyplay.commands.doc.text import module_entry
 from pyplay.commands.doc.third_party import (
     SIDECAR_SUFFIXES,
@@ -95,7 +96,7 @@ class DocFiles:
 
     def _plugin_folders(self, kind: str) -> Iterator[Path]:
         yield self._directory / f"{kind}_plugins"
-        yield from map(Path, getattr(self._settings, f"{kind}_plugins", ()))
+        yield from map(Path, inputs.with_subdirectories(getattr(self._settings, f"{kind}_plugins", ())))
 
     def _find_fragment(self, name: str) -> tuple[Path, str] | None:
         """Return the file of the documentation fragment `name`, and the attribute that holds its text."""

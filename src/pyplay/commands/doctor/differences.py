@@ -39,6 +39,7 @@ DIFFERENCES = {
 }
 """The differences that can be seen in a project. The guide for those coming from Ansible lists them in this order."""
 UNSEEN = "what only a run shows, such as each host's Python and libraries, and the manual's rarer differences"
+OLD_VALUES = "templates' values if you come from ansible-core 2.18 or older: then set compat = 2.16 under [pyplay]"
 SET_FILTERS = frozenset({"union", "intersect", "difference"})
 _CORE_FORKS = 5
 

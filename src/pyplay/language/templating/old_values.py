@@ -156,6 +156,8 @@ def _as_number(value: Any) -> Any:
 
 def old_text(value: Any) -> str:
     """Return the text of one output part. Unlike in `text_of`, tuples keep their parentheses. Raises UndefinedUse."""
+    if isinstance(value, bytes):
+        return value.decode("utf-8", "surrogateescape")
     return str(_with_tuples(value)) if _has_members(value) else text_of(value)
 
 

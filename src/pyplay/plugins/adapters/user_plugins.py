@@ -292,7 +292,7 @@ class UserPlugins:
     def add_configured(self) -> None:
         """Also search the directories that the settings name, after those of playbooks and roles."""
         for table in self._tables():
-            for directory in getattr(self._settings, f"{table.kind}_plugins", None) or ():
+            for directory in self._configured(table.kind):
                 table.add_directory(str(directory), last=True)
         self._add_utils([str(path) for path in getattr(self._settings, "module_utils", None) or ()])
 
@@ -316,7 +316,7 @@ class UserPlugins:
         if self._inventory is None:
             from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins  # noqa: PLC0415  # only where it is needed
 
-            configured: Sequence[str] = getattr(self._settings, "inventory_plugins", None) or ()
+            configured = self._configured("inventory")
             directories = [*(os.path.join(path, "inventory_plugins") for path in self._base_directories), *configured]
             self._inventory = InventoryPlugins(
                 self._collections or Collections(), self.plugin_env, directories, self.cache
@@ -330,9 +330,12 @@ class UserPlugins:
         target = self._cached_env.importer.module_utils if self._cached_env else self._module_utils
         target.extend(path for path in directories if path not in target)
 
+    def _configured(self, kind: str) -> list[str]:
+        return inputs.with_subdirectories(getattr(self._settings, f"{kind}_plugins", None) or ())
+
     def folders(self, kind: str) -> list[str]:
         """Return the existing directories with users' plugins of `kind`, in the order in which they are searched."""
-        configured = inputs.with_subdirectories(getattr(self._settings, f"{kind}_plugins", None) or ())
+        configured = self._configured(kind)
         local = [os.path.join(path, f"{kind}_plugins") for path in list(self._base_directories)]
         return [folder for folder in (*local, *configured) if inputs.is_dir(folder)]
 

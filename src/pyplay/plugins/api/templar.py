@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+import ast
 import copy
 import re
+import sys
 from contextlib import contextmanager
 from functools import cache
 from typing import TYPE_CHECKING, Any
@@ -14,11 +16,14 @@ import jinja2
 
 from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
-from pyplay.base.source.shapes import is_map
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source import inputs
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.filters.plain import is_listlike
 from pyplay.language.templating.scope import MapScope
+from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.text_files import HEADER, OPTIONS
 from pyplay.plugins.api.ansible.errors import (
@@ -40,6 +45,16 @@ if TYPE_CHECKING:
 @cache
 def _bare_environment() -> TemplateEnvironment:
     return standard_environment(Settings())
+
+
+@cache
+def _constants_of(path: str) -> frozenset[object]:
+    """Return the literals in the Python file at `path`."""
+    try:
+        tree = ast.parse(inputs.read_bytes(path))
+    except (OSError, SyntaxError):
+        return frozenset()
+    return frozenset(node.value for node in ast.walk(tree) if isinstance(node, ast.Constant))
 
 
 class PluginTemplar:
@@ -103,6 +118,8 @@ class PluginTemplar:
 
     def template(self, variable: Any, *_: Any, fail_on_undefined: bool | None = True, **kwargs: Any) -> Any:
         """Render a value recursively. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
+        if self._base.environment.accepts_legacy_syntax:
+            variable = self._with_old_trust(variable, sys._getframe(1).f_code.co_filename)  # pyright: ignore[reportPrivateUsage]  # documented
         options: dict[str, Any] = {**self._options(), **(kwargs.get("overrides") or {})}
         is_text = may_be_evaluated(variable)
         stays_text = kwargs.get("convert_data") is False and self._base.environment.old is not None
@@ -150,6 +167,21 @@ class PluginTemplar:
         return any(map(self.is_template, members))
 
     is_possibly_template = is_template
+
+    def _with_old_trust(self, value: Any, plugin: str) -> Any:
+        """Trust the templates in `value` that a user has written, as plugins did not mark them before 2.19."""
+        if value.__class__ is dict and is_map(value):
+            return {key: self._with_old_trust(member, plugin) for key, member in value.items()}
+        if value.__class__ is list and is_list(value):
+            return [self._with_old_trust(member, plugin) for member in value]
+        if type(value) is not str or not has_template(value):
+            return value
+        if value in _constants_of(plugin) or (hasattr(self._loader, "has_given") and self._loader.has_given(value)):
+            return Trusted(value)
+        message = f"{plugin} passes a template that is not rendered, since a host may have had a part in it"
+        hint = "if the plugin has built it from your own text, pass it through ansible.template.trust_as_template"
+        self._base.notices.append(Diagnostic("unrendered-text", message, help=hint, severity=Severity.WARNING))
+        return value
 
     def _search_path(self) -> Sequence[str]:
         return self._directories if self._jinja is None else self._jinja.loader.searchpath

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 import yaml
@@ -30,6 +31,15 @@ class DataLoader:
     def __init__(self, call: LookupCall | None = None) -> None:
         self._call = call
         self._basedir = call.templar.basedir if call else ""
+        self._found: dict[str, None] = {}  # the files that the plugin has searched for or read
+
+    def has_given(self, text: str) -> bool:
+        """Whether `text` is the content of a file that the plugin has got through this loader."""
+        for path in list(self._found):
+            with suppress(AnsibleError):
+                if self.is_file(path) and self.get_text_file_contents(path) == text:
+                    return True
+        return False
 
     @property
     def default_templar(self) -> Any:
@@ -59,6 +69,7 @@ class DataLoader:
         path = find_file(paths, self.get_basedir(), dirname, source)
         if path is None:
             raise AnsibleFileNotFound(f"file {source} not found")
+        self._found[path] = None
         return path
 
     def path_exists(self, path: str) -> bool:
@@ -126,6 +137,7 @@ class DataLoader:
 
     def _read(self, file_name: str) -> bytes:
         path = self.path_dwim(file_name)
+        self._found[path] = None
         try:
             if self._call is not None:
                 return self._call.read_file(path)
