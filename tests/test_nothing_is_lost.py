@@ -224,6 +224,8 @@ PLACES = [
           "galaxy/context.py galaxy/server.py galaxy/metadata.py galaxy/network/download.py galaxy/repository.py "
           "galaxy/signatures.py galaxy/unpack.py galaxy/mirror/build.py galaxy/mirror/content_source.py galaxy/mirror/network.py "
           "galaxy/mirror/registry.py galaxy/mirror/signing.py galaxy/mirror/zips.py"),
+    Place("the private directory of an ansible-core, and the files for its task", SCRATCH,
+          "tasks/ansible_core/process.py tasks/ansible_core/action.py tasks/ansible_core/playbook/strategy_plugins/pyplay_requests.py"),
     Place("the copies of files that a cluster's worker keeps", SCRATCH,
           "executor/cluster/store.py"),
     Place("the working files of ssh, workers and playsets, and cached bytecode", SCRATCH,

@@ -38,9 +38,8 @@ from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter
 from pyplay.report.output import Output
 from pyplay.transport.connection.containers.registry import ENGINES
-from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS
+from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, WINDOWS_COLLECTIONS
 from pyplay.transport.connection.kinds import KINDS as CONNECTIONS
-from pyplay.transport.shipping.search import WINDOWS_COLLECTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -145,6 +145,6 @@ def test_doc_and_config_know_installed_plugins(pyplay) -> None:
         "collections/ansible_collections/ansible/windows/plugins/action/win_copy.py": "",
     })  # fmt: skip
     actions = json.loads(pyplay("doc", "-t", "action", "-l", "-j").out)
-    assert (actions["motd"], "copy" in actions, "ansible.windows.win_copy" in actions) == ("Greets", True, False)
+    assert (actions["motd"], "copy" in actions, "ansible.windows.win_copy" in actions) == ("Greets", True, True)
     dump = pyplay("config", "dump", "-t", "callback", "--only-changed", ANSIBLE_DISPLAY_OK_HOSTS="no").out
     assert "display_ok_hosts" in dump.partition("mine")[2]

@@ -48,4 +48,4 @@ def test_a_strategy_plugin_is_replaced_by_the_one_it_imports(pyplay: CommandLine
 
 
 def test_doc_says_why_a_plugin_is_missing(pyplay: CommandLine) -> None:
-    assert "it is for Windows hosts" in pyplay("doc", "-t", "become", "runas").err
+    assert "ansible-core executes the tasks that need it" in pyplay("doc", "-t", "become", "runas").err

@@ -50,13 +50,13 @@ def test_runs_that_do_not_need_them_continue(pyplay: CommandLine) -> None:
         """,
     })  # fmt: skip
     done = pyplay("p.yml", "-i", "hosts", "--limit", "!left_out", ANSIBLE_GATHERING="explicit")
-    assert (done.code, "not supported" in done.err) == (0, False), done.out + done.err
+    assert (done.code, "no-ansible-core" in done.err) == (0, False), done.out + done.err
 
 
 @pytest.mark.parametrize(("files", "task", "message"), [
-    ({}, "{ping: , become: true, become_method: runas}", "'runas' is not supported: it is for Windows"),
+    ({}, "{ping: , become: true, become_method: runas}", "for the become method runas"),
     ({"host_vars/a.json": '{"ansible_become_method": "ansible.builtin.runas"}'}, "{ping: , become: true}", "a.json"),
-    ({}, "{block: [ping: ], vars: {ansible_connection: winrm}}", "a: connection 'winrm' is not supported"),
+    ({}, "{block: [ping: ], vars: {ansible_connection: winrm}}", "a needs ansible-core 2.16 or newer for the connection winrm"),
 ])  # fmt: skip
 def test_runs_that_need_them_stop_before_any_task(
     pyplay: CommandLine, files: dict[str, str], task: str, message: str

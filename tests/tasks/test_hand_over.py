@@ -92,3 +92,17 @@ def test_no_host_chooses_the_program(pyplay, tasks) -> None:
 def test_a_wrong_program_is_named(pyplay, name, problem) -> None:
     pyplay("links", "links")
     assert f"pyplay_ansible {problem}: {name}" in pyplay.play("- ping:", "-e", f"pyplay_ansible={name}").out
+
+
+@pytest.mark.long
+def test_a_named_core_that_is_too_new_for_python_2_is_refused(pyplay, cores) -> None:
+    variables = f"ansible_python_interpreter: python2, pyplay_ansible: {pyplay.root}/2.22.0/ansible-playbook"
+    assert "is newer than 2.16" in pyplay.play(f"- {{ping: , vars: {{{variables}}}}}", PATH=cores).out
+
+
+@pytest.mark.long
+def test_winrm_prefers_a_core_whose_python_has_its_library(pyplay, cores) -> None:
+    shown = f"2.22.9]\n  python version = 3 (main) [GCC] ({pyplay.root}/python)\n["
+    pyplay.write({"python": "#!/bin/sh\necho found", "last/ansible-playbook": CORE.format(shown)})
+    done = pyplay.play("- {ping: , vars: {ansible_connection: winrm}}", PATH=f"{cores}:{pyplay.root}/last")
+    assert "I am 2.22.9" in done.out

@@ -131,7 +131,7 @@ def test_what_is_registered(bench: Bench, text: str, expected: dict[str, Any]) -
         ),
         pytest.param("debug: {msg: hi}\nloop: text", "(site.yml:2:7); write a list", id="loop over a text"),
         pytest.param("debug: {msg: hi}\ndelegate_to: '{{ nowhere }}'", "'nowhere' is undefined", id="delegate_to"),
-        pytest.param("ping:\nconnection: winrm", "connection 'winrm' is not supported", id="connection"),
+        pytest.param("ping:\nconnection: pigeon", "connection 'pigeon' is not supported", id="connection"),
         pytest.param("nosuchmodule:", "module `nosuchmodule` not found", id="module"),
         pytest.param(
             "debug: {msg: hi}\nwhen: '\"text\"'", "must have a boolean result", id="condition that is no boolean"
@@ -178,7 +178,7 @@ def test_what_is_registered(bench: Bench, text: str, expected: dict[str, Any]) -
     ],
 )
 def test_errors_fail_the_task_and_name_their_place(bench: Bench, text: str, said: str) -> None:
-    bench.base["ansible_connection"] = "local" if "winrm" not in text else None
+    bench.base["ansible_connection"] = "local" if "pigeon" not in text else None
     result = bench.run(text)
     assert result.failed
     assert not result.ignored

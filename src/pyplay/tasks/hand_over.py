@@ -11,29 +11,31 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, HANDED_OVER_PREFIX, short_name
+from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.tasks.hosts.option_sources import first
+from pyplay.tasks.hosts.option_sources import PROGRAM, first
 from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, CORE_SHELLS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from pyplay.base.diagnostics.model import Origin
     from pyplay.language.playbook.model import Task
     from pyplay.tasks.actions.tables import OptionTables
     from pyplay.tasks.hosts.option_sources import OptionSources
     from pyplay.transport.shipping.search import ModuleSearch
 
-PROGRAM = "pyplay_ansible"
 LINUX = "Linux"
 OLD_PYTHON = "Python 2"
 """What a host's login says in place of its system, if it has only a Python older than 3.6."""
 
 _INTERPRETER = "ansible_python_interpreter"
 _PYTHON_2 = re.compile(r"\bpython(2[.\d]*|3\.[0-5])(\s|$)")
+_LIBRARIES = {"winrm": "winrm", "psrp": "pypsrp"}
 _WITHOUT_PYTHON = ("raw", "script")
 _PORTABLE = frozenset((
     *("assemble", "async_status", "blockinfile", "command", "copy", "expect", "fetch", "file", "find", "get_url"),
@@ -59,6 +61,8 @@ class Need(NamedTuple):
     reason: str
     is_python_2: bool = False
     is_optional: bool = False
+    library: str = ""  # that ansible-core needs for it
+    origin: Origin | None = None
 
 
 class Choice(NamedTuple):
@@ -91,9 +95,25 @@ class HandOver:
         need = self.need(sources)
         if need is None and PROGRAM not in sources.defined:
             return None
-        from pyplay.tasks.ansible_core.programs import choose_program  # noqa: PLC0415  # few runs need it
+        from pyplay.tasks.ansible_core import programs  # noqa: PLC0415  # few runs need it
 
-        return choose_program(sources, need)
+        named, is_on_cluster = programs.setting_of(sources), sources.settings.executor != "local"
+        is_off = named is not None and (not named or read_boolean(named) is False)
+        if (named is None or is_off) and (need is None or (need.is_optional and (is_off or is_on_cluster))):
+            return None
+        if is_on_cluster:
+            what = f"ansible-core, which would execute the tasks of {sources.host},"
+            raise OptionsError([not_on_cluster(what, origin_of(sources.templar.scope.get(PROGRAM)))])
+        is_old = need is not None and need.is_python_2
+        if need is None or not (named is None or is_off):
+            return Choice(programs.named_program(str(named), sources, for_python_2=is_old))
+        if program := programs.program_on_path(for_python_2=is_old, library=need.library):
+            return Choice(program, need.reason)
+        if need.is_optional:
+            return None
+        wanted, advice = programs.release_for(python_2=is_old), programs.install_advice(for_python_2=is_old)
+        message = f"{sources.host} needs {wanted} for {need.reason}, and there is none on PATH"
+        raise OptionsError.of("no-ansible-core", message, need.origin, help=advice)
 
     def note_login(self, sources: OptionSources, answer: str) -> Choice | None:
         """Remember the `answer` of the host's login, and return what `choose` then does."""
@@ -117,7 +137,9 @@ class HandOver:
             read("ansible_connection"), sources.keyword(task.connection), options.connection, settings.transport
         )
         if _bare(kind) in CORE_KINDS and not self._is_users("connection", kind, task):
-            return Need(f"the connection {_bare(kind)}")
+            return Need(
+                f"the connection {_bare(kind)}", library=_LIBRARIES.get(_bare(kind), ""), origin=origin_of(kind)
+            )
         if (shell := _bare(read("ansible_shell_type"))) in CORE_SHELLS:
             return Need(f"the shell {shell}")
         method = first(
@@ -126,7 +148,9 @@ class HandOver:
         )  # fmt: skip
         if _bare(method) in CORE_METHODS and not self._is_users("become", method, task):
             become = first(read("ansible_become"), sources.keyword(task.become), options.become or settings.become)
-            return Need(f"the become method {_bare(method)}") if read_boolean(become) else None
+            return (
+                Need(f"the become method {_bare(method)}", origin=origin_of(method)) if read_boolean(become) else None
+            )
         return None
 
     def _need_of_module(self, sources: OptionSources) -> Need | None:

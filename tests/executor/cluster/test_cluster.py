@@ -52,6 +52,11 @@ EAST, WEST = "pyplay_zone: east\n", "pyplay_zone: west\n"
 REFUSALS = {
     "no worker serves the zone 'north' of demo2": ({"host_vars/demo2.yml": "pyplay_zone: north"}, [], {}),
     "pyplay_zone belongs to a host": ({}, [], {"vars": {"pyplay_zone": "east"}}),
+    "ansible-core, which would execute the tasks of demo2,": (
+        {"host_vars/demo2.yml": EAST + "pyplay_ansible: /bin/true"},
+        [],
+        {},
+    ),
     "synchronize cannot be used on a cluster": (
         {"host_vars/demo2.yml": EAST},
         [{"synchronize": {"src": ".", "dest": "x"}}],

@@ -138,10 +138,10 @@ def test_modules_of_a_network_platform_share_its_action_plugin(project: CommandL
     assert "shared by my.net.ios_config" in project.play("- my.net.ios_config:").out
 
 
-def test_windows_plugins_are_refused_before_any_task(project: CommandLine) -> None:
+def test_windows_plugins_without_ansible_core_stop_the_run_before_any_task(project: CommandLine) -> None:
     project.write({"collections/ansible_collections/ansible/windows/plugins/action/win_copy.py": ""})
     done = project.play("- ping:\n- ansible.windows.win_copy:")
-    assert "error[unsupported-plugin]: the action plugin 'ansible.windows.win_copy' is not supported" in done.err
+    assert "error[no-ansible-core]: localhost needs ansible-core 2.16 or newer for modules for Windows" in done.err
     assert "TASK" not in done.out
 
 
@@ -193,7 +193,7 @@ def test_a_refused_connection_stops_the_run_before_any_task(project: CommandLine
         """,
     })  # fmt: skip
     done = project("p.yml", "-i", "hosts")
-    assert "w: connection 'winrm' is not supported" in done.err
+    assert "w needs ansible-core 2.16 or newer for the connection winrm" in done.err
     assert "windows/main.yml:1" in done.err
     assert "TASK" not in done.out
     passes(project, "p.yml", "-i", "hosts", "--skip-tags", "talks")

@@ -36,6 +36,9 @@ class Elsewhere:
     def runs_here(self, play: Play) -> bool:
         return self._here
 
+    def is_handed_over(self, play: Play, task: Task) -> bool:
+        return False
+
 
 def told(root: Path, playbook: str, around: Elsewhere | None = None, **options: Any) -> list[str]:
     """Return the rendered diagnostics of a playbook, with `root` as `@`."""

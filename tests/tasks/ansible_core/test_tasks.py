@@ -121,12 +121,13 @@ def test_a_login_that_finds_python_2_hands_over_to_the_core_that_fits(pyplay) ->
 
 
 @needs_new
-@pytest.mark.sample(3)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("deed", "reason"),
     [
         ("os.kill(os.getpid(), 9)", "dead state"),
         ("os.kill(os.getppid(), 19)", "has not answered for 20 s"),
+        ("os.kill(os.getppid(), 9); time.sleep(999)", "has ended with status -9"),
         ("time.sleep(999)", "Timed out after 40 second"),
     ],
 )
@@ -191,3 +192,14 @@ def test_a_prune_keeps_what_a_task_made_before_it_was_handed_over(pyplay) -> Non
     passes(pyplay("apply", *project(pyplay, tasks, core=""), "--auto-approve"))
     passes(pyplay("apply", *project(pyplay, tasks), "--auto-approve", "--prune"))
     assert (pyplay.root / "made").read_text() == "text"
+
+
+@needs_new
+@pytest.mark.sample
+def test_the_text_of_a_vault_file_is_masked_in_a_diff(pyplay) -> None:
+    pyplay.write({"password": "sesame", "files/keys/key": "canary-of-the-vault\n"})
+    passes(pyplay("vault", "encrypt", "--vault-password-file", "password", "files/keys/key"))
+    words = project(pyplay, [{"copy": {"src": "keys/key", "dest": "key"}}])
+    shown = passes(pyplay(*words, "--diff", "--vault-password-file", "password"))
+    assert ("+********" in shown, "canary-of" in shown) == (True, False)
+    assert (pyplay.root / "key").read_text() == "canary-of-the-vault\n"

@@ -353,10 +353,6 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
 @pytest.mark.parametrize(
     ("kind", "hint"),
     [
-        ("winrm", "Windows hosts are not supported"),
-        ("ansible.builtin.psrp", "Windows hosts are not supported"),
-        ("ansible.netcommon.grpc", "reached through network_cli, netconf or httpapi"),
-        ("persistent", "reached through network_cli, netconf or httpapi"),
         ("amazon.aws.aws_ssm", "pyplay install amazon.aws"),
         ("community.general.qubes", "pyplay install community.general"),
         ("dokcer", "did you mean 'docker'?"),

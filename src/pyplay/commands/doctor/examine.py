@@ -53,7 +53,8 @@ from pyplay.scheduler.render import comma_joined, flattened
 from pyplay.scheduler.strategy.registry import find_strategy
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.ansible_core.programs import install_advice
-from pyplay.tasks.hand_over import PROGRAM, HandOver
+from pyplay.tasks.hand_over import HandOver
+from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.tasks.projections import projections
 from pyplay.transport.connection.kinds import DEVICE_KINDS
 
@@ -165,6 +166,8 @@ class _Examination(Reachable):
         else:
             self._findings.add("not_checked", "tasks and roles, since no playbook was named")
         add_installs(project, self._findings)
+        if not project.settings.compat:
+            self._findings.add("not_checked", differences.OLD_VALUES)
         self._findings.add("not_checked", differences.UNSEEN)
         if portable:
             PortableCheck(project, self._findings).run(self._connections)
@@ -285,7 +288,9 @@ class _Examination(Reachable):
             if need is None or PROGRAM in sources.defined:
                 self._findings.add("blocker", diagnostic.message.removeprefix(f"{host}: "), place, diagnostic.help)
             else:
-                self._findings.add_step(Finding(install_advice(need), f"for {need.reason}"), place, certain=True)
+                self._findings.add_step(
+                    Finding(install_advice(for_python_2=need.is_python_2), f"for {need.reason}"), place, certain=True
+                )
             return True
         if choice is not None:
             self._findings.add("handed_over", choice.program + (choice.reason and f", for {choice.reason}"), place)

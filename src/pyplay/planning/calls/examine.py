@@ -39,6 +39,7 @@ from pyplay.planning.calls.protocol import (
 from pyplay.planning.calls.routes import machine_identity_of
 from pyplay.planning.model.values import to_stored
 from pyplay.tasks.parts import PREFETCHED
+from pyplay.tasks.remote import TaskRemote
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Iterable, Mapping, Sequence
@@ -48,7 +49,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.steps import Call
     from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.remote import TaskRemote
     from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
 
 JOB_STATUS = "async_status"
@@ -192,8 +192,8 @@ async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None
 
 
 async def _examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
-    if cast("TaskRemote", remote).request.core:
-        return await _examine_handed_over(cast("TaskRemote", remote), name, args, terms, **call_options)
+    if isinstance(remote, TaskRemote) and remote.request.core:
+        return await _examine_handed_over(remote, name, args, terms, **call_options)
     examiner = call_options["examiner"] = _Examiner(args, terms)
     result = await remote.module(name, args, **call_options)
     return examiner.finding(result, remote)

@@ -13,8 +13,8 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template, is_template
 from pyplay.tasks.ansible_core.programs import programs_on_path
-from pyplay.tasks.hand_over import PROGRAM, HandOver
-from pyplay.tasks.hosts.option_sources import OptionSources, defined_names
+from pyplay.tasks.hand_over import HandOver
+from pyplay.tasks.hosts.option_sources import PROGRAM, OptionSources, defined_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -35,15 +35,17 @@ class RouteCheck:
 
     def __init__(self, project: Project, variables: TemplarSource, hosts_of: Callable[[Play], Iterable[str]]) -> None:
         self._project, self._variables, self._hosts_of = project, variables, hosts_of
-        self._checked: set[str] = set()
+        self._checked: set[tuple[str, bool]] = set()
         self._hand_over = HandOver(project.search, project.plugins.classes.find)
 
     def check(self, play: Play, task: Task) -> Diagnostic | None:
         """Return an error if `task` is certain to need a missing ansible-core on some host. Otherwise return None."""
-        traits, route = traits_of(task.resolved_action), route_key(play, task)
+        traits, search = traits_of(task.resolved_action), self._project.search
+        is_for_windows = traits.is_third_party and search.is_for_windows(task)
+        route = route_key(play, task), is_for_windows
         if route in self._checked or not traits.contacts_host or traits.statement or task.delegate_to or task.run_once:
             return None
-        if self._project.search.action_plugin(task) or _is_decided_later(play):
+        if (search.action_plugin(task) and not is_for_windows) or _is_decided_later(play):
             return None
         self._checked.add(route)
         return next(filter(None, (self._check_host(host, play, task) for host in self._hosts_of(play))), None)

@@ -21,7 +21,7 @@ from pyplay.language.inventory.members import Host
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.templating.syntax import has_template
 from pyplay.scheduler.render import comma_joined
-from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS
+from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, WINDOWS_COLLECTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -65,6 +65,8 @@ def _is_mentioned_globally(project: Project, plays: Sequence[Play]) -> bool:
     names: list[Any] = [options.connection, options.become_method, settings.transport, settings.become_method]
     variables: list[Mapping[str, Any]] = [project.extra_vars, *(play.vars for play in plays)]
     for task in loader.tasks.values():
+        if task.resolved_action.startswith(WINDOWS_COLLECTIONS):
+            return True
         names += task.connection, task.become_method
         variables += task.vars, *task.block_vars
     for role in loader.roles.values():

@@ -16,7 +16,7 @@ from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.render import Renderer
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.contract.values import variable
-from pyplay.tasks.hand_over import PROGRAM
+from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:

@@ -10,20 +10,23 @@ import os
 import shlex
 import shutil
 import tempfile
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.blocking import refuse_ahead, require_thread
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.vault import HEAD_SIZE, is_vault_text
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.lookups.search import find_file
 from pyplay.tasks.actions import gather_facts, package, template
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
-from pyplay.tasks.actions.files import search, with_mode
+from pyplay.tasks.actions.files import read_bytes, search, with_mode
 from pyplay.tasks.ansible_core.remote import CONTENT, DEFAULTS
 from pyplay.tasks.hand_over import own_action
 
@@ -74,6 +77,9 @@ def _prepared(call: ActionCall, scratch: Path) -> tuple[str, dict[str, Any], str
         path = None if args.get("mode") == "pull" else _local(call, text)
         return name, args | {"src": path + "/" * text.endswith("/")} if path else args, ""
     is_on_host = read_boolean(args.get("remote_src")) or read_boolean(args.get("copy")) is False
+    if not is_on_host and (action in _SENDS_SRC or short == "assemble") and (path := _local(call, text)):
+        require_thread()
+        _learn_secrets(call, path, set())
     if inputs.view().is_live or is_on_host or not (action in _SENDS_SRC or short == "script"):
         return name, args, ""
     # An apply sends the files as its plan has read them.
@@ -88,6 +94,19 @@ def _prepared(call: ActionCall, scratch: Path) -> tuple[str, dict[str, Any], str
 def _local(call: ActionCall, name: str) -> str | None:
     path = find_file(call.search_path, call.templar.basedir, "files", name)
     return path and path.rstrip("/")
+
+
+def _learn_secrets(call: ActionCall, path: str, seen: set[str]) -> None:
+    """Decrypt the vault files at or below `path`, so that their text is masked in ansible-core's diff."""
+    with suppress(OSError, AuthorError, ActionFailed):  # ansible-core fails on it, if it needs the file
+        if inputs.is_file(path):
+            with inputs.open_bytes(path) as stream:
+                if is_vault_text(stream.read(HEAD_SIZE)):
+                    read_bytes(call, path)
+        elif (real := inputs.realpath(path)) not in seen:
+            seen.add(real)
+            for name in inputs.listdir(path):
+                _learn_secrets(call, f"{path}/{name}", seen)
 
 
 def _copy(source: str, target: Path, *, follows: bool) -> None:

@@ -174,7 +174,7 @@ class CoreProcess:
         try:
             async with asyncio.timeout(seconds or None):
                 with suppress(ConnectionError):
-                    line = await self._reader.readline()
+                    line = await self._read_line()
         except TimeoutError:
             await self._stop(at_once=True)
             message = f"{self.program} has not answered for {seconds:g} s (plugin_timeout), and was stopped"
@@ -184,6 +184,15 @@ class CoreProcess:
         await self._stop(at_once=False)
         reason = self._errors.decode("utf-8", "replace").strip() or "it gave no reason"
         raise RunnerError(f"{self.program} has ended with status {process and process.returncode}: {reason}")
+
+    async def _read_line(self) -> bytes:
+        """Return the next line, or b"" once the process has ended. Its task's process may keep the socket open."""
+        while True:
+            with suppress(TimeoutError):
+                async with asyncio.timeout(_EXIT_SECONDS):
+                    return await self._reader.readline()
+            if not self.alive:
+                return b""
 
     async def _stop(self, *, at_once: bool) -> None:
         """End the process with all that it has started. Unless that is `at_once`, it gets the time to clean up."""

@@ -80,7 +80,8 @@ class CoreRemote:
             said = f"{choice.program} executes the tasks that need {choice.reason}"
             hint = "to choose another ansible-core, or to silence this, set pyplay_ansible for those hosts"
             access.warn(Diagnostic("handed-over", said, help=hint, severity=Severity.WARNING))
-        access.cores = access.cores or CoreProcesses(self._context.settings)
+        if not isinstance(access.cores, CoreProcesses):
+            access.cores = CoreProcesses(self._context.settings)
         process, status = access.cores.of(request.owner, choice.program), CallStatus()
         access.before_call()
         request.sent.append(status)

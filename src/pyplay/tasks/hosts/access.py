@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.tasks.actions.base import Prompter
-    from pyplay.tasks.ansible_core.process import CoreProcesses
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.hosts.connections import Connections, Transport
     from pyplay.tasks.hosts.fresh_logins import FreshLogins
@@ -70,7 +69,7 @@ class HostAccess:
         self.calls = OpenCalls(self._watch)
         self.before_call: Callable[[], None] = lambda: None
         self.sessions: Sessions | None = None
-        self.cores: CoreProcesses | None = None
+        self.cores: Sessions | None = None
         self._connections: Connections | None = None
 
     @cached_property

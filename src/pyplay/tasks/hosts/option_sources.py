@@ -32,6 +32,8 @@ if TYPE_CHECKING:
 
 _BECOME_OPTIONS = ("exe", "flags", "pass", "password", "user")
 
+PROGRAM = "pyplay_ansible"
+"""The variable that hands tasks over to ansible-core."""
 CONNECTION_VARIABLES = frozenset({
     "ansible_become", "ansible_become_exe", "ansible_become_flags", "ansible_become_method", "ansible_become_pass",
     "ansible_become_password", "ansible_become_user", "ansible_connection", "ansible_connection_timeout",
@@ -48,7 +50,7 @@ CONNECTION_VARIABLES = frozenset({
     "ansible_shell_type", "ansible_sudo_chdir",
     "ansible_no_target_syslog", "ansible_pipelining", "ansible_remote_tmp", "ansible_ssh_pipelining",
     "ansible_ssh_use_tty", "ansible_syslog_facility", "ansible_system_tmpdirs", "ansible_target_log_info",
-    "pyplay_ansible",
+    PROGRAM,
 })  # fmt: skip
 """The variables that configure built-in connections and become methods. A host usually sets only a few."""
 

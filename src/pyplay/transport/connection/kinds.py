@@ -43,3 +43,4 @@ CORE_KINDS = ("winrm", "psrp", "grpc", "persistent")
 CORE_METHODS = ("runas",)
 CORE_SHELLS = ("powershell", "cmd")
 """The connections, become methods and shells with which only ansible-core can run a task."""
+WINDOWS_COLLECTIONS = ("ansible.windows.", "community.windows.", "microsoft.ad.")

@@ -31,6 +31,7 @@ from pyplay.language.collections.finder import Collections, ResolvedPlugin, spli
 from pyplay.language.collections.homes import ACTION_GROUPS, full_name, install_hint
 from pyplay.language.playbook.action_table import DATA, MODULES_DIRECTORY, traits_of
 from pyplay.language.playbook.builtin import is_builtin, resolve_action
+from pyplay.transport.connection.kinds import WINDOWS_COLLECTIONS
 from pyplay.transport.shipping.reject_list import RejectList, read_reject_list
 
 if TYPE_CHECKING:
@@ -44,7 +45,6 @@ if TYPE_CHECKING:
 
 USERS_MODULES = "~/.ansible/plugins/modules"
 """The default directory for a user's modules."""
-WINDOWS_COLLECTIONS = ("ansible.windows.", "community.windows.", "microsoft.ad.")
 _ON_THE_CONTROLLER = ("microsoft.ad.debug_ldap_client",)
 IGNORED_SUFFIXES = frozenset(
     {

@@ -18,5 +18,5 @@
     - {raw: "true", connection: instance, ignore_errors: true, register: stored}
     - assert:
         that:
-          - "'status 5' in at_import.msg and 'status 6' in at_prompt.msg and 'for Windows' in refused.msg"
+          - "'status 5' in at_import.msg and 'status 6' in at_prompt.msg and 'become method runas' in refused.msg"
           - "'not a plain name' in stored.msg and 'not a plain name' in rendered.msg and 'injected' is not exists"

@@ -15,6 +15,7 @@ from pyplay.plugins.api.ansible.errors import AnsibleError as AnsibleError
 from pyplay.plugins.api.ansible.errors import AnsiblePluginRemovedError
 from pyplay.plugins.api.ansible.plugins.action import MODULE_ACTIONS, builtin_action
 from pyplay.plugins.api.ansible.plugins.lookup import LookupObject
+from pyplay.transport.connection.kinds import WINDOWS_COLLECTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -25,6 +26,12 @@ if TYPE_CHECKING:
 
 
 FUNCTIONS = ("filter", "test")
+
+
+def unsupported_reason(kind: str, name: str) -> str:
+    """Return why another plugin cannot load the plugin `name` of `kind`, or "" if it can."""
+    is_for_windows = kind in ("action", "become", "connection") and name.startswith(WINDOWS_COLLECTIONS)
+    return "it is for Windows hosts" if is_for_windows else ""
 
 
 class PluginContext(SimpleNamespace):
@@ -123,7 +130,7 @@ class PluginLoader:
         classes, collections = getattr(self._finder, "classes", None), kwargs.pop("collection_list", None) or ()
         row = traits_of(name)
         file = classes.find("action", name, collections) if classes and name != row.full_name else None
-        if classes and file:
+        if classes and file and not unsupported_reason("action", file.name):
             loaded = classes.load(file)
             return loaded.cls if class_only else loaded.create(*args, **kwargs)
         if not row.file and short_name(name) not in MODULE_ACTIONS:
