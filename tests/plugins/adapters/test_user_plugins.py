@@ -276,12 +276,12 @@ def test_the_first_directory_wins_and_settings_come_last(
 
 
 def test_a_setting_includes_two_levels_of_subdirectories(project: Path) -> None:
-    for folder, names in {"own": "a", "own/x": "ab", "own/x/y": "bc", "own/x/y/z": "d"}.items():
+    for folder, names in {"own": "a", "own/x": "ab", "own/x/y": "bc", "own/x/y/z": "z"}.items():
         (project / folder).mkdir()
         filters = f"dict.fromkeys({names!r}, lambda _: {folder!r})"
         (project / folder / f"{names}.py").write_text(f"class FilterModule:\n    def filters(self): return {filters}\n")
     world = World(project, SimpleNamespace(filter_plugins=(f"{project}/own",), test_plugins=(), lookup_plugins=()))
-    assert world("[1 | a, 1 | b, 1 | c, 'd' is filter]") == ["own/x", "own/x", "own/x/y", False]
+    assert world("[1 | a, 1 | b, 1 | c, 'z' is filter]") == ["own/x", "own/x", "own/x/y", False]
 
 
 def test_module_utils_and_collections_of_the_user(project: Path) -> None:
