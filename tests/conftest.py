@@ -62,10 +62,10 @@ def _sampling(item: pytest.Item, table: object) -> list[tuple[object, int]]:
     if sample := item.get_closest_marker("sample"):
         return [(table, sample.args[0])] if sample.args else []
     if item.get_closest_marker("parity"):
-        return [(item.path, 8)]
+        return [(item.path, 12)]
     if item.get_closest_marker("lab"):
-        return [(("lab", item.path), 4)]
-    return [(("long", table), 8), (("long", item.path), 4)] if item.get_closest_marker("long") else []
+        return [(("lab", item.path), 8)]
+    return [(("long", table), 8), (("long", item.path), 6)] if item.get_closest_marker("long") else []
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -275,6 +275,7 @@ def test_the_standard_decorator_is_used_on_request_and_on_an_untested_python(pyt
     assert uses_standard(python, plain_start) is standard
 
 
+@pytest.mark.long
 def test_a_playbook_runs_with_the_standard_decorator(tmp_path):
     (tmp_path / "site.yml").write_text("- hosts: all\n  tasks:\n    - {command: 'echo {{ item }}', loop: [a, b]}\n")
     script = "from pyplay.base.dataclass import dataclass as d; assert d.__module__ == 'dataclasses'\n"

@@ -42,6 +42,7 @@ def cached(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
+@pytest.mark.long
 def test_facts_of_the_previous_run_are_available_to_all_hosts(cached: CommandLine) -> None:
     done = cached("-i", "hosts", "-c", "local", "look.yml")
     assert '"a/gone/b/a"' in done.out, done.out + done.err

@@ -23,6 +23,7 @@ RESCUED = """
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("play", "other", "code", "said"),
     [

@@ -234,6 +234,7 @@ def test_ansible_doc_describes_roles_by_their_entry_points(pyplay) -> None:
     }
 
 
+@pytest.mark.long
 def test_ansible_doc_returns_documentation_as_it_is_written(pyplay) -> None:
     home = "collections/ansible_collections/acme/c/plugins"
     pyplay.write({

@@ -341,7 +341,7 @@ def status_of(path: Path) -> tuple[int, int, int]:
     return stat.S_IMODE(status.st_mode), status.st_uid, status.st_mtime_ns
 
 
-@pytest.mark.sweep(16)
+@pytest.mark.long
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root, whom an attacker wants to lead astray")
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.module} {row.label}".strip())
 def test_root_is_not_redirected(module: RunModule, place: Path, row: Row, port: str) -> None:

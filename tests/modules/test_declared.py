@@ -73,6 +73,7 @@ def test_the_module_has_its_parts(path: Path) -> None:
     assert [node for node in tree.body if isinstance(node, ast.FunctionDef) and node.name == "run"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 def test_host_code_compiles_everywhere(python: Path) -> None:
     program = "import sys\nfor path in sys.argv[1:]:\n    compile(open(path, encoding='utf-8').read(), path, 'exec')"
@@ -91,7 +92,7 @@ def call(python: Path, name: str, args: dict[str, Any]) -> dict[str, Any]:
     return result
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sweep(16)
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 @pytest.mark.parametrize(
     ("name", "args", "expected"),
@@ -139,6 +140,7 @@ def test_modules_run_as_programs(
     assert set(args) <= set(result["invocation"]["module_args"])
 
 
+@pytest.mark.long
 def test_importing_host_code_has_no_effect() -> None:
     """The Runner imports these before it forks: no output, no file, no change of the process."""
     program = """

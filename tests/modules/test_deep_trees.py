@@ -61,6 +61,7 @@ def test_find_reports_where_paths_become_too_long(module: RunModule, tmp_path: P
     assert list(result["skipped_paths"].values()) == ["cannot be searched: File name too long"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", ["copy", "unarchive"])
 def test_modules_that_recurse_say_that_a_tree_is_too_deep(module: RunModule, tmp_path: Path, name: str) -> None:
     os.close(nest(tmp_path / "deep", 150))

@@ -165,6 +165,7 @@ def test_a_backup_that_cannot_be_made_is_reported(tmp_path: Path) -> None:
     assert leftovers(tmp_path) == []
 
 
+@pytest.mark.long
 def test_a_large_content_is_not_held_in_memory(tmp_path: Path) -> None:
     source = tmp_path / "big"
     with source.open("wb") as stream:

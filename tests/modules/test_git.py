@@ -43,7 +43,7 @@ def site(tmp_path, module, monkeypatch):
     return made
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("version", "options", "content"),
     [
@@ -69,6 +69,7 @@ def test_any_revision_is_checked_out_once(site, version, options, content):
     }
 
 
+@pytest.mark.long
 def test_an_abbreviated_commit_is_cloned_and_fetched(site):
     assert site.git(site.sh("git -C r rev-parse --short v1~"))["changed"]
     assert site.content() == "zero"
@@ -80,6 +81,7 @@ def test_an_abbreviated_commit_is_cloned_and_fetched(site):
     assert "has no such version" in site.git("abcdef0123")["msg"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("version", "options", "move"),
     [
@@ -95,6 +97,7 @@ def test_a_name_follows_the_remote(site, version, options, move):
     assert (site.content(), site.sh("git -C c status --porcelain")) == ("four", "")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("options", [{"depth": 1}, {"single_branch": True}])
 def test_a_partial_clone_changes_its_branch_or_tag(site, options):
     for version, content in ("v2", "two"), ("dev", "dev"), ("v1", "one"), ("HEAD", "three"):
@@ -139,6 +142,7 @@ def test_commits_on_another_branch_are_no_obstacle(site):
     assert site.content() == "mine"
 
 
+@pytest.mark.long
 def test_a_bare_repository_changes_with_its_head(site):
     assert site.git("dev", bare=True)["changed"]
     assert not site.git("dev", bare=True)["changed"]
@@ -146,6 +150,7 @@ def test_a_bare_repository_changes_with_its_head(site):
     assert site.git("dev", bare=True, check=True)["after"] == site.git("dev", bare=True)["after"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("options", [{}, {"depth": 1}])
 def test_head_follows_the_branch_that_is_checked_out(site, options):
     site.git("dev", **options)
@@ -154,6 +159,7 @@ def test_head_follows_the_branch_that_is_checked_out(site, options):
     assert (site.content(), site.sh("git -C c symbolic-ref HEAD")) == ("four", "refs/heads/dev")
 
 
+@pytest.mark.long
 def test_head_stays_on_a_branch_that_the_remote_lacks(site):
     site.git("dev")
     site.sh("git -C r branch -qD dev")
@@ -176,6 +182,7 @@ def git(*arguments: object) -> str:
     return subprocess.run(command, check=True, capture_output=True, text=True).stdout.strip()
 
 
+@pytest.mark.long
 @pytest.mark.equipped
 def test_options_for_an_existing_clone(module, tmp_path: Path) -> None:
     origin, dest, apart = tmp_path / "origin", tmp_path / "t", tmp_path / "apart"

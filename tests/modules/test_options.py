@@ -218,6 +218,7 @@ def test_a_converter_gives_a_value_or_says_that_it_cannot(kind: str, value: obje
         CONVERTERS[kind](value)
 
 
+@pytest.mark.long
 @given(st.integers())
 def test_whole_numbers_survive_conversion_to_text(number: int) -> None:
     assert to_int(str(number)) == number

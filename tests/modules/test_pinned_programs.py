@@ -119,6 +119,7 @@ def test_ordinary_work_in_a_users_directory_is_done(
     assert (site.lair / dest / "link/file").read_text() == "2\n"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("site", ["git"], indirect=True)
 def test_a_separate_repository_is_made_in_a_users_directory(module: RunModule, site: Site) -> None:
     for version in (1, 2):
@@ -182,7 +183,7 @@ def test_the_destination_is_swapped_before_it_is_filled(module: RunModule, site:
     assert content(site.hall) == {}
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.long
 @pytest.mark.parametrize("swapped", ["above", "above/app", "above/app/sub"])
 def test_a_directory_is_swapped_before_an_update(module: RunModule, site: Site, swapped: str) -> None:
     """The link leads to another checkout of root's."""

@@ -107,6 +107,7 @@ def repository(tmp_path: Path) -> str:
     return f"file://{tmp_path}/r"
 
 
+@pytest.mark.long
 def test_a_working_copy_follows_the_repository(module: RunModule, tmp_path: Path, repository: str) -> None:
     dest = tmp_path / "c"
     given = {"repo": repository, "dest": dest}
@@ -129,6 +130,7 @@ def test_a_working_copy_follows_the_repository(module: RunModule, tmp_path: Path
     assert (dest / "f").read_text() == "2\n"
 
 
+@pytest.mark.long
 def test_exports_and_directories_in_the_way(module: RunModule, tmp_path: Path, repository: str) -> None:
     dest = tmp_path / "e"
     given = {"repo": repository, "dest": dest}

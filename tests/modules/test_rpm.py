@@ -139,6 +139,7 @@ def test_dnf_names_a_missing_package(run_dnf: RunDnf) -> None:
     assert run_dnf() == {"changed": False, "msg": "Nothing to do", "rc": 0, "results": []}
 
 
+@pytest.mark.long
 @REAL
 def test_unsigned_packages_are_refused(run_dnf: RunDnf) -> None:
     result = run_dnf(name="foo", disable_gpg_check=False)

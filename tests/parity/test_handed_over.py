@@ -16,7 +16,7 @@ from random_projects.generate import project
 from random_projects.runs import Pair
 from seeds import seeds
 from starts import PYPLAY
-from test_parity import EACH_CASE, command_lines, files, prepare
+from test_parity import CASES, command_lines, files, prepare
 from test_parity import run as run_case
 
 if TYPE_CHECKING:
@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.parity
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
+TOO_NEW = ("argument_specs",)  # 2.16 cannot parse these cases
+OLD_CASES = sorted(path for path in CASES.iterdir() if path.is_dir() and path.name not in TOO_NEW)
 
 
 def both_ways(core: str, made: dict, directory: Path):
@@ -33,8 +35,8 @@ def both_ways(core: str, made: dict, directory: Path):
 
 
 @needs_old
-@pytest.mark.sample(12)
-@EACH_CASE
+@pytest.mark.sample(24)
+@pytest.mark.parametrize("case", OLD_CASES, ids=lambda path: path.name)
 def test_the_parity_cases_end_as_under_the_old_release(case: Path, tmp_path: Path) -> None:
     """The results of pyplay's own actions have today's keys, so only the recap and the files are compared."""
     theirs, ours, program = tmp_path / "core", tmp_path / "pyplay", f"{OLD}/ansible-playbook"
@@ -47,7 +49,6 @@ def test_the_parity_cases_end_as_under_the_old_release(case: Path, tmp_path: Pat
 
 
 @both
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("batch", seeds(range(4), fresh=2))
 def test_random_projects(core: str, batch: int, tmp_path: Path) -> None:
     pair = Pair(tmp_path, core)

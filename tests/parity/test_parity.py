@@ -101,7 +101,7 @@ def test_pyplay_does_what_ansible_core_does(case: Path, tmp_path: Path) -> None:
     compare(case, tmp_path)
 
 
-@pytest.mark.sample(12)
+@pytest.mark.sample(24)
 @EACH_CASE
 def test_a_run_whose_tasks_are_all_handed_over_does_the_same(case: Path, tmp_path: Path) -> None:
     compare(case, tmp_path, "-e", f"pyplay_ansible={ORACLE}/ansible-playbook")

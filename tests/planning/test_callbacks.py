@@ -43,6 +43,7 @@ def test_plan_and_apply_see_the_variables_of_a_callback(pyplay, tmp_path):
     assert (applied.code, (tmp_path / "colour").read_text(), applied.out.count("painting")) == (0, "blue", 1)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "report",
     [

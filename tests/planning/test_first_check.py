@@ -171,6 +171,7 @@ def test_every_strategy_stops_the_host_first(pyplay: Any, strategy: str) -> None
     assert (stopped(done.out), [path.name for path in pyplay.root.glob("*.ran")]) == ({"a"}, ["b.ran"]), done.err
 
 
+@pytest.mark.long
 def test_no_other_host_takes_over_a_run_once_task_whose_resource_differs(pyplay: Any) -> None:
     once = {"copy": {"dest": "{{ playbook_dir }}/shared", "content": ""}, "run_once": True, "delegate_to": "localhost"}
     plan(pyplay, "a,b", COMMAND, once)

@@ -240,6 +240,7 @@ def test_what_is_missing_may_come_with_an_expected_package():
     assert forecast.expected.changes_named({"dpkg-query", "hello"}) == "Install"
 
 
+@pytest.mark.long
 def test_an_apply_uses_real_values_and_names_what_the_plan_did_not_show(pyplay):
     write_tasks(
         pyplay,

@@ -27,6 +27,7 @@ def test_times_are_shown_in_iso_form(other: dict[Any, Any]) -> None:
     assert shown["msg"] == ["2020-01-02T03:04:05+00:00", "2020-01-02", "03:04:05"]
 
 
+@pytest.mark.long
 @given(
     st.dictionaries(st.text(max_size=3), SCALARS | st.lists(SCALARS, max_size=2), max_size=4),
     st.sampled_from([None, 2, 4]),

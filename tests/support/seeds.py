@@ -18,8 +18,8 @@ def fresh_seeds(count):
 
 
 def seeds(sample, fresh):
-    """Return the parameters of a test: the seeds in `sample` for CI, and `fresh` more for `test-all`."""
+    """Return the parameters of a test: the seeds in `sample`, of which CI runs every fourth, and `fresh` more."""
     return [
-        *(pytest.param(seed, marks=[pytest.mark.long, pytest.mark.sample]) for seed in sample),
+        *(pytest.param(seed, marks=[pytest.mark.long, pytest.mark.sample(4)]) for seed in sample),
         *(pytest.param(seed, marks=pytest.mark.slow) for seed in fresh_seeds(fresh)),
     ]

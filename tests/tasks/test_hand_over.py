@@ -46,6 +46,7 @@ def test_what_pyplay_cannot_do_goes_to_the_first_core_that_fits(pyplay, cores, t
     assert not version or f"has ended with status 3: I am {version}" in done.out
 
 
+@pytest.mark.long
 def test_on_another_system_only_portable_modules_stay_ours(pyplay, cores) -> None:
     pyplay.write({"python": ON_AIX})
     on_aix = "-e", f"ansible_python_interpreter={pyplay.root}/python"

@@ -216,6 +216,7 @@ def test_settings_silence_deprecation_warnings(tmp_path: Path) -> None:
     assert "ansible_facts" not in decided
 
 
+@pytest.mark.long
 def test_a_deprecated_fact_warns_once_and_a_variable_of_the_same_name_never(tmp_path: Path) -> None:
     use = "    - debug: {{msg: '{{{{ ansible_system }}}} {{{{ {} }}}}'}}\n"
     site = "- hosts: localhost\n  gather_subset: [min]\n  tasks:\n" + use.format(1) + use.format("ansible_machine")

@@ -39,6 +39,7 @@ def test_distance_is_symmetric_and_zero_for_equals(left: str, right: str) -> Non
     assert (distance(left, right, 20) == 0) == (left == right)
 
 
+@pytest.mark.long
 @given(st.text(max_size=8), st.text(max_size=8), st.integers(0, 4))
 def test_a_limit_only_caps_the_distance(left: str, right: str, limit: int) -> None:
     assert distance(left, right, limit) == min(distance(left, right, 20), limit + 1)

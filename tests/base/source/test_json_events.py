@@ -20,6 +20,7 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.long
 @given(value=VALUES, indent=st.sampled_from([None, 1, "\t"]), escaped=st.booleans())
 def test_what_json_writes_is_read_back(value: object, indent: int | str | None, *, escaped: bool) -> None:
     text = json.dumps([value], indent=indent, ensure_ascii=escaped)

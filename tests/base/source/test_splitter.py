@@ -93,6 +93,7 @@ def test_an_unclosed_quote_or_brace_is_refused_at_its_location(text: str) -> Non
     assert caught.value.diagnostics[0].origin == Origin("f", 3, 4)
 
 
+@pytest.mark.long
 @given(
     st.lists(st.text(st.characters(exclude_characters="\\{%#}", exclude_categories=("Cs",)), min_size=1), max_size=5)
 )

@@ -178,6 +178,7 @@ def test_the_pure_parser_finds_a_line_too(text: str) -> None:
     assert caught.value.diagnostics[0].origin.line
 
 
+@pytest.mark.long
 @given(st.text(max_size=60))
 def test_any_text_is_read_or_refused(text: str) -> None:
     with suppress(PlaybookError):
@@ -192,6 +193,7 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.long
 @given(VALUES)
 def test_what_pyyaml_writes_is_read_back(value: Any) -> None:
     assert yaml.load_text(pyyaml.safe_dump(value), "f") == value

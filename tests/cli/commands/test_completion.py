@@ -76,6 +76,7 @@ COMP_WORDS=(pyplay -i hosts site.yml --limit we); COMP_CWORD=5; _pyplay; echo "$
 FISH = 'pyplay completion fish | source; complete -C "pyplay -i hosts site.yml --limit we" | string join " "'
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("shell", "script"), [("bash", BASH), ("fish", FISH)])
 def test_a_real_shell_completes(project: Path, shell: str, script: str) -> None:
     if shutil.which(shell) is None:
@@ -126,6 +127,7 @@ def test_help_knows_every_command_and_topic(pyplay: CommandLine) -> None:
     assert "did you mean 'vault'?" in pyplay("help", "vualt").err
 
 
+@pytest.mark.long
 def test_the_man_page_has_every_option(tmp_path: Path) -> None:
     page = man_page()
     assert all(rf"pyplay {name}" in page for name in COMMANDS if name != "playbook")

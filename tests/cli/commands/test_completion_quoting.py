@@ -56,6 +56,7 @@ def read_until(terminal: int, word: bytes) -> None:
         seen += chunk
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("shell", "rows"),
     [pytest.param(shell, ROWS[:1] + ROWS[5:6], id=shell) for shell in SHELLS]

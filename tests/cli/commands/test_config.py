@@ -32,6 +32,7 @@ def test_only_changed_settings_are_shown_with_their_source(pyplay: CommandLine) 
     assert lines[4:] == ["", "GALAXY_SERVERS:", ""]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("form", ["json", "yaml"])
 def test_machine_readable_formats(pyplay: CommandLine, form: str) -> None:
     done = pyplay("config", "dump", "--changed-only", "-f", form, PYPLAY_FORKS="9")

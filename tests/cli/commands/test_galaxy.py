@@ -106,7 +106,7 @@ def test_roles_are_installed_listed_and_removed(ours: Words) -> None:
     assert "is not installed, skipping" in ours("role", "remove", "acme.web")
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("words", "installed"),
     [
@@ -125,6 +125,7 @@ def test_installing_from_a_file_with_roles_and_collections(
     assert not (project.root / "pyplay.lock").exists()
 
 
+@pytest.mark.long
 def test_downloaded_collections_can_be_installed(project: Project, ours: Words) -> None:
     ours("collection", "download", "acme.app", "-p", "kept")
     project.galaxy.close()
@@ -139,7 +140,7 @@ def test_errors_are_ignored_on_request(project: Project, ours: Words) -> None:
     assert project.version("acme.base") == "1.2.0"
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.long
 @pytest.mark.parametrize("words", ["collection publish x.tar.gz", "role search x", "search x", "import a b", "setup"])
 def test_unsupported_commands_are_reported_in_one_line(ours: Words, words: str) -> None:
     said = ours(*words.split(), code=2)

@@ -92,6 +92,7 @@ def test_facts_of_a_module_are_visible_to_later_tasks(site: CommandLine) -> None
     assert (site.root / "w/f").read_text() == "early"
 
 
+@pytest.mark.long
 def test_a_contradiction_halts_the_host(site: CommandLine) -> None:
     site("plan", *SITE, "-o", "x.plan", "--target", "instance")
     site.write({"w/subnet": "by hand"})

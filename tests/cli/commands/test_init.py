@@ -58,6 +58,7 @@ def test_nothing_is_replaced_or_left_behind(tmp_path, prepare, message):
     assert os.listdir(tmp_path) == ["top"]  # noqa: PTH208
 
 
+@pytest.mark.long
 def test_the_example_passes_a_check_on_a_fresh_host(tmp_path):
     output = run(ROOT, tmp_path, "-i", "fresh,", "-c", "local", "--check", "--diff", "examples/site.yml")
     assert "+max_clients=" in output

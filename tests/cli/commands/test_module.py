@@ -112,6 +112,7 @@ def test_impossible_requests_are_reported(tree: CommandLine, words: list[str], t
     assert "Traceback" not in done.err
 
 
+@pytest.mark.long
 def test_a_packed_module_runs_by_itself(tree: CommandLine) -> None:
     packed = tree.root / "theirs.pyz"
     assert tree("module", "pack", "ns.coll.theirs").out == "theirs.pyz\n"

@@ -51,6 +51,7 @@ def test_a_recorded_become_user_is_not_a_template(pyplay: CommandLine) -> None:
     assert not (pyplay.root / "ran").exists()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
 def test_root_restores_nothing_that_another_user_reported(pyplay: CommandLine, command: str) -> None:
     forge(pyplay)
@@ -132,6 +133,7 @@ def test_a_file_that_root_and_its_owner_manage_is_restored(pyplay: CommandLine, 
     assert (path.read_text(), path.stat().st_mode & 0o7777) == ("old", 0o644)
 
 
+@pytest.mark.long
 def test_root_makes_no_setuid_program_of_what_its_owner_reported(pyplay: CommandLine) -> None:
     path = share(pyplay, 0o4755, "0644")
     assert "comes from another user's task" in pyplay("destroy", "site.yml", "--auto-approve").out

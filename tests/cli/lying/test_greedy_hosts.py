@@ -65,6 +65,7 @@ def test_results_that_no_variable_holds_do_not_count(pyplay: CommandLine, keywor
     assert done.code == 0, done
 
 
+@pytest.mark.long
 def test_an_endless_series_of_results_is_stopped(pyplay: CommandLine) -> None:
     tasks = [{"command": LINES, "register": "said"}] * 30
     assert "max_host_data allows 8 MiB in a whole run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")

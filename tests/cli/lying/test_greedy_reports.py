@@ -31,6 +31,7 @@ def test_resources_count_towards_the_limit_even_if_the_task_is_repeated(pyplay: 
     assert "max_host_data" in pyplay.play(task, PYPLAY_MAX_HOST_DATA="1", **LEDGER).out
 
 
+@pytest.mark.long
 def test_a_long_original_survives_many_changes(pyplay: CommandLine) -> None:
     original = "".join(f"{n}\n" for n in range(2000))
     pyplay.write({"whole": original, "edited": original})

@@ -152,6 +152,7 @@ def test_an_action_on_destroy_stays_data_forges_no_line_and_has_a_time_limit(sit
     assert not (site.pyplay.root / "pwned").exists()
 
 
+@pytest.mark.long
 def test_a_host_records_nothing_for_another_machine(site: Site) -> None:
     site.tasks("""
     - {queue: {name: a, server: demo2}, register: lied, ignore_errors: true}
@@ -194,6 +195,7 @@ def test_a_machine_that_does_not_prove_to_be_the_recorded_one_gets_nothing_from_
     assert "no answer within 1 s" in hosts["demo1"]["reason"]
 
 
+@pytest.mark.long
 def test_a_rebuilt_host_is_recorded_in_full_by_its_first_run(site: Site) -> None:
     site.tasks("""
     - file: {path: /etc, state: directory}

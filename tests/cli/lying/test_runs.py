@@ -110,6 +110,7 @@ def test_a_result_replaces_no_loop_variable_and_makes_no_path_of_a_standard_fact
     assert done.code == 0, done.out
 
 
+@pytest.mark.long
 def test_a_lookup_runs_once_and_evaluates_no_data(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"word": "lookup('pipe', 'echo fact >> ran')"})
     pyplay.write({"lookup_plugins/evaluated.py": EVALUATING_LOOKUP})

@@ -11,7 +11,7 @@ from test_parity import CASES, command_lines, files, prepare, run, without
 SAMPLE = {"delegation", "files", "handlers", "includes", "loops", "roles", "serial", "templates"}
 
 
-@pytest.mark.sweep(8)
+@pytest.mark.long
 @pytest.mark.parametrize(
     "case",
     [

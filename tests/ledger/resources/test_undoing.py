@@ -32,7 +32,7 @@ def playbooks() -> dict[str, Any]:
 
 # `rows` adds `pytest.mark.lab` to the cases that need a real host.
 @pytest.mark.long
-@pytest.mark.sample(3)
+@pytest.mark.sample(6)
 @pytest.mark.parametrize("case", rows(playbooks()))
 def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
     def changes() -> list[Any]:
@@ -48,7 +48,7 @@ def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(5)
+@pytest.mark.sample(10)
 @pytest.mark.parametrize("case", rows(playbooks()))
 def test_an_undo_reverts_the_destroy(machine: Machine, tmp_path: Path) -> None:
     project = Project(machine, tmp_path)

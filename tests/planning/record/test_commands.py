@@ -72,6 +72,7 @@ def test_planted_secrets_are_in_no_file(pyplay: Any) -> None:
     assert (blind.code, "rendered: not probed (secret)" in blind.out, "/open" in blind.out) == (1, True, False)
 
 
+@pytest.mark.long
 def test_a_plain_run_follows_moves_and_waits_for_no_lock(pyplay: Any) -> None:
     play = "- hosts: localhost\n  gather_facts: false\n  tasks: [{copy: {dest: a, content: a}}]\n"
     pyplay.write({"site.yml": play})

@@ -3,9 +3,12 @@
 import json
 import sys
 
+import pytest
+
 BREAK = "import sqlite3; sqlite3.connect('.pyplay/ledger.db', timeout=60).execute('DROP TABLE pyplay_documents')"
 
 
+@pytest.mark.long
 def test_an_apply_that_loses_its_ledger_says_what_it_has_done(pyplay):
     tasks = [
         {"name": "First", "copy": {"dest": "first", "content": "1"}},

@@ -67,6 +67,7 @@ def test_a_plan_records_in_the_checkout_that_applies_it(pyplay, run, directory, 
     assert f"{pyplay.root}/made" in run(records_in, "destroy plays/site.yml --check").out
 
 
+@pytest.mark.long
 def test_a_refused_apply_does_not_own_what_somebody_else_made(pyplay, run):
     run("shop", "plan plays/site.yml -o saved.plan")
     (pyplay.root / "made").write_text("text")
@@ -76,6 +77,7 @@ def test_a_refused_apply_does_not_own_what_somebody_else_made(pyplay, run):
     assert (pyplay.root / "made").exists()
 
 
+@pytest.mark.long
 def test_a_destroy_that_finds_nothing_says_where_to_look(pyplay, run):
     pyplay.write({"shop/other.yml": "- {hosts: localhost, gather_facts: false}"})
     run("shop", "apply plays/site.yml other.yml --auto-approve")

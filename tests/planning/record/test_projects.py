@@ -63,6 +63,7 @@ def shop_and_blog(pyplay: Any) -> tuple[Any, Any]:
     return shop, blog
 
 
+@pytest.mark.long
 def test_moved_cannot_take_the_stack_of_another_project(pyplay: Any) -> None:
     shop, blog = shop_and_blog(pyplay)
     assert shop("apply", "site.yml", "--auto-approve").code == 0

@@ -175,6 +175,7 @@ def test_hosts_that_edit_one_file_of_a_delegate_lose_no_line(pyplay: Any) -> Non
     assert sorted((pyplay.root / "pool").read_text().split()) == ["a", "b", "c"]
 
 
+@pytest.mark.long
 def test_hosts_whose_lines_on_a_delegate_only_may_change_share_a_block(pyplay: Any) -> None:
     task = {"lineinfile": {"path": "pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "localhost"}
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]), "pool": "a\nb\n"})

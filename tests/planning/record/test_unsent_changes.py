@@ -162,6 +162,7 @@ def test_a_call_into_a_lost_connection_claims_nothing_new(pyplay):
     assert (applied.code, open_intents(pyplay)) == (4, {"e2"}), applied
 
 
+@pytest.mark.long
 def test_a_host_that_cannot_be_reached_gets_no_intents(pyplay):
     tasks = [directory(f"{pyplay.root}/{{{{ item }}}}", loop=["a", "b"]), directory(pyplay.root / "c")]
     pyplay.write({"site.yml": json.dumps([{"hosts": "e1", "gather_facts": False, "tasks": tasks}])})

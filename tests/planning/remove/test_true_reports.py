@@ -63,6 +63,7 @@ def test_the_files_that_only_a_replaced_archive_had_are_pruned(pyplay):
     assert sorted(path.name for path in (pyplay.root / "host/app").iterdir()) == ["new", "same"]
 
 
+@pytest.mark.long
 def test_a_plan_shows_the_mode_that_a_link_gives_to_a_future_target(pyplay):
     link = {"src": f"{pyplay.root}/job", "path": "link", "state": "link", "mode": "0600"}
     assert "mode: 0600" in apply(pyplay, {"command": "touch job creates=job"}, {"file": link})
@@ -76,6 +77,7 @@ def test_an_undo_that_leaves_a_change_fails_and_the_plan_has_said_so(pyplay):
     assert (done.code, "it leaves 1 resource changed" in done.out) == (2, True), done
 
 
+@pytest.mark.long
 def test_an_apply_does_not_count_what_is_only_reported_as_changed(pyplay):
     pyplay.write({"same": "x"})
     dry = {"copy": {"dest": "dry", "content": "x"}, "check_mode": True}

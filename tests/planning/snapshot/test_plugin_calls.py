@@ -39,6 +39,7 @@ def test_an_apply_writes_what_the_filters_returned_in_the_plan(pyplay):
     assert len(set(written.split())) == 5
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("value", ["r.stdout", "r.stdout | to_datetime('%Y')"])
 def test_a_recorded_call_does_not_hide_a_changed_read(pyplay, value):
     read = "{command: cat year, register: r, changed_when: false}"
