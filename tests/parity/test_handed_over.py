@@ -24,7 +24,8 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.parity
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
-TOO_NEW = ("argument_specs",)  # 2.16 cannot parse these cases
+TOO_NEW = ("argument_specs", "inventory_changes", "loops", "templates")
+"""The cases about keywords, results and filters that have changed since 2.16, in the part of a run that stays pyplay's."""
 OLD_CASES = sorted(path for path in CASES.iterdir() if path.is_dir() and path.name not in TOO_NEW)
 
 
@@ -40,12 +41,17 @@ def both_ways(core: str, made: dict, directory: Path):
 def test_the_parity_cases_end_as_under_the_old_release(case: Path, tmp_path: Path) -> None:
     """The results of pyplay's own actions have today's keys, so only the recap and the files are compared."""
     theirs, ours, program = tmp_path / "core", tmp_path / "pyplay", f"{OLD}/ansible-playbook"
+    includes_roles = any("include_role" in path.read_text() for path in case.rglob("*.yml"))
+
+    def counts(outcome) -> dict[str, str]:  # 2.16 does not count an `include_role` as ok
+        return {host: line.partition(" ")[2] if includes_roles else line for host, line in outcome.recap.items()}
+
     prepare(case, theirs)
     prepare(case, ours)
     for arguments in command_lines(case):
         expected = run_case([program], theirs, arguments)
         actual = run_case(["env", "PYPLAY_COMPAT=2.16", *PYPLAY, "-e", f"pyplay_ansible={program}"], ours, arguments)
-        assert (actual.recap, actual.code, files(ours)) == (expected.recap, expected.code, files(theirs))
+        assert (counts(actual), actual.code, files(ours)) == (counts(expected), expected.code, files(theirs))
 
 
 @both
