@@ -30,6 +30,8 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.transport.shipping.call_status import CallStatus
 
+    Render = Callable[[int], Awaitable[JsonObject]]
+
 _PLAYBOOK = Path(__file__).with_name("playbook") / "serve.yml"
 _NOWHERE = str(_PLAYBOOK)  # no directory, so it holds no plugins
 _ONLY_EXECUTING = {
@@ -62,12 +64,13 @@ class CoreProcess:
         self._process: asyncio.subprocess.Process | None = None
         self._turn, self._stopped, self._is_detached = asyncio.Lock(), asyncio.Event(), False
         self._errors, self._heard = b"", 0.0
+        self._render_own: Render | None = None  # of the last task that was not delegated, whose variables a reset reads
 
     async def execute(
         self,
         request: JsonObject,
         status: CallStatus,
-        render: Callable[[int], Awaitable[JsonObject]],
+        render: Render,
         setup: Callable[[], JsonObject],
     ) -> bytes:
         """Return the result of `request` as JSON. `render` answers for a template. Raises RunnerError."""
@@ -78,10 +81,8 @@ class CoreProcess:
                         async with self._starts:
                             await self._start(setup())
                 self._errors, status.session, status.state = b"", self, CallState.SENT
-                self._send(request)
-                while (message := await self._receive())[:1] != b"R":
-                    if message[:1] == b"T":
-                        self._send(await render(json.loads(message[1:])))
+                self._render_own = self._render_own if request["delegate"] else render
+                result = await self._ask(request, render)
             except BaseException as error:
                 await self._stop(at_once=not self._is_detached)
                 if isinstance(error, asyncio.CancelledError) and status.state is CallState.SENT:
@@ -90,16 +91,14 @@ class CoreProcess:
             finally:
                 self._stopped.set()
             status.state = CallState.FINISHED
-            return message[1:]
+            return result
 
     async def reset(self) -> None:
         """Make the next task log in anew."""
         async with self._turn:
-            if self.alive:
+            if self.alive and self._render_own:
                 with suppress(RunnerError):  # the next task starts another process
-                    self._send({"reset": True})
-                    while (await self._receive())[:1] != b"R":
-                        pass
+                    await self._ask({"reset": True}, self._render_own)
 
     async def close(self) -> None:
         """End the process and its connections, and remove its files."""
@@ -159,6 +158,13 @@ class CoreProcess:
             "defaults": {"ansible_control_path_dir": str(self.directory)} if has_short_path else {},
             "environment": {name: os.environ.get(name) for name in overrides},
         })  # fmt: skip
+
+    async def _ask(self, request: JsonObject, render: Render) -> bytes:
+        self._send(request)
+        while (message := await self._receive())[:1] != b"R":
+            if message[:1] == b"T":
+                self._send(await render(json.loads(message[1:])))
+        return message[1:]
 
     async def _collect_errors(self, process: asyncio.subprocess.Process) -> None:
         while process.stderr and (data := await process.stderr.read(_MAX_REASON)):

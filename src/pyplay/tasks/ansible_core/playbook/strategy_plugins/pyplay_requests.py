@@ -97,7 +97,7 @@ class StrategyModule(StrategyBase):
         self._set_hosts_cache(iterator._play)
         self._discovered: dict[str, dict[str, Any]] = {}
         self._directories: set[str] = set()
-        self._last: dict[str, Any] = {}  # by target, the last request
+        self._own: dict[str, Any] | None = None  # the last request that was not delegated
         signal.signal(signal.SIGINT, signal.default_int_handler)  # pyplay's workers ignore it
         signal.signal(signal.SIGALRM, lambda _number, _frame: channel.send("."))
         try:
@@ -114,6 +114,7 @@ class StrategyModule(StrategyBase):
 
     def _execute(self, request: dict[str, Any]) -> dict[str, Any]:
         host, target = self._prepare(request), request["delegate"] or request["host"]
+        self._own = self._own if request["delegate"] else request
         try:
             task = self._task(request)
         except AnsibleError as error:
@@ -129,7 +130,6 @@ class StrategyModule(StrategyBase):
         result = self._variable_manager.get_vars(host=host)[_REGISTER]
         found: dict[str, Any] = result["ansible_facts"] if isinstance(result.get("ansible_facts"), dict) else {}
         self._discovered.setdefault(target, {}).update(_discovered_in(found))
-        self._last[target] = request
         return result
 
     def _prepare(self, request: dict[str, Any]) -> Any:
@@ -167,11 +167,10 @@ class StrategyModule(StrategyBase):
 
     def _reset(self) -> dict[str, Any]:
         """End the connection of the host, with the variables and keywords of its last task."""
-        for name, request in self._last.items():
-            if name == request["host"]:
+        if request := self._own:
+            with suppress(AnsibleError):
                 task = self._task({**request, "action": "meta", "args": {"_raw_params": "reset_connection"}})
-                with suppress(AnsibleError):
-                    self._execute_meta(task, self._context, self._iterator, self._prepare(request))
+                self._execute_meta(task, self._context, self._iterator, self._prepare(request))
         return {}
 
 
