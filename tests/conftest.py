@@ -66,7 +66,7 @@ def _sampling(item: pytest.Item, table: object) -> list[tuple[object, int]]:
         return [(item.path, 12)]
     if item.get_closest_marker("lab"):
         return [(("lab", item.path), 8)]
-    return [(("long", table), 8), (("long", item.path), 6)] if item.get_closest_marker("long") else []
+    return [(("long", table), 8), (("long", item.path.parent), 8)] if item.get_closest_marker("long") else []
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-pytestmark = [pytest.mark.lab, pytest.mark.sample(16)]
+pytestmark = pytest.mark.lab
 VICTIM, OTHER = os.environ.get("PYPLAY_LAB_HOST", "h3"), os.environ.get("PYPLAY_LAB_OTHER_HOST", "h1")
 SIZE = 100 << 20
 RELAY = """

@@ -52,6 +52,7 @@ def add_worker(cluster, tmp_path_factory):
 
 
 @pytest.mark.parametrize("loss", [signal.SIGKILL, pytest.param(signal.SIGSTOP, marks=slow)])
+@pytest.mark.slow
 def test_the_hosts_of_a_lost_worker_are_unreachable_and_resume_asks(run, logged, add_worker, loss):
     worker = add_worker("south")
     run.write(SOUTH)

@@ -19,7 +19,7 @@ SAMPLE = {"delegation", "files", "handlers", "includes", "loops", "roles", "seri
         for path in sorted(CASES.iterdir())
     ],
 )
-@pytest.mark.sample(2)
+@pytest.mark.sample(8)
 def test_a_case_gives_the_same_results(case, cluster, tmp_path):
     ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
     seen = []

@@ -52,6 +52,7 @@ def test_a_bad_url_is_explained(url, message):
 
 
 @pytest.mark.parametrize("broker", ["bare", pytest.param("rabbitmq", marks=pytest.mark.long)])
+@pytest.mark.slow
 def test_both_sides_must_prove_who_they_are(broker, request, tmp_path, monkeypatch):
     bare = request.getfixturevalue(broker)
     monkeypatch.setenv("SSL_CERT_FILE", f"{bare.directory}/ca.pem")  # the authorities of the system do not count

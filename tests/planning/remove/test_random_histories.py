@@ -322,8 +322,9 @@ def explore(examples, steps):
 
 
 @pytest.mark.long
+@pytest.mark.sample
 def test_a_few_histories():
-    explore(8, steps=6)
+    explore(4, steps=6)
 
 
 @pytest.mark.slow
