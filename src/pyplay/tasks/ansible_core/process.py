@@ -64,6 +64,7 @@ class CoreProcess:
         self._process: asyncio.subprocess.Process | None = None
         self._turn, self._stopped, self._is_detached = asyncio.Lock(), asyncio.Event(), False
         self._errors, self._heard = b"", 0.0
+        self._must_reset = False
         self._render_own: Render | None = None  # of the last task that was not delegated, whose variables a reset reads
 
     async def execute(
@@ -76,6 +77,7 @@ class CoreProcess:
         """Return the result of `request` as JSON. `render` answers for a template. Raises RunnerError."""
         async with self._turn:
             try:
+                await self._reset()
                 if not self.alive:
                     with uncounted():
                         async with self._starts:
@@ -93,12 +95,20 @@ class CoreProcess:
             status.state = CallState.FINISHED
             return result
 
-    async def reset(self) -> None:
-        """Make the next task log in anew."""
+    def reset(self) -> Awaitable[None]:
+        """Make the next task log in anew, even if it starts before the result is awaited."""
+        self._must_reset = True
+        return self._reset_in_turn()
+
+    async def _reset_in_turn(self) -> None:
         async with self._turn:
-            if self.alive and self._render_own:
-                with suppress(RunnerError):  # the next task starts another process
-                    await self._ask({"reset": True}, self._render_own)
+            await self._reset()
+
+    async def _reset(self) -> None:
+        must_reset, self._must_reset = self._must_reset, False
+        if must_reset and self.alive and self._render_own:
+            with suppress(RunnerError):  # the next task starts another process
+                await self._ask({"reset": True}, self._render_own)
 
     async def close(self) -> None:
         """End the process and its connections, and remove its files."""
