@@ -140,6 +140,8 @@ class CoreProcess:
 
     async def _start(self, setup: JsonObject) -> None:
         await self._stop(at_once=True)
+        if not self.directory.exists():  # a process that ends removes it
+            self.directory = Path(tempfile.mkdtemp(prefix="pyplay-"))
         ours, theirs = socket.socketpair()
         overrides = {f"ANSIBLE_{name}": value for name, value in _ONLY_EXECUTING.items()}
         overrides |= {"ANSIBLE_LOCAL_TEMP": str(self.directory), "PYPLAY_CHANNEL": str(theirs.fileno())}
