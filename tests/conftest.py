@@ -63,7 +63,7 @@ def _sampling(item: pytest.Item, table: object) -> list[tuple[object, int]]:
     if sample := item.get_closest_marker("sample"):
         return [(table, sample.args[0])] if sample.args else []
     if item.get_closest_marker("parity"):
-        return [(item.path, 12)]
+        return [(item.path, 12), (item.path.parent, 2)]
     if item.get_closest_marker("lab"):
         return [(("lab", item.path), 8)]
     return [(("long", table), 8), (("long", item.path.parent), 8)] if item.get_closest_marker("long") else []

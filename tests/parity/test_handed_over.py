@@ -13,6 +13,7 @@ import pytest
 from cores import NEW, OLD, both, needs_new, needs_old
 from projects import differences, run
 from random_projects.generate import project
+from random_projects.old_release import old_project
 from random_projects.runs import Pair
 from seeds import seeds
 from starts import PYPLAY
@@ -55,12 +56,12 @@ def test_the_parity_cases_end_as_under_the_old_release(case: Path, tmp_path: Pat
 
 
 @both
-@pytest.mark.parametrize("batch", seeds(range(4), fresh=2))
+@pytest.mark.parametrize("batch", seeds(range(2), fresh=4))
 def test_random_projects(core: str, batch: int, tmp_path: Path) -> None:
-    pair = Pair(tmp_path, core)
+    pair = Pair(tmp_path, core, old=core == OLD)
     try:
         for seed in range(3 * batch + 1, 3 * batch + 4):
-            made = project(seed)
+            made = old_project(seed) if core == OLD else project(seed)
             made.arguments = [*made.arguments, "-e", f"pyplay_ansible={core}/ansible-playbook"]
             if made.ordered and "union" not in str(made.files):
                 difference = pair.difference(made)

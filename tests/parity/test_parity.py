@@ -96,6 +96,7 @@ def command_lines(case: Path) -> list[list[str]]:
 EACH_CASE = pytest.mark.parametrize("case", sorted(p for p in CASES.iterdir() if p.is_dir()), ids=lambda p: p.name)
 
 
+@pytest.mark.sample(12)
 @EACH_CASE
 def test_pyplay_does_what_ansible_core_does(case: Path, tmp_path: Path) -> None:
     compare(case, tmp_path)

@@ -85,7 +85,7 @@ def warned(command: str, directory: Path) -> set[tuple[str, str]]:
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
     text = done.stderr.replace(f"{directory}/", "")
-    if "pyplay" in command:
+    if command.endswith(" -m pyplay"):
         return {(match["name"], match["place"]) for match in OURS.finditer(text)}
     names = {(match, match["place"]) for match in CORE.finditer(text)}
     return {

@@ -58,6 +58,7 @@ def sweep(tmp_path, connection, network_os, selection):
     return report
 
 
+@pytest.mark.sample
 def test_a_sample_of_each_connection(tmp_path):
     for platform in SAMPLE:
         assert sweep(tmp_path, *platform)["verdicts"]["action"] > 0

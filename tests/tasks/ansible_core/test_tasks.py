@@ -98,7 +98,8 @@ def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core) -
     assert made == {"locked": "the hidden text\n", "t.j2": f"home {data}\n", "said": data}
     assert (pyplay.root / "back/box/out/said").read_text() == data
     assert ((pyplay.root / "asked").read_text().count("asked"), (pyplay.root / "needless").exists()) == (2, False)
-    assert (os.listdir(pyplay.root / "tmp"), processes_in(pyplay.root)) == ([".keep"], [])  # noqa: PTH208
+    assert os.listdir(pyplay.root / "tmp") == [".keep"]  # noqa: PTH208
+    assert wait_until(lambda: not processes_in(pyplay.root))  # the watcher of a job ends some seconds after it
 
 
 @pytest.mark.sample
