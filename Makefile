@@ -25,7 +25,7 @@ PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -63,9 +63,12 @@ test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL) $(call marked,parity)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
-test-modules: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
+# module-reach gives the share of ansible-core's statements that they reach. CACHE keeps ansible-core's records.
+module-reach: MODULE_FLAGS = --measure --lines
+test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
-		lab/with-hosts $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) $(MODULES)
+		lab/with-hosts $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) \
+		$(if $(CACHE),--cache $(CACHE)) $(MODULE_FLAGS) $(MODULES)
 
 # The integration targets of four collections, or those in TARGETS. With CORE, a Python of pyenv, ansible-core runs them.
 test-collections: $(VENV)/.installed-dev

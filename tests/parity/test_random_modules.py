@@ -9,8 +9,8 @@ import pytest
 from guides import differences
 from projects import ORACLE, needs_oracle
 from random_modules.compare import DOCUMENTED, verdict
-from random_modules.draw import POSIX, Draw, draw, modules, specifications, table
-from random_modules.runs import RUNS, Pair, environment
+from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, specifications, table
+from random_modules.runs import Pair, environment
 from web import web
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ def never_drawn(module: str, specification: dict[str, Any]) -> set[str]:
 @needs_oracle
 def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> None:
     has_posix = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
-    names = [name for name in modules("local", "lab") if has_posix or name not in POSIX]
+    names = [name for name in modules("local", "lab") if is_random(name) and (has_posix or name not in POSIX)]
     documented = specifications(ORACLE or "", names, environment())
     assert {name: never_drawn(name, documented[name]) for name in names} == {
         name: set(table(name).get("untried", ())) for name in names
@@ -60,4 +60,4 @@ def test_excused_differences_are_in_the_documentation() -> None:
 def test_what_counts_as_a_difference(result: dict[str, Any], host: list[str], line: str | None) -> None:
     core = {run: {"result": {"changed": True, "dest": "a", "msg": "m"}, "host": ["x"]} for run in RUNS}
     ours = core | {"first": {"result": result, "host": host}}
-    assert verdict(Draw("copy", 1, [], {}), core, ours).lines == ([line] if line else [])
+    assert verdict(Draw("copy", "seed 1", [], {}), core, ours).lines == ([line] if line else [])

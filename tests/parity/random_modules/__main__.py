@@ -1,69 +1,128 @@
-"""Compares modules on random cases: `python -m random_modules --count 20 [MODULE…]` from tests/parity, as root.
+"""Compares modules with ansible-core, or measures what that reaches. Run it from tests/parity, as root:
 
-Prints each case on which pyplay and ansible-core differ, with lines of the form "pyplay's for ansible-core's", then the
-totals of each module. PYPLAY_ORACLE, PYPLAY_ORACLE_COLLECTIONS and PYPLAY_PARITY_HOSTS apply as in test_modules.py.
+    python -m random_modules --cache DIR --count 0 --new apt     # compare the cases that have not yet agreed
+    python -m random_modules --cache DIR --measure --lines apt   # the share, and the lines that nothing reaches
+
+A module's cases are the hand-picked ones of its table and `--count` random ones; `draw` describes the tables. The comparison
+prints each case that differs, with lines of the form "pyplay's for ansible-core's", then the totals of each module.
+
+The measure runs only ansible-core, on the same cases and on the module's written case; `reach` describes what it counts.
+The cache keeps ansible-core's record and trace of each case, and several processes can share it. A changed `prepare`, `reset`
+or `observe` makes all cases of that table new, and changed values give other random cases. Hand-picked cases stay.
+The figures in the manual are those of the default seeds.
+
+PYPLAY_ORACLE, PYPLAY_ORACLE_COLLECTIONS and PYPLAY_PARITY_HOSTS apply as in test_modules.py.
 Without names, it takes all modules that can run: some need PYPLAY_LAB, or the collection ansible.posix.
 """
 
 from __future__ import annotations
 
 import argparse
+import json
 import os
+import re
 import sys
 import tempfile
 from collections import Counter, defaultdict
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples"))
 
+from module_cases import CASES, read
 from random_modules.compare import verdict
-from random_modules.draw import POSIX, draw, modules, specifications, table
-from random_modules.runs import Pair, environment
+from random_modules.draw import POSIX, Draw, draw, is_random, picked, specifications
+from random_modules.reach import listing, measure, summary
+from random_modules.runs import Pair, environment, keep
+from random_modules.written import written_trace
 from web import web
 
-BATCH = 24
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+BATCH = 40
 COLUMNS = ("cases", "agree", "documented", "differ", "core fails")
+PLACES = ("local", "lab") if os.environ.get("PYPLAY_LAB") else ("local",)
 
 
-def main() -> int:
-    """Run the comparison that the command line asks for."""
-    parser = argparse.ArgumentParser(description=__doc__)
+def _arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("modules", nargs="*", metavar="MODULE")
     parser.add_argument("--first", type=int, default=1, help="the first seed")
     parser.add_argument("--count", type=int, default=10, help="how many seeds for each module")
-    parser.add_argument(
-        "--cache", type=Path, help="a directory that keeps ansible-core's records; one for each version"
-    )
-    options = parser.parse_args()
-    oracle = os.environ["PYPLAY_ORACLE"]
-    places = ("local", "lab") if os.environ.get("PYPLAY_LAB") else ("local",)
-    posix = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
-    names = options.modules or [name for name in modules(*places) if posix or name not in POSIX]
-    documented = specifications(oracle, names, environment())
-    seeds = range(options.first, options.first + options.count)
+    parser.add_argument("--only", default="", metavar="REGEX", help="only cases whose heading matches")
+    parser.add_argument("--cache", type=Path, help="keeps ansible-core's records; one directory for each version")
+    parser.add_argument("--new", action="store_true", help="skip the cases that agreed when they last ran")
+    parser.add_argument("--show", action="store_true", help="also print ansible-core's record of each case")
+    parser.add_argument("--measure", action="store_true", help="give the share of statements that is reached")
+    parser.add_argument("--lines", action="store_true", help="with --measure, list the unreached lines")
+    return parser.parse_args()
+
+
+def _cases(pair: Pair, names: list[str], options: argparse.Namespace) -> list[Draw]:
+    cases: list[Draw] = []
+    if missing := [name for name in names if not pair.kept(name).exists()]:
+        for name, specification in specifications(pair.oracle, missing, environment()).items():
+            keep(pair.kept(name), specification)
+    for name in names:
+        specification = json.loads(pair.kept(name).read_text())
+        seeds = range(options.first, options.first + options.count) if is_random(name) else ()
+        cases += [*picked(name), *(draw(name, seed, specification) for seed in seeds)]
+    return [case for case in cases if re.search(options.only, f"{case.label} of {case}")]
+
+
+def _batches(cases: list[Draw]) -> Iterator[list[Draw]]:
+    for place in PLACES:
+        there = [case for case in cases if case.where == place]
+        yield from (there[start : start + BATCH] for start in range(0, len(there), BATCH))
+
+
+def _compare(pair: Pair, cases: list[Draw], *, show: bool) -> int:
     totals = defaultdict[str, Counter[str]](Counter)
+    for batch in _batches(cases):
+        for case, (core, ours) in zip(batch, pair.records(batch), strict=True):
+            lines, rows = verdict(case, core, ours)
+            fails = any(core[run]["result"].get("failed") for run in case.runs if run != "check")
+            totals[case.module].update(["cases", "differ" if lines else "documented" if rows else "agree"])
+            totals[case.module]["core fails"] += fails
+            agreed = pair.path_of(case).with_suffix(".agreed")
+            agreed.unlink(missing_ok=True) if lines else agreed.touch()
+            lines += [f"ansible-core's {run}: {core[run]}" for run in case.runs if show]
+            if lines:
+                sys.stdout.write(f"== {case.label} of {case}\n" + "".join(f"  {line}\n" for line in lines))
+        sys.stdout.flush()
+    totals["all"] = sum(totals.values(), Counter[str]())
+    sys.stdout.write(" " * 24 + "".join(f"{column:>12}" for column in COLUMNS) + "\n")
+    for name, counts in totals.items():
+        sys.stdout.write(f"{name:24}" + "".join(f"{counts[column]:12}" for column in COLUMNS) + "\n")
+    return int(totals["all"]["differ"] > 0)
+
+
+def _measure(pair: Pair, names: list[str], cases: list[Draw], *, lines: bool) -> int:
+    traces = [record["trace"] for batch in _batches(cases) for record in pair.core_records(batch)]
+    traces += [written_trace(pair, name) for name in names if read(CASES / f"{name}.yml").where in PLACES]
+    reaches = {name: measure(pair.oracle, name, traces) for name in names}
+    if lines:
+        sys.stdout.writelines(listing(reach) for parts in reaches.values() for reach in parts.values())
+    sys.stdout.write(summary(reaches))
+    return 0
+
+
+def main() -> int:
+    """Do what the command line asks for."""
+    options = _arguments()
+    has_posix = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
+    names = options.modules or sorted(path.stem for path in CASES.glob("*.yml") if has_posix or path.stem not in POSIX)
     with tempfile.TemporaryDirectory(prefix="random-modules-") as top, web(Path(top)) as servers:
         hosts = os.environ.get("PYPLAY_PARITY_HOSTS", "h1,h2").split(",")
-        pair = Pair(Path(top), oracle, servers, (hosts[0], hosts[1]), options.cache)
-        for place in ("local", "lab"):
-            cases = [
-                draw(name, seed, documented[name]) for name in names if table(name)["where"] == place for seed in seeds
-            ]
-            for start in range(0, len(cases), BATCH):
-                batch = cases[start : start + BATCH]
-                for case, (core, ours) in zip(batch, pair.records(batch), strict=True):
-                    lines, rows = verdict(case, core, ours)
-                    columns = ["cases", "differ" if lines else "documented" if rows else "agree"]
-                    totals[case.module].update(columns + ["core fails"] * core["first"]["result"].get("failed", False))
-                    if lines:
-                        sys.stdout.write(f"== seed {case.seed} of {case}\n" + "".join(f"  {line}\n" for line in lines))
-                sys.stdout.flush()
-    totals["all"] = sum(totals.values(), Counter[str]())
-    sys.stdout.write(" " * 20 + "".join(f"{column:>12}" for column in COLUMNS) + "\n")
-    for name, counts in totals.items():
-        sys.stdout.write(f"{name:20}" + "".join(f"{counts[column]:12}" for column in COLUMNS) + "\n")
-    return int(totals["all"]["differ"] > 0)
+        pair = Pair(Path(top), os.environ["PYPLAY_ORACLE"], servers, (hosts[0], hosts[1]), options.cache)
+        cases = _cases(pair, names, options)
+        if options.measure:
+            return _measure(pair, names, cases, lines=options.lines)
+        if options.new:
+            cases = [case for case in cases if not pair.path_of(case).with_suffix(".agreed").exists()]
+        return _compare(pair, cases, show=options.show)
 
 
 if __name__ == "__main__":

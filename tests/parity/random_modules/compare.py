@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import yaml
 from module_cases import Case, differences, kinder, shape
-from random_modules.draw import table
-from random_modules.runs import RUNS
+from random_modules.draw import modules, table
 
 if TYPE_CHECKING:
     from random_modules.draw import Draw, Table
     from random_modules.runs import Record
 
 DOCUMENTED = yaml.safe_load(Path(__file__).with_name("documented.yml").read_text(encoding="utf-8"))
+DOCUMENTED += [entry for name in modules("local", "lab") for entry in table(name).get("documented", [])]
 
 
 class Verdict(NamedTuple):
@@ -28,7 +28,7 @@ class Verdict(NamedTuple):
 
 
 def _status(result: dict[str, Any]) -> str:
-    return next((word for word in ("failed", "skipped", "changed") if result.get(word)), "ok")
+    return next((word for word in ("unreachable", "failed", "skipped", "changed") if result.get(word)), "ok")
 
 
 def _normal(result: dict[str, Any], own: Table) -> dict[str, Any]:
@@ -40,8 +40,8 @@ def _normal(result: dict[str, Any], own: Table) -> dict[str, Any]:
 def _differences(case: Draw, core: Record, ours: Record) -> list[str]:
     own = table(case.module)
     rules = Case(case.module, own["where"], own | {"words": ["msg", *own.get("words", [])]})
-    lines: list[str] = []
-    for run in RUNS:
+    lines = [f"the state cannot be made: {record['broken']}" for record in (core, ours) if "broken" in record]
+    for run in case.runs:
         actual, expected = ours[run]["result"], core[run]["result"]
         if _status(actual) == _status(expected):
             actual, expected = (shape(_normal(result, own), rules) for result in (actual, expected))
@@ -59,7 +59,7 @@ def _differences(case: Draw, core: Record, ours: Record) -> list[str]:
 
 def verdict(case: Draw, core: Record, ours: Record) -> Verdict:
     """Return how pyplay's record differs from ansible-core's."""
-    story = f"{case} ends with {[core[run]['result'].get('msg') for run in RUNS]}"
+    story = f"{case} ends with {[core[run]['result'].get('msg') for run in case.runs]}"
     excuses = [each for each in DOCUMENTED if re.search(each["case"], story)]
     rows = {
         line: next((each["row"] for each in excuses if re.search(each["lines"], line)), None)

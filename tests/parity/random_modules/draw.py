@@ -11,9 +11,16 @@
     always: {option: values}  # options that every case has
     options: {option: values} # options that some cases have
     forms: [{states, always, options}]  # one of them is added to each case; an empty list of values withdraws an option
+    cases: [[shell, options, keywords]]  # hand-picked: a state, the options and, if needed, keywords of the task
+    plain: [[shell, options]] # ordinary cases; each option in turn is made null and empty in them, and they are delegated
+    left_out: {kind: places}  # statements of ansible-core that the measure leaves out, see `reach`
+    documented: [entries]     # differences that the manual lists, as in `documented.yml`
     untried: {option: reason} # options that are never drawn
     unordered: [keys]         # lists of files whose order is not compared
     ignored, words: [keys]    # as for `modules/`
+
+A table without `always` and `forms` has no random cases. Among the keywords of a case, `where` moves it, and `runs` names
+some of check, first and again. `like` does not pass on the four entries from `cases` to `documented`.
 
 Booleans, choices and aliases need no entry: they come from ansible-core's documentation. The options that all modules for
 files share are in `FILE_OPTIONS`. $HTTP, $HTTPS, $SOCKET and $PKI lead to the servers of `tests/support/web.py`.
@@ -24,7 +31,7 @@ from __future__ import annotations
 import json
 import random
 import subprocess
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -32,7 +39,9 @@ from typing import Any
 import yaml
 
 TABLES = Path(__file__).parent / "tables"
-POSIX = {"acl", "authorized_key", "mount", "sysctl"}
+POSIX = {"acl", "at", "authorized_key", "mount", "patch", "seboolean", "selinux", "synchronize", "sysctl"}
+RUNS = ("check", "first", "again")
+NOT_INHERITED = {"cases", "plain", "left_out", "documented"}
 BOOLEANS = [True, True, True, False, False, "yes", "no"]
 FILE_OPTIONS = {
     "mode": ["0600", "644", "0755", "2750", 0o640, "u=rw,g=r,o=", "a+x", "go-rwx", "u=rwX,g=rX,o=rX", "g=u"],
@@ -55,12 +64,22 @@ class Draw:
     """One case: the shell lines that make the starting state, and the task's options."""
 
     module: str
-    seed: int
+    label: str
     state: list[str]
     options: dict[str, Any]
+    keywords: dict[str, Any] = field(default_factory=dict)
+
+    @property
+    def where(self) -> str:
+        return self.keywords.get("where", table(self.module)["where"])
+
+    @property
+    def runs(self) -> list[str]:
+        return self.keywords.get("runs", list(RUNS))
 
     def __str__(self) -> str:
-        return f"{self.module}: {json.dumps(self.options, ensure_ascii=False)} after {json.dumps(self.state)}"
+        text = f"{self.module}: {json.dumps(self.options, ensure_ascii=False)} after {json.dumps(self.state)}"
+        return f"{text} with {json.dumps(self.keywords)}" if self.keywords else text
 
 
 def modules(*places: str) -> list[str]:
@@ -68,11 +87,18 @@ def modules(*places: str) -> list[str]:
     return [path.stem for path in sorted(TABLES.glob("*.yml")) if table(path.stem)["where"] in places]
 
 
+def is_random(module: str) -> bool:
+    """Return whether cases can be drawn from a module's table."""
+    return bool({"always", "forms"} & table(module).keys())
+
+
 @cache
 def table(module: str) -> Table:
     """Return the table of a module."""
-    own = yaml.safe_load((TABLES / f"{module}.yml").read_text(encoding="utf-8"))
-    return {"where": "local"} | (table(own["like"]) if "like" in own else {}) | own
+    path = TABLES / f"{module}.yml"
+    own = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader) if path.exists() else {}
+    inherited = table(own["like"]) if "like" in own else {}
+    return {"where": "local"} | {key: value for key, value in inherited.items() if key not in NOT_INHERITED} | own
 
 
 def full_name(module: str) -> str:
@@ -84,7 +110,7 @@ def specifications(oracle: str, names: list[str], environment: dict[str, str]) -
     """Return the options that ansible-core documents, by module."""
     command = [f"{oracle}/ansible-doc", "--json", *map(full_name, names)]
     done = subprocess.run(command, capture_output=True, check=True, stdin=subprocess.DEVNULL, env=environment)
-    return {name.rpartition(".")[2]: entry["doc"]["options"] for name, entry in json.loads(done.stdout).items()}
+    return {name.rpartition(".")[2]: entry["doc"].get("options", {}) for name, entry in json.loads(done.stdout).items()}
 
 
 def implied(module: str, specification: Table) -> dict[str, list[Any]]:
@@ -116,4 +142,12 @@ def draw(module: str, seed: int, specification: Table) -> Draw:
         aliases = specification.get(name, {}).get("aliases")
         if values:
             options[chance.choice(aliases) if aliases and chance.random() < 0.2 else name] = chance.choice(values)
-    return Draw(module, seed, [line for line in state if line], options)
+    return Draw(module, f"seed {seed}", [line for line in state if line], options)
+
+
+def picked(module: str) -> list[Draw]:
+    """Return the hand-picked cases of a module."""
+    return [
+        Draw(module, f"case {number}", [state] if state else [], *rest)
+        for number, (state, *rest) in enumerate(table(module).get("cases", []), 1)
+    ]

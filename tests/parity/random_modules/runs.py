@@ -13,13 +13,19 @@ import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from module_cases import MADE, PYTHON, inventory
 from random_modules.draw import Draw, full_name, table
+from random_modules.reach import read_trace
 from random_projects.runs import CHEAPER_CORE
 
-RUNS = ("check", "first", "again")
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+HERE = Path(__file__).parent
+FORMAT = 1
+"""Part of the key of each kept record. Raise it when records change."""
 LAB_TOP = "/var/tmp/random-modules"
 AGE = "find . -exec touch -h -d @1000000000 {} +"
 LOOK = r"""
@@ -30,7 +36,7 @@ find . -name .git -prune -o \( -type f -o -type d \) -exec lsattr -d {} + 2>/dev
 """
 
 Record = dict[str, Any]
-"""For each of `RUNS`, the task's `result` and the lines of the `host`'s state."""
+"""For each run, the task's `result` and the lines of the `host`'s state. ansible-core's also has the `trace`."""
 
 
 def environment() -> dict[str, str]:
@@ -42,48 +48,71 @@ def environment() -> dict[str, str]:
     )
 
 
-def _shell(directory: str, *lines: str) -> dict[str, Any]:
+def shell(directory: str, *lines: str) -> dict[str, Any]:
+    """Return a task that runs lines in a directory."""
     script = "\n".join([f"exec 2>&1 </dev/null; umask 022; mkdir -p {directory} && cd {directory} || exit", *lines])
     return {"raw": "{% raw %}sh -c " + shlex.quote(script) + "{% endraw %}"}
 
 
+def stand_in(top: str, flags: str, *names: str, last: str) -> dict[str, Any]:
+    """Return a task that empties `top` and writes the interpreter `python` there, from files of this directory."""
+    text = "\n".join([f"#!{PYTHON}{flags}", *((HERE / name).read_text() for name in names), last])
+    return shell(
+        top, "rm -rf ./*", f"printf %s {shlex.quote(text)} > python; chmod +x python; : > trace; chmod 666 trace"
+    )
+
+
+def keep(path: Path, value: object) -> None:
+    """Write a file of the cache, which other processes may be reading."""
+    partial = path.with_suffix(f".{os.getpid()}")
+    partial.write_text(json.dumps(value))
+    partial.replace(path)
+
+
 def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
     preparations = dict.fromkeys(table(case.module).get("prepare", "") for case in cases)
-    tasks = [_shell("$F", "set -e", lines) for lines in preparations if lines]
+    tasks = [shell("$F", "set -e", lines) for lines in preparations if lines]
     for number, case in enumerate(cases):
         own = table(case.module)
-        start = [
-            "cd / && rm -rf $D && mkdir $D && cd $D || exit",
-            own.get("reset", ""),
-            "set -e",
-            *case.state,
-            "cd $D",
-            AGE,
-        ]
-        tasks.append(_shell("$D", *start))
-        for run in RUNS:
-            keywords = {"check_mode": run == "check", "diff": True, "ignore_errors": True, "timeout": 120}
-            tasks.append({full_name(case.module): case.options, "register": f"result_{run}_{number}", **keywords})
-            tasks.append(_shell("$D", own.get("observe", ""), LOOK, "true") | {"register": f"host_{run}_{number}"})
-    return tasks + [
-        _shell("$D", lines, "true") for lines in {table(case.module).get("reset", "") for case in cases} if lines
-    ]
+        fresh = "cd / && { rm -rf $D || { chattr -R -ia $D; rm -rf $D; }; } 2>/dev/null; mkdir -p $D && cd $D || exit"
+        start = shell("$D", fresh, own.get("reset", ""), "set -e", *case.state, "cd $D", AGE + " || true")
+        tasks.append(start | {"register": f"start_{number}", "ignore_errors": True})
+        keywords = {"diff": True, "ignore_errors": True, "ignore_unreachable": True, "timeout": 120}
+        keywords |= {name: value for name, value in case.keywords.items() if name not in ("where", "runs")}
+        keywords["vars"] = case.keywords.get("vars", {}) | {"traced_case": number}
+        for run in case.runs:
+            task = {full_name(case.module): case.options, "register": f"result_{run}_{number}"}
+            tasks.append(task | {"check_mode": run == "check"} | keywords)
+            look = shell("$D", own.get("observe", ""), "cd $D", LOOK, "cat $D/../trace; : > $D/../trace")
+            tasks.append(look | {"register": f"host_{run}_{number}"})
+    resets = {table(case.module).get("reset", "") for case in cases}
+    return tasks + [shell("$D", lines, "chattr -R -ia $D", "true") for lines in resets]
 
 
 def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool) -> list[dict[str, Any]]:
-    warm = f"#!{PYTHON} -IS\n" + Path(__file__).with_name("warm_python.py").read_text()
-    first = _shell(top, "rm -rf ./*", f"printf %s {shlex.quote(warm)} > python; chmod +x python")
-    names = [f"{kind}_{run}_{number}" for number in range(len(cases)) for run in RUNS for kind in ("result", "host")]
+    tasks = [stand_in(top, " -IS", "traced_python.py", "warm_python.py", last="main()"), *_tasks(cases)]
+    names = [task["register"] for task in tasks if "register" in task]
     content = "{{ {" + ", ".join(f"'{name}': {name}" for name in names) + "} | to_json }}"
     last = {"copy": {"content": content, "dest": str(results)}, "delegate_to": "here"}
     variables = {"ansible_user": "root", "ansible_become": False} if top == LAB_TOP else {}
     variables |= {"ansible_python_interpreter": f"{top}/python"} if core else {}
-    tasks = [{"block": [first, *_tasks(cases)], "vars": variables}, last]
-    return [{"hosts": "host", "gather_facts": False, "tasks": tasks}]
+    return [{"hosts": "host", "gather_facts": False, "tasks": [{"block": tasks, "vars": variables}, last]}]
 
 
 def _recent(found: re.Match[str]) -> str:
     return "time=now" if abs(int(found[1]) - time.time()) < 7200 else found[0]
+
+
+def _record(case: Draw, number: int, values: dict[str, Any], actions: list[str]) -> Record:
+    start = values[f"start_{number}"]
+    record: Record = {"broken": start.get("stdout", "")[-500:]} if start.get("failed") else {}
+    traced = [line for line in actions if line.startswith(f"{number} ")]
+    for run in case.runs:
+        lines = values[f"host_{run}_{number}"]["stdout_lines"]
+        traced += [line for line in lines if line.startswith("reached modules/")]
+        host = sorted(line for line in lines if not line.startswith("reached modules/"))
+        record[run] = {"result": values[f"result_{run}_{number}"], "host": host}
+    return record | {"trace": read_trace(traced)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,23 +126,66 @@ class Pair:
     hosts: tuple[str, str] = ("h1", "h2")
     cache: Path | None = None
 
-    def records(self, cases: list[Draw]) -> list[tuple[Record, Record]]:
-        """Return ansible-core's and pyplay's record of each case. All cases must run in the same place."""
+    def kept(self, key: object) -> Path:
+        """Return the file of the cache for a key."""
         cache = self.cache or self.directory / "cache"
         cache.mkdir(parents=True, exist_ok=True)
-        paths = [cache / hashlib.sha256(json.dumps(_tasks([case])).encode()).hexdigest() for case in cases]
-        missing = {path: case for path, case in zip(paths, cases, strict=True) if not path.exists()}
-        if missing:
-            for path, record in zip(missing, self._run(list(missing.values()), core=True), strict=True):
-                path.write_text(json.dumps(record))
-        return list(zip((json.loads(path.read_text()) for path in paths), self._run(cases, core=False), strict=True))
+        return cache / hashlib.sha256(json.dumps([FORMAT, key]).encode()).hexdigest()
 
-    def _run(self, cases: list[Draw], *, core: bool) -> list[Record]:
-        where, host = table(cases[0].module)["where"], self.hosts[not core]
-        project, home = self.directory / "project", self.directory / "home"
+    def path_of(self, case: Draw) -> Path:
+        """Return the file that keeps ansible-core's record of a case."""
+        scripts = [table(case.module).get(name) for name in ("prepare", "reset", "observe")]
+        return self.kept([str(case), case.where, scripts])
+
+    def core_records(self, cases: list[Draw]) -> list[Record]:
+        """Return ansible-core's record of each case. All cases must run in the same place."""
+        paths = [self.path_of(case) for case in cases]
+        missing = {path: case for path, case in zip(paths, cases, strict=True) if not path.exists()}
+        new = dict(zip(missing, self._run(list(missing.values()), core=True), strict=True)) if missing else {}
+        for path, record in new.items():
+            if "broken" not in record:
+                keep(path, record)
+        return [new.get(path) or json.loads(path.read_text()) for path in paths]
+
+    def records(self, cases: list[Draw]) -> list[tuple[Record, Record]]:
+        """Return ansible-core's and pyplay's record of each case. All cases must run in the same place."""
+        return list(zip(self.core_records(cases), self._run(cases, core=False), strict=True))
+
+    def new_project(self) -> Path:
+        """Return the empty directory for the next `play`."""
+        project = self.directory / "project"
         shutil.rmtree(project, ignore_errors=True)
         project.mkdir(parents=True)
+        return project
+
+    def play(self, playbook: str, where: str, *, core: bool, before: Sequence[str] = ()) -> list[str]:
+        """Run a playbook; return the trace of ansible-core's action plugins. `before` starts the command line."""
+        project, home, trace = self.directory / "project", self.directory / "home", self.directory / "actions"
         home.mkdir(exist_ok=True)
+        trace.write_text("")
+        (project / "site.yml").write_text(playbook, encoding="utf-8")
+        (project / "inventory.ini").write_text(inventory(where, self.hosts[not core]))
+        command = [f"{self.oracle}/ansible-playbook"] if core else [sys.executable, "-m", "pyplay"]
+        for_core = CHEAPER_CORE | {
+            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(self.directory),
+            "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=5s",
+            "PYTHONPATH": str(HERE / "core_site"),
+            "ACTION_TRACE": str(trace),
+        }
+        done = subprocess.run(
+            [*before, *command, "-i", "inventory.ini", "site.yml"],
+            cwd=project,
+            env=environment() | {"HOME": str(home)} | (for_core if core else {}),
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            check=False,
+            umask=0o022,
+        )
+        assert done.returncode == 0, (done.stdout[-3000:] + done.stderr[-3000:]).decode(errors="replace")
+        return trace.read_text().splitlines()
+
+    def _run(self, cases: list[Draw], *, core: bool) -> list[Record]:
+        where, host, project = cases[0].where, self.hosts[not core], self.new_project()
         top = LAB_TOP if where == "lab" else f"{project}/host"
         places = {"$D": f"{top}/case", "$F": f"{top}/fixtures"}
         places |= {name.replace("%", "$").upper(): value for name, value in self.servers.items()}
@@ -121,32 +193,10 @@ class Pair:
         text = re.sub(
             r"\$[A-Z]+\b", lambda found: places.get(found[0], found[0]), json.dumps(playbook, ensure_ascii=False)
         )
-        (project / "site.yml").write_text(text, encoding="utf-8")
-        (project / "inventory.ini").write_text(inventory(where, host))
-        command = [f"{self.oracle}/ansible-playbook"] if core else [sys.executable, "-m", "pyplay"]
-        sockets = {
-            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(self.directory),
-            "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=5s",
-        }
-        done = subprocess.run(
-            [*command, "-i", "inventory.ini", "site.yml"],
-            cwd=project,
-            env=environment() | {"HOME": str(home)} | (CHEAPER_CORE | sockets if core else {}),
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            check=False,
-            umask=0o022,
-        )
-        assert done.returncode == 0, (done.stdout[-3000:] + done.stderr[-3000:]).decode(errors="replace")
+        actions = self.play(text, where, core=core)
         text = (project / "results.json").read_text()
         for name, value in places.items():
             text = text.replace(value.rpartition("//")[2], name)
         text = re.sub(rf"\b{host}\b", "HOST", text.replace(str(self.directory), "$TOP"))
         values = json.loads(re.sub(r"time=(\d+)", _recent, MADE.sub("MADE", text)))
-        return [
-            {
-                run: {"result": values[f"result_{run}_{n}"], "host": sorted(values[f"host_{run}_{n}"]["stdout_lines"])}
-                for run in RUNS
-            }
-            for n in range(len(cases))
-        ]
+        return [_record(case, number, values, actions) for number, case in enumerate(cases)]

@@ -17,7 +17,7 @@ STREAMS = (0, 1, 2)
 
 def serve(listener) -> bytes:
     """Serve calls, one at a time. Returns only in a fork, with the payload to run."""
-    import base64, importlib, io, re, site, socket, zipfile  # noqa: E401, I001, PLC0415  # only the server needs them
+    import base64, importlib, io, re, site, socket, threading, zipfile  # noqa: E401, F401, I001, PLC0415  # only the server needs them
 
     site.main()
     sys.path.insert(0, f"{TOP}/unpacked")
@@ -69,14 +69,12 @@ def main() -> None:
             os.setsid()
             for number in STREAMS:
                 os.dup2(os.open(os.devnull, os.O_RDWR), number)
-            exec(serve(listener), globals())
+            payload = serve(listener)
+            globals()["trace_modules"]()  # of `traced_python`, which comes first in the same file
+            exec(payload, globals())
             return
         server.connect(ADDRESS)
     streams = b"".join(number.to_bytes(4, sys.byteorder) for number in STREAMS)
     request = marshal.dumps((os.getcwd(), dict(os.environ)))  # noqa: PTH109  # as `socket`
     server.sendmsg([request], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, streams)])
     os._exit(server.recv(1)[0])
-
-
-if __name__ == "__main__":
-    main()

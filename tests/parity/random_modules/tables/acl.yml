@@ -10,3 +10,5 @@ forms:
   - always: {state: [present], entry: ["user:daemon:rw-", "default:group:daemon:r-x"]}
   - always: {state: [query]}
 observe: getfacl -R . | grep -v '^# [og]' | awk -v RS= '{$1=$1; print}'
+documented:
+  - {row: "`acl` with `recursive`", case: '^acl: (?=.*"recurs(e|ive)": (true|"yes")).*mkdir t', lines: '^(check|first) status: changed for ok|^(first|again) host: |^again\.acl'}

@@ -27,3 +27,5 @@ forms:
 observe: |
   dpkg-query -W -f '${Package} ${Version} ${Status}\n' demo hello tree 2>/dev/null; apt-mark showauto demo hello tree; cat /etc/demo.conf; ls /usr/sbin/policy-rc.d*
 ignored: [cache_update_time, stdout, stdout_lines, stderr, stderr_lines]  # the host's, and apt-get's progress
+documented:
+  - {row: "`apt`", case: '^apt: .*"deb"', lines: '\.diff\.prepared: .* for .(Selecting|\(Reading)'}

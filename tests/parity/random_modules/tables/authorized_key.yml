@@ -15,3 +15,5 @@ options:
   key_options: [no-pty, 'no-pty,from="a,b"', 'environment="A=1",environment="B=2"']
   path: [$D/t, $D/n/t]
 observe: find /home/pk/.ssh -printf '%p %m %u:%g\n'; grep -n '' /home/pk/.ssh/authorized_keys
+documented:
+  - {row: "`authorized_key` after a last line", case: '^authorized_key: .*broken line', lines: ' for .*broken line[a-z]|^again (status: ok for changed|host: .*broken line.* for )'}

@@ -20,3 +20,5 @@ forms:
   - always: {create: [true]}
   - always: {insertafter: [EOF, "^a", "^b", "^z", c, '(?m)^a\nb']}
   - always: {insertbefore: [BOF, "^a", "^b", "^z", '(?m)^b\nc']}
+documented:
+  - {row: "`blockinfile` creates a file", case: '^blockinfile: .*\(\?m\).*bytes-like object, got .NoneType', lines: ''}

@@ -18,3 +18,7 @@ forms:
   - states: [["", "", "mkdir t", "mkdir -p t/sub; echo old > t/a; echo mine > t/z", "cp -a $F/tree t", "mkdir t; cp -a $F/tree t/"]]
     always: {src: [$F/tree, $F/tree/, $F/tree/, $F/tree/sub, $F/empty, $F/empty/], dest: [$D/t, $D/t/], remote_src: [false, false, true]}
     options: {validate: []}
+documented:
+  - {row: "`copy` with `content`", case: '^copy: .*"content"', lines: '\.src: not there|after_header'}
+  - {row: "`copy` with `remote_src` and `decrypt`", case: '^copy: .*Unsupported parameters.*module: decrypt', lines: ''}
+  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup").*/tree', lines: 'host: \[(''\./t/\w+MADE[^'']*''(, )?)+\] for \[\]$'}

@@ -29,3 +29,9 @@ forms:
       access_time: ["03.04.2019"]
       access_time_format: ["%d.%m.%Y"]
     options: {recurse: []}
+documented:
+  - {row: "`file` on a broken link", case: '^file: .*nowhere', lines: '^\w+\.(gid|group|mode|owner|size|state|uid): .* for nothing'}
+  - {row: "`--diff` for a new directory", case: '^file: .*"state": "directory"', lines: '^first\.diff\.\w+\.(owner|group|mode|attributes): not there'}
+  - {row: "`file` sets times", case: '^file: .*(ln -s nowhere t.*No such file|(?=.*(_time|touch))(?=.*"follow": (false|"no")).*(ln -s \w+ t"|"state": "link"))', lines: 'status: \w+ for failed|time'}
+  - {row: "`--diff` for a link with `mode`", case: '^file: (?=.*"follow": (false|"no")).*(ln -s \w+ t"|"state": "link")', lines: '^\w+\.diff\.(before\.mode: not there for .0777|after\.mode: not there)'}
+  - {row: "`file` makes several directories", case: '^file: (?=.*"state": "directory").*updating modification or access time.*No such file', lines: '^(first|again)'}

@@ -38,3 +38,7 @@ forms:
   - always: {bare: [true], dest: [$F/bare]}
     options: {verify_commit: [true, false]}
   - always: {separate_git_dir: [$F/elsewhere]}
+documented:
+  - {row: "`git` with `depth`, `refspec` and a tag", case: '^git: (?=.*"depth")(?=.*"refspec").*Failed to checkout v\d', lines: '^(first|again) (status: \w+ for failed|host: )'}
+  - {row: "`git` in check mode, with a changed `repo`", case: '^git: .*git clone -q file://\$F/mirror', lines: '^check host: \[.origin\\t\S+mirror|^first(\.remote_url_changed: True for False| status: changed for ok)'}
+  - {row: "`git` with `depth` and a tag", case: '^git: (?=.*"depth")(?=.*"version": "v\d").*NoneType. object has no attribute .startswith', lines: '^again status: ok for failed'}

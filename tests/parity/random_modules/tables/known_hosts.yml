@@ -11,3 +11,5 @@ forms:
         - "a.example,b.example ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dn note\n"
         - "@cert-authority a.example ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dn"
   - always: {state: [absent]}
+documented:
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent', lines: '\.diff\.after: |host: \[\] for \[(''\./t\.old[^'']*''(, )?)+\]$'}

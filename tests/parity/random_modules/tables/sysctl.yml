@@ -9,3 +9,5 @@ forms:
   - always: {name: [net.ipv4.ip_local_port_range], value: ["32768 60999", "30000   60000"]}
   - always: {name: [net.ipv4.unknown], value: [1]}
 observe: cd /proc/sys/net/ipv4; grep '' tcp_keepalive_time tcp_sack ip_local_port_range; cd $D
+documented:
+  - {row: "`sysctl` with `ignoreerrors`", case: '^sysctl: (?=.*unknown)(?=.*"ignoreerrors": (true|"yes"))', lines: 'status: ok for changed'}

@@ -17,3 +17,6 @@ forms:
   - always: {mode: [preserve]}
   - always: {variable_start_string: ["[["], variable_end_string: ["]]"]}
   - always: {block_start_string: ["<%"], block_end_string: ["%>"], comment_start_string: ["(#"], comment_end_string: ["#)"]}
+documented:
+  - {row: "`newline_sequence` for a template", case: '^template: .*undefined\.j2.*"variable_start_string".*"newline_sequence": "\\+r', lines: 'checksum|md5sum|size|diff|host: '}
+  - {row: "`--diff` for content that is not UTF-8", case: '^template: .*latin-1', lines: '\.diff\[0\]\.\w+: .*\\xe9.* for .*\\udce9'}

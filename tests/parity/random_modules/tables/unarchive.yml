@@ -24,3 +24,6 @@ forms:
     options: {include: [[top.txt], ["app/sub/*"]]}
   - always: {src: [$F/a.tar, $F/no.tar, $F/missing.tar, $HTTP/a.tar.gz], copy: [false], dest: [$D/t, $D/t, $D/missing]}
     options: {remote_src: []}
+documented:
+  - {row: "`at`, or `unarchive` of a tar file, in check mode", case: '^unarchive: ', lines: '^check status: \w+ for skipped'}
+  - {row: "`unarchive` of a zip with `extra_opts", case: '^unarchive: .*"-j".*accessing exploded file', lines: '^(first|again) (status: \w+ for failed|host: )'}

@@ -26,3 +26,5 @@ forms:
   - always: {url: ["http://localhost/echo"], unix_socket: [$SOCKET]}
   - always: {url: [$HTTPS/echo], ca_path: [$PKI/server.crt]}
     options: {client_cert: [$PKI/client.pem], client_key: [$PKI/client.key], ciphers: [[ECDHE-RSA-AES128-GCM-SHA256]]}
+documented:
+  - {row: "`uri` downloads the same content", case: '^uri: .*"dest"', lines: '^again status: ok for changed'}
