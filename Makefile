@@ -64,6 +64,7 @@ test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
 # module-reach gives the share of ansible-core's statements that they reach. CACHE keeps ansible-core's records.
+test-modules: MODULE_FLAGS = --edges
 module-reach: MODULE_FLAGS = --measure --lines
 test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \

@@ -1,6 +1,7 @@
 """Compares modules with ansible-core, or measures what that reaches. Run it from tests/parity, as root:
 
     python -m random_modules --cache DIR --count 0 --new apt     # compare the cases that have not yet agreed
+    python -m random_modules --cache DIR --edges --only ^null apt  # each option null; also ^empty and ^delegated
     python -m random_modules --cache DIR --measure --lines apt   # the share, and the lines that nothing reaches
 
 A module's cases are the hand-picked ones of its table and `--count` random ones; `draw` describes the tables. The comparison
@@ -33,6 +34,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples"))
 from module_cases import CASES, read
 from random_modules.compare import verdict
 from random_modules.draw import POSIX, Draw, draw, is_random, picked, specifications
+from random_modules.edges import edges
 from random_modules.reach import listing, measure, summary
 from random_modules.runs import Pair, environment, keep
 from random_modules.written import written_trace
@@ -51,6 +53,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("modules", nargs="*", metavar="MODULE")
     parser.add_argument("--first", type=int, default=1, help="the first seed")
     parser.add_argument("--count", type=int, default=10, help="how many seeds for each module")
+    parser.add_argument("--edges", action="store_true", help="add null and empty options, and delegation")
     parser.add_argument("--only", default="", metavar="REGEX", help="only cases whose heading matches")
     parser.add_argument("--cache", type=Path, help="keeps ansible-core's records; one directory for each version")
     parser.add_argument("--new", action="store_true", help="skip the cases that agreed when they last ran")
@@ -69,6 +72,7 @@ def _cases(pair: Pair, names: list[str], options: argparse.Namespace) -> list[Dr
         specification = json.loads(pair.kept(name).read_text())
         seeds = range(options.first, options.first + options.count) if is_random(name) else ()
         cases += [*picked(name), *(draw(name, seed, specification) for seed in seeds)]
+        cases += edges(name, specification) if options.edges else []
     return [case for case in cases if re.search(options.only, f"{case.label} of {case}")]
 
 

@@ -12,15 +12,16 @@
     options: {option: values} # options that some cases have
     forms: [{states, always, options}]  # one of them is added to each case; an empty list of values withdraws an option
     cases: [[shell, options, keywords]]  # hand-picked: a state, the options and, if needed, keywords of the task
-    plain: [[shell, options]] # ordinary cases; each option in turn is made null and empty in them, and they are delegated
+    plain: [[shell, options, keywords]]  # ordinary cases, from which `edges` starts
     left_out: {kind: places}  # statements of ansible-core that the measure leaves out, see `reach`
     documented: [entries]     # differences that the manual lists, as in `documented.yml`
     untried: {option: reason} # options that are never drawn
     unordered: [keys]         # lists of files whose order is not compared
     ignored, words: [keys]    # as for `modules/`
 
-A table without `always` and `forms` has no random cases. Among the keywords of a case, `where` moves it, and `runs` names
-some of check, first and again. `like` does not pass on the four entries from `cases` to `documented`.
+A table without `always` and `forms` has no random cases. Among the keywords of a case, `where` moves it, `runs` names
+some of check, first and again, and `host` is another host of `edges`. The files of `modules/files` are next to the playbook.
+`like` does not pass on the four entries from `cases` to `documented`.
 
 Booleans, choices and aliases need no entry: they come from ansible-core's documentation. The options that all modules for
 files share are in `FILE_OPTIONS`. $HTTP, $HTTPS, $SOCKET and $PKI lead to the servers of `tests/support/web.py`.

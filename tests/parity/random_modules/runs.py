@@ -12,11 +12,13 @@ import subprocess
 import sys
 import time
 from dataclasses import dataclass
+from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from module_cases import MADE, PYTHON, inventory
+from module_cases import CASES, MADE, PYTHON
 from random_modules.draw import Draw, full_name, table
+from random_modules.edges import address_of, inventory_with_delegates
 from random_modules.reach import read_trace
 from random_projects.runs import CHEAPER_CORE
 
@@ -78,11 +80,11 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
         start = shell("$D", fresh, own.get("reset", ""), "set -e", *case.state, "cd $D", AGE + " || true")
         tasks.append(start | {"register": f"start_{number}", "ignore_errors": True})
         keywords = {"diff": True, "ignore_errors": True, "ignore_unreachable": True, "timeout": 120}
-        keywords |= {name: value for name, value in case.keywords.items() if name not in ("where", "runs")}
+        keywords |= {name: value for name, value in case.keywords.items() if name not in ("where", "runs", "host")}
         keywords["vars"] = case.keywords.get("vars", {}) | {"traced_case": number}
         for run in case.runs:
             task = {full_name(case.module): case.options, "register": f"result_{run}_{number}"}
-            tasks.append(task | {"check_mode": run == "check"} | keywords)
+            tasks.append(task | {"check_mode": run == "check"} | keywords | {"host": case.keywords.get("host", "host")})
             look = shell("$D", own.get("observe", ""), "cd $D", LOOK, "cat $D/../trace; : > $D/../trace")
             tasks.append(look | {"register": f"host_{run}_{number}"})
     resets = {table(case.module).get("reset", "") for case in cases}
@@ -91,12 +93,18 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
 
 def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool) -> list[dict[str, Any]]:
     tasks = [stand_in(top, " -IS", "traced_python.py", "warm_python.py", last="main()"), *_tasks(cases)]
-    names = [task["register"] for task in tasks if "register" in task]
-    content = "{{ {" + ", ".join(f"'{name}': {name}" for name in names) + "} | to_json }}"
-    last = {"copy": {"content": content, "dest": str(results)}, "delegate_to": "here"}
-    variables = {"ansible_user": "root", "ansible_become": False} if top == LAB_TOP else {}
-    variables |= {"ansible_python_interpreter": f"{top}/python"} if core else {}
-    return [{"hosts": "host", "gather_facts": False, "tasks": [{"block": tasks, "vars": variables}, last]}]
+    interpreter = {"ansible_python_interpreter": f"{top}/python"} if core else {}
+    login = {"ansible_user": "root", "ansible_become": False} if top == LAB_TOP else {}
+    plays: list[dict[str, Any]] = []
+    registered: list[str] = []
+    for host, group in groupby(tasks, lambda task: task.pop("host", "host")):
+        block = {"block": list(group), "vars": interpreter | (login if host == "host" else {})}
+        plays.append({"hosts": host, "gather_facts": False, "tasks": [block]})
+        source = "" if host == "host" else f"hostvars['{host}']."
+        registered += [f"'{name}': {source}{name}" for task in block["block"] if (name := task.get("register"))]
+    content = "{{ {" + ", ".join(registered) + "} | to_json }}"
+    plays[-1]["tasks"].append({"copy": {"content": content, "dest": str(results)}, "delegate_to": "here"})
+    return plays
 
 
 def _recent(found: re.Match[str]) -> str:
@@ -152,10 +160,10 @@ class Pair:
         return list(zip(self.core_records(cases), self._run(cases, core=False), strict=True))
 
     def new_project(self) -> Path:
-        """Return the empty directory for the next `play`."""
+        """Return a fresh directory for the next `play`."""
         project = self.directory / "project"
         shutil.rmtree(project, ignore_errors=True)
-        project.mkdir(parents=True)
+        shutil.copytree(CASES / "files", project / "files")
         return project
 
     def play(self, playbook: str, where: str, *, core: bool, before: Sequence[str] = ()) -> list[str]:
@@ -164,7 +172,7 @@ class Pair:
         home.mkdir(exist_ok=True)
         trace.write_text("")
         (project / "site.yml").write_text(playbook, encoding="utf-8")
-        (project / "inventory.ini").write_text(inventory(where, self.hosts[not core]))
+        (project / "inventory.ini").write_text(inventory_with_delegates(where, self.hosts[not core]))
         command = [f"{self.oracle}/ansible-playbook"] if core else [sys.executable, "-m", "pyplay"]
         for_core = CHEAPER_CORE | {
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(self.directory),
@@ -188,6 +196,7 @@ class Pair:
         where, host, project = cases[0].where, self.hosts[not core], self.new_project()
         top = LAB_TOP if where == "lab" else f"{project}/host"
         places = {"$D": f"{top}/case", "$F": f"{top}/fixtures"}
+        places["$ADDRESS"] = address_of(host) if where == "lab" else "127.0.0.2"
         places |= {name.replace("%", "$").upper(): value for name, value in self.servers.items()}
         playbook = _playbook(cases, top, project / "results.json", core=core)
         text = re.sub(

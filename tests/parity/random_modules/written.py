@@ -25,7 +25,6 @@ def written_trace(pair: Pair, module: str) -> Trace:
     if not kept.exists():
         project = pair.new_project()
         (project / "work").mkdir()
-        shutil.copytree(CASES / "files", project / "files")
         work, top = (
             ("/var/tmp/parity", "/var/tmp/traced") if case.where == "lab" else (project / "work", project / "top")
         )
