@@ -12,6 +12,7 @@
     options: {option: values} # options that some cases have
     forms: [{states, always, options}]  # one of them is added to each case; an empty list of values withdraws an option
     cases: [[shell, options, keywords]]  # hand-picked: a state, the options and, if needed, keywords of the task
+    once: [[shell, options, keywords]]   # the same, but run only once and for real: for what is refused or only reads
     plain: [[shell, options, keywords]]  # ordinary cases, from which `edges` starts
     left_out: {kind: places}  # statements of ansible-core that the measure leaves out, see `reach`
     documented: [entries]     # differences that the manual lists, as in `documented.yml`
@@ -21,7 +22,7 @@
 
 A table without `always` and `forms` has no random cases. Among the keywords of a case, `where` moves it, `runs` names
 some of check, first and again, and `host` is another host of `edges`. The files of `modules/files` are next to the playbook.
-`like` does not pass on the four entries from `cases` to `documented`.
+`like` does not pass on the entries from `cases` to `documented`.
 
 Booleans, choices and aliases need no entry: they come from ansible-core's documentation. The options that all modules for
 files share are in `FILE_OPTIONS`. $HTTP, $HTTPS, $SOCKET and $PKI lead to the servers of `tests/support/web.py`.
@@ -42,7 +43,7 @@ import yaml
 TABLES = Path(__file__).parent / "tables"
 POSIX = {"acl", "at", "authorized_key", "mount", "patch", "seboolean", "selinux", "synchronize", "sysctl"}
 RUNS = ("check", "first", "again")
-NOT_INHERITED = {"cases", "plain", "left_out", "documented"}
+NOT_INHERITED = {"cases", "once", "plain", "left_out", "documented"}
 BOOLEANS = [True, True, True, False, False, "yes", "no"]
 FILE_OPTIONS = {
     "mode": ["0600", "644", "0755", "2750", 0o640, "u=rw,g=r,o=", "a+x", "go-rwx", "u=rwX,g=rX,o=rX", "g=u"],
@@ -149,6 +150,7 @@ def draw(module: str, seed: int, specification: Table) -> Draw:
 def picked(module: str) -> list[Draw]:
     """Return the hand-picked cases of a module."""
     return [
-        Draw(module, f"case {number}", [state] if state else [], *rest)
-        for number, (state, *rest) in enumerate(table(module).get("cases", []), 1)
+        Draw(module, f"{word} {number}", [state] if state else [], options, runs | dict(*keywords))
+        for key, word, runs in (("cases", "case", {}), ("once", "once", {"runs": ["first"]}))
+        for number, (state, options, *keywords) in enumerate(table(module).get(key, []), 1)
     ]

@@ -164,6 +164,7 @@ class Pair:
         project = self.directory / "project"
         shutil.rmtree(project, ignore_errors=True)
         shutil.copytree(CASES / "files", project / "files")
+        self.directory.chmod(0o755)  # for cases that become another user
         return project
 
     def play(self, playbook: str, where: str, *, core: bool, before: Sequence[str] = ()) -> list[str]:
