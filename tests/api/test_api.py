@@ -1,8 +1,12 @@
 """The Python API, as a program with threads or an event loop uses it."""
 
 import asyncio
+import os
 import re
 import signal
+import subprocess
+import sys
+import sysconfig
 import threading
 from pathlib import Path
 from typing import get_type_hints
@@ -146,3 +150,20 @@ def test_a_stopped_run_is_resumed_by_its_id(tmp_path):
     assert [event.task for event in events if event.kind == "result"] == ["Write", "Hidden", "Stop"]
     with pytest.raises(ValueError, match="run_id is empty"):
         api.resume("")
+
+
+@pytest.mark.long
+def test_a_program_that_has_pyplay_only_on_its_path_can_call_it(tmp_path):
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", "bare"], check=True)
+    (tmp_path / "program").mkdir()
+    (tmp_path / "program/cryptography.py").write_text("raise SystemExit('a module of the program was imported')")
+    (tmp_path / "program/main.py").write_text(
+        "import site, sys\n"
+        "site.addsitedir(sys.argv[1])\n"
+        "sys.executable = '/usr/bin/uwsgi'\n"
+        "from pyplay import api\n"
+        "print(api.plan('site.yml', inventory='hosts', extra_vars={'port': 1}, out='plan').has_work)\n"
+    )
+    words = ["bare/bin/python", "program/main.py", sysconfig.get_path("purelib")]
+    done = subprocess.run(words, env={"HOME": str(tmp_path), "PATH": os.defpath}, capture_output=True, check=False)
+    assert done.stdout == b"True\n", done.stderr

@@ -40,6 +40,11 @@ if TYPE_CHECKING:
 _CALLERS_OWN = ("on_event", "cwd", "env", "cancel")
 _SELECTIONS = ("limit", "tags", "target", "inventory", "done")
 _CANCEL_SECONDS = 0.1
+_DIRECTORY = os.path.abspath("")  # noqa: PTH100  # where relative entries of `sys.path` lead
+_START = (  # not PYTHONPATH, which local tasks would inherit
+    "import json, runpy, sys; sys.path[:0] = json.loads(sys.argv.pop(1)); "
+    "runpy.run_module('pyplay.api.child', run_name='__main__')"
+)
 
 
 def run(playbooks: Paths, **options: Unpack[RunOptions]) -> Outcome:
@@ -101,7 +106,7 @@ def _call(verb: str, paths: Paths, options: Mapping[str, Any], allowed: type) ->
         with os.fdopen(reading, "rb") as records:
             try:
                 child = subprocess.Popen(
-                    [sys.executable, "-P", "-m", "pyplay.api.child", verb, str(writing)],
+                    [_python(), "-P", "-c", _START, json.dumps(_search_path()), verb, str(writing)],
                     stdin=stdin, stdout=stdout, stderr=stderr, pass_fds=[writing], start_new_session=True,
                     cwd=given.get("cwd"), env={**os.environ, **given.get("env", {})},
                 )  # fmt: skip
@@ -123,6 +128,21 @@ def _call(verb: str, paths: Paths, options: Mapping[str, Any], allowed: type) ->
             message = _text(stderr).strip() or f"pyplay ended with status {child.returncode}"
             raise Error(message, child.returncode, end["run_id"])
         return end, _text(stdout), _text(stderr)
+
+
+def _python() -> str:
+    """Return this program's Python. In a server that embeds it, such as uWSGI, `sys.executable` is the server."""
+    embedded = PurePath(sys.exec_prefix, "bin", "python{}.{}".format(*sys.version_info))
+    is_python = PurePath(sys.executable or "").name.lower().startswith(("python", "pypy"))
+    return sys.executable if is_python or not os.access(embedded, os.X_OK) else str(embedded)
+
+
+def _search_path() -> list[str]:
+    """Return where this program finds pyplay and its libraries. Its own modules must not hide those."""
+    home = PurePath(__file__).parents[2]
+    own = {PurePath(_DIRECTORY), PurePath(_DIRECTORY, *sys.argv[:1]).parent} - {home}
+    entries = (PurePath(_DIRECTORY, entry) for entry in (*sys.path, home))
+    return [str(entry) for entry in dict.fromkeys(entries) if entry not in own]
 
 
 def _follow(records: IO[bytes], on_event: Callable[[Event], object] | None) -> JsonObject:

@@ -118,10 +118,11 @@ async def _run_on_controller(
 
     module_args = {**args, "_ansible_check_mode": call.check_mode, "_ansible_diff": call.diff}
     program = [sys.executable, str(builtin_directory() / "synchronize.py")]
+    environment = {**(environment or {}), "PYTHONPATH": __file__.rsplit("/", 4)[0]}  # pyplay need not be installed
     options, _ = await call.remote.route()
     controller = LocalConnection(replace(options, directory=None))
     try:
-        process = await controller.start(program, environment={**os.environ, **(environment or {})})
+        process = await controller.start(program, environment={**os.environ, **environment})
         process.write(json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, default=str).encode())
         process.write_eof()
         out, errors, status = await asyncio.gather(
