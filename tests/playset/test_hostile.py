@@ -53,6 +53,21 @@ def test_a_repository_that_cannot_be_read_is_not_gone(site, fields, message):
         site.generate(forge(url, "scm"))
 
 
+@pytest.mark.parametrize(("fields", "reason"), [
+    ({"head": PULL["head"] | {"sha": None}}, "names no commit"), ({"title": None}, "without a valid `title`"),
+])  # fmt: skip
+def test_an_odd_request_stops_no_other_and_keeps_its_application(site, fields, reason):
+    pulls = [PULL | {"number": number} for number in (1, 2, 3)]
+    with answering(lambda request: (200, pulls if request.path.endswith("&page=1") else [], {})) as (url, _):
+        site.define(forge(url), template={"name": "app-{{ number }}"})
+        site.reconcile()
+        pulls = [PULL | fields, pulls[1], PULL | {"number": 4}]
+        changes = {change.name: change for change in site.reconcile().differences}
+        assert '{"number": 1} is left as it is' in site.run("playset render")
+    assert [name for name, change in changes.items() if change.is_pending] == ["app-4", "app-3"]
+    assert reason in changes["app-1"].held
+
+
 def test_a_request_that_is_closed_between_two_pages_hides_no_other(site):
     def answer(request):
         numbers, page = [1, 2, 3, 4][len(requests) > 1 :], int(request.path[-1])

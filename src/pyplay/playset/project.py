@@ -17,6 +17,7 @@ from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.portable import path_of_descriptor
@@ -35,6 +36,7 @@ from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.definition.text_rules import load_playset_file
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context
+from pyplay.playset.generators.generate import describe
 from pyplay.playset.git import MIRRORS, Repositories
 from pyplay.playset.reconcile import Reconciled, reconcile
 from pyplay.playset.rollout.state import Rollout
@@ -175,6 +177,9 @@ class Project:
                 reconciled = reconcile(playset, context, snapshots, Rollout(), lambda _: {})
             else:
                 reconciled = reconcile(playset, context, snapshots, store.read(), store.other_owners)
+            for reason, identity in context.left_out:
+                message = f"{playset.name}: {describe(identity)} is left as it is: {reason}"
+                self.context.warn(Diagnostic("playset-left-out", message, severity=Severity.WARNING))
             self._warn_of_clashes(reconciled, context, snapshots)
         except PlaysetError as error:
             raise error.masked(self.context.secrets.mask) from None

@@ -21,7 +21,7 @@ from pyplay.playset.generators.generate import generate
 from pyplay.playset.renames import declared_renames, matched_renames
 from pyplay.playset.render import render
 from pyplay.playset.rollout.transitions import desire, remove, rename
-from pyplay.playset.values import digest
+from pyplay.playset.values import digest, for_display
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence
@@ -99,6 +99,7 @@ def reconcile(
             for name, app in previous.items()
         }
         differences = compare(playset, specs, {name: app.spec for name, app in previous.items()}, others, empty)
+        differences = [_unless_left_out(change, previous, context) for change in differences]
         applications = {
             change.name: _resolve(change.name, change.spec, context, snapshots, previous.get(change.name))
             for change in differences
@@ -125,6 +126,15 @@ def reconcile(
         for change in differences
     ]
     return Reconciled(playset, [len(sets) for sets in generated], differences + postponed, applications)
+
+
+def _unless_left_out(change: Difference, owned: Mapping[str, Application], context: Context) -> Difference:
+    """Return `change`, but held back if it would remove the application of an entry that still exists."""
+    if change.action in (Action.FORGET, Action.DESTROY) and not change.held:
+        for reason, identity in context.left_out:
+            if identity.items() <= for_display(owned[change.name].spec["parameters"]).items():
+                return replace(change, held=reason)
+    return change
 
 
 def _find_renames(

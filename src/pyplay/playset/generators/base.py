@@ -31,6 +31,8 @@ class Context:
         inventory: Loads the given inventory sources. If none are given, it loads the sources from the command line.
         endpoint: Creates the client for a server or program, from a generator's options.
         outer: Inside a `matrix`, the parameters from the earlier generators.
+        left_out: Why an entry of a forge gave no parameter set, with the parameters that identify it. That is no
+            evidence that the entry has gone, so its application stays as it is.
     """
 
     playset: str
@@ -39,6 +41,7 @@ class Context:
     inventory: Callable[[tuple[str, ...]], Inventory]
     endpoint: Callable[[Mapping[str, Any]], Endpoint]
     outer: Parameters = field(default_factory=Parameters)
+    left_out: list[tuple[str, Parameters]] = field(default_factory=list[tuple[str, Parameters]])
 
     def text(self, raw: Any) -> str:
         """Render the value of an option as one line of text, using the parameters in `outer`."""

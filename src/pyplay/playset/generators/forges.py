@@ -65,6 +65,10 @@ DIALECTS = {
 }  # fmt: skip
 
 
+class OddEntryError(PlaysetError):
+    """An entry of a forge's answer lacks a field, or has an invalid one."""
+
+
 class Forge:
     """A client for one forge. Repositories are named `owner/name`. Any method may raise AuthorError."""
 
@@ -104,26 +108,29 @@ class Forge:
         value = value_at(item, name)
         value = default if value is None else value
         if value is None or not isinstance(value, kind):
-            raise self.unexpected(f"an item without a valid `{name}`")
+            raise self.odd(f"an item without a valid `{name}`")
         self._limits.check(value, f"`{name}` in the forge's response")
         return value
 
     def commit(self, item: Any, name: str) -> str:
-        """Return a field that holds the hash of a commit."""
-        commit = self.field(item, name, str)
-        if not re.fullmatch(r"[0-9a-f]{7,64}", commit):
-            raise self.unexpected(f"the commit {commit!r:.80}")
+        """Return a field that holds the hash of a commit, or "" if it is empty."""
+        commit = self.field(item, name, str, "")
+        if commit and not re.fullmatch(r"[0-9a-f]{7,64}", commit):
+            raise self.odd(f"the commit {commit!r:.80}")
         return commit
 
     def labels(self, item: Any, name: str) -> list[str]:
         """Return the names in a list of labels or topics."""
         labels = self.field(item, name, object, list[Any]())
         if not is_list(labels):
-            raise self.unexpected(f"an item without a valid `{name}`")
+            raise self.odd(f"an item without a valid `{name}`")
         return [label if isinstance(label, str) else self.field(label, "name", str) for label in labels]
 
-    def unexpected(self, what: str) -> PlaysetError:
-        """Return the error for an unexpected answer from the forge."""
+    def odd(self, what: str) -> PlaysetError:
+        """Return the error for one entry that cannot be used."""
+        return OddEntryError(self._unexpected(what).diagnostics)
+
+    def _unexpected(self, what: str) -> PlaysetError:
         return PlaysetError.of("playset-forge", f"the forge returned {what}", help="check `provider` and `api`")
 
     def _listing(self, route: str, key: str) -> list[Any]:
@@ -139,7 +146,7 @@ class Forge:
             if pages <= 1 or items.keys() == previous:
                 return list(items.values())
             previous = items.keys()
-        raise self.unexpected("a list that keeps changing")
+        raise self._unexpected("a list that keeps changing")
 
     def _pages(self, route: str, key: str) -> tuple[dict[str, Any], int]:
         """Return the items of all pages, indexed by the field `key`, and the number of pages.
@@ -151,12 +158,12 @@ class Forge:
         for number in range(_MAX_PAGES):
             page = self._get(f"{route}{self._dialect.page_size}=100&page={number + 1}")
             if not is_list(page) or page == previous:
-                raise self.unexpected("the same page twice" if is_list(page) else "something other than a list")
+                raise self._unexpected("the same page twice" if is_list(page) else "something other than a list")
             if not page:
                 return items, number
             items |= {str(self.field(item, key, object)): item for item in page}
             previous = page
-        raise self.unexpected(f"more than {_MAX_PAGES} pages")
+        raise self._unexpected(f"more than {_MAX_PAGES} pages")
 
     def _route(self, repository: str) -> str:
         return self._dialect.repository.format(name=self._escape(repository))

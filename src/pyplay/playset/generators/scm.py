@@ -10,68 +10,102 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.generators.base import Context, Parameters, normalize
-from pyplay.playset.generators.forges import Forge
+from pyplay.playset.generators.forges import Forge, OddEntryError
 from pyplay.playset.templates import REMOTE_REPOSITORY
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
 _NO_FILTER: tuple[Mapping[str, Any], ...] = ({},)
+_NO_COMMIT = "the forge names no commit"
 
 
-def from_scm(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
-    """Yield a parameter set for each repository of an organization. If `all_branches` is set, yield one per branch."""
+def from_scm(options: Mapping[str, Any], context: Context) -> list[Parameters]:
+    """Return a parameter set for each repository of an organization. With `all_branches`, return one per branch."""
     forge = Forge(options, context.endpoint(options))
-    for item in forge.repositories(context.text(options["organization"])):
+
+    def identify(item: Any) -> Parameters:
+        owner, _, name = forge.field(item, "full_name", str).rpartition("/")
+        return {"organization": owner, "repository": name}
+
+    def read(item: Any, identity: Parameters) -> Iterator[Parameters]:
         full_name, labels = forge.field(item, "full_name", str), forge.labels(item, "topics")
-        owner, _, name = full_name.rpartition("/")
         filters = [
             rule
             for rule in options.get("filters") or _NO_FILTER
-            if _matches_patterns(rule, repository=[name], label=labels)
+            if _matches_patterns(rule, repository=[identity["repository"]], label=labels)
         ]
         if not filters or forge.field(item, "empty", bool, default=False):
-            continue
+            return
         url = forge.field(item, "clone_url" if options.get("clone_protocol") == "https" else "ssh_url", str)
         if not REMOTE_REPOSITORY.fullmatch(url):
-            raise forge.unexpected(f"the clone URL {url!r:.100}")
-        repository = {"organization": owner, "repository": name, "url": url, "labels": labels}
+            raise forge.odd(f"the clone URL {url!r:.100}")
         only = None if options.get("all_branches") else forge.field(item, "default_branch", str, "")
         for head in forge.branches(full_name, only):
-            branch, sha = forge.field(head, "name", str), forge.commit(head, "commit.sha")
-            if any(
-                _matches_patterns(rule, branch=[branch]) and _has_paths(rule, forge, full_name, sha) for rule in filters
-            ):
+            branch = forge.field(head, "name", str)
+            if not (matching := [rule for rule in filters if _matches_patterns(rule, branch=[branch])]):
+                continue
+            if not (sha := forge.commit(head, "commit.sha")):
+                context.left_out.append((_NO_COMMIT, {**identity, "branch": branch}))
+            elif any(_has_paths(rule, forge, full_name, sha) for rule in matching):
                 names = {"branch": branch, "branch_normalized": normalize(branch)}
-                yield {**repository, **names, "sha": sha, "short_sha": sha[:8]}
+                yield {**identity, "url": url, "labels": labels, **names, "sha": sha, "short_sha": sha[:8]}
+
+    return _read_each(forge.repositories(context.text(options["organization"])), identify, read, context)
 
 
-def from_pull_requests(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
-    """Yield a parameter set for each open pull request.
+def from_pull_requests(options: Mapping[str, Any], context: Context) -> list[Parameters]:
+    """Return a parameter set for each open pull request.
 
     Pull requests from forks contain untrusted code, so they are included only if `forks` is set.
     """
     forge = Forge(options, context.endpoint(options))
-    for item in forge.pull_requests(context.text(options["repository"])):
+
+    def read(item: Any, identity: Parameters) -> Iterator[Parameters]:
         is_fork = forge.field(item, "head.repo.id", int, -1) != forge.field(item, "base.repo.id", int)
         labels = forge.labels(item, "labels")
         if (is_fork and not options.get("forks")) or not set(labels).issuperset(options.get("labels", ())):
-            continue
+            return
         title, branch, target = (forge.field(item, key, str) for key in ("title", "head.ref", "base.ref"))
-        sha = forge.commit(item, "head.sha")
         filters = options.get("filters") or _NO_FILTER
-        if any(_matches_patterns(rule, branch=[branch], target_branch=[target], title=[title]) for rule in filters):
-            yield {
-                "number": forge.field(item, "number", int),
-                "title": title,
-                "author": forge.field(item, "user.login", str, ""),
-                "branch": branch,
-                "branch_slug": normalize(branch.replace(".", "-"), 50),
-                "target_branch": target,
-                "head_sha": sha,
-                "head_short_sha": sha[:8],
-                "labels": labels,
-            }
+        if not any(_matches_patterns(rule, branch=[branch], target_branch=[target], title=[title]) for rule in filters):
+            return
+        if not (sha := forge.commit(item, "head.sha")):  # its branch is gone, or GitLab has not prepared it yet
+            context.left_out.append((_NO_COMMIT, identity))
+            return
+        yield {
+            **identity,
+            "title": title,
+            "author": forge.field(item, "user.login", str, ""),
+            "branch": branch,
+            "branch_slug": normalize(branch.replace(".", "-"), 50),
+            "target_branch": target,
+            "head_sha": sha,
+            "head_short_sha": sha[:8],
+            "labels": labels,
+        }
+
+    items = forge.pull_requests(context.text(options["repository"]))
+    return _read_each(items, lambda item: {"number": forge.field(item, "number", int)}, read, context)
+
+
+def _read_each(
+    items: Sequence[Any],
+    identify: Callable[[Any], Parameters],
+    read: Callable[[Any, Parameters], Iterator[Parameters]],
+    context: Context,
+) -> list[Parameters]:
+    """Return the parameter sets of `items`, and leave out the odd ones. If all are, the forge is not what we think."""
+    sets, odd = list[Parameters](), 0
+    for item in items:
+        identity = identify(item)
+        try:
+            sets += list(read(item, identity))
+        except OddEntryError as error:
+            if (odd := odd + 1) == len(items):
+                raise
+            context.left_out.append((error.diagnostics[0].message, identity))
+    return sets
 
 
 def _matches_patterns(rule: Mapping[str, Any], **texts: list[str]) -> bool:
