@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import gc
+import gzip
 import hashlib
 import json
 from email.utils import formatdate
@@ -27,6 +28,7 @@ if TYPE_CHECKING:
 
 CONTENT = bytes(range(256)) * 4096
 SHA256 = hashlib.sha256(CONTENT).hexdigest()
+BOMB = gzip.compress(b" " * (1 << 20)) * 40
 NOW = 1_800_000_000.0
 
 
@@ -141,8 +143,10 @@ NOT_FOUND = "returned 404"
         (Answer(b"[" + b" " * MAX_JSON + b"]", kind="application/json", length=None), "larger than 32 MB"),
         (
             Answer(b"{}", kind="application/json", headers={"Content-Encoding": "gzip"}),
-            "with the unexpected encoding gzip",
+            "with the encoding gzip, but cannot be unpacked",
         ),
+        (Answer(b"{}", kind="application/json", headers={"Content-Encoding": "br"}), "with the unexpected encoding br"),
+        (Answer(BOMB, kind="application/json", headers={"Content-Encoding": "gzip"}), "larger than 32 MB"),
         (Answer(b"{}", kind="application/json", cut=1), "was closed early"),
         (Answer(b"", 401), "returned 401 Unauthorized"),
         (Answer(b"", 403), "returned 403 Forbidden"),
@@ -163,6 +167,22 @@ def test_documents_that_are_refused(site: TlsSite, answer: Answer, why: str) -> 
         web().json(site.base + "document")
     assert isinstance(error.value, NotFoundError) == (why == NOT_FOUND)
     assert "secret" not in str(error.value)
+
+
+def test_a_document_may_be_stored_compressed(site: TlsSite) -> None:
+    site.answers["/a"] = Answer(gzip.compress(b"[1]"), kind="application/json", headers={"Content-Encoding": "gzip"})
+    assert web().json(site.base + "a")[0] == [1]
+    assert web().content(site.base + "a", 100) == b"[1]"
+
+
+@pytest.mark.parametrize("inner", [b"PK a zip", gzip.compress(b"a tar"), b"a tar"], ids=["zip", "tgz", "labelled"])
+def test_an_archive_may_be_stored_compressed_or_only_be_labelled_so(
+    site: TlsSite, tmp_path: Path, inner: bytes
+) -> None:
+    site.answers["/a"] = Answer(body := gzip.compress(inner), headers={"Content-Encoding": "gzip"})
+    archive = body if inner == b"a tar" else inner
+    assert web().download(site.base + "a", tmp_path / "a") == hashlib.sha256(archive).hexdigest()
+    assert (tmp_path / "a").read_bytes() == archive
 
 
 def test_documents_may_have_content_type_parameters_and_be_redirected(site: TlsSite) -> None:

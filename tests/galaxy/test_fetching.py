@@ -118,6 +118,16 @@ def test_a_link_of_a_galaxy_server_leaks_no_token_and_keeps_to_https(project: In
         settings = f"[galaxy]\nserver_list = one\n[galaxy_server.one]\nurl = {site.base}\ntoken = secret\n"
         (project.root / "ansible.cfg").write_text(settings)
         site.json("/api/", '{"available_versions": {"v3": "v3/"}}')
-        site.json("/api/v3/collections/acme/app/versions/", json.dumps({"links": {"next": other.base}}))
+        site.json("/api/v3/collections/acme/app/versions/", json.dumps({"data": [], "links": {"next": other.base}}))
         project("acme.app", code=1)
     assert [each.headers.get("Authorization") for each in other.asked] == ([None] if secure else [])
+
+
+@pytest.mark.parametrize("answer", ["{}", '{"data": null}', "[]"])
+def test_an_answer_without_a_list_is_no_reason_to_ask_the_next_server(project: InProcess, answer: str) -> None:
+    project.galaxy.add("acme.new", "1.0.0")
+    with serving(TlsSite(None)) as site:
+        site.json("/api/", '{"available_versions": {"v3": "v3"}}')
+        site.json("/api/v3/collections/acme/new/versions/", answer)
+        (project.root / "pyplay.yml").write_text(f"sources: [direct: '{site.base}', direct]")
+        assert "did not return a list" in project("acme.new", code=1)

@@ -131,3 +131,17 @@ def test_a_download_replaces_only_its_own_requirements_file(project: InProcess, 
     path.write_text(own)
     assert "was not written by a download" in project._invoke(galaxy.command, ("collection", "download", "acme.lib"), 1)
     assert path.read_text() == own
+
+
+def test_force_replaces_what_the_command_or_its_lock_names(project: InProcess) -> None:
+    project.require("collections: [acme.app]")
+    project(*FILE)
+    notes = project.root / COLLECTIONS / "acme/lib/notes"
+    for words, is_kept in (
+        (("acme.app", "-f"), True),
+        (("acme.app", "--force-with-deps"), False),
+        ((*FILE, "-f"), False),
+    ):
+        notes.touch()
+        project(*words)
+        assert notes.exists() == is_kept

@@ -28,9 +28,14 @@ def make_collection(root: Path, name: str, version: str, needs: dict[str, str] |
 
 
 class Galaxy:
-    """The server; `requests` are the paths that were asked for, with the token each came with."""
+    """The server; `requests` are the paths that were asked for, with the token each came with.
 
-    def __init__(self, root: Path) -> None:
+    Like pulp-ansible, it lists no versions for an unknown collection. It describes roles as Galaxy NG does, unless
+    `roles_as_pulp` is set.
+    """
+
+    def __init__(self, root: Path, *, roles_as_pulp: bool = False) -> None:
+        self._roles_as_pulp = roles_as_pulp
         self.root, self.requests, self.failures = root, list[tuple[str, str]](), dict[str, list[int]]()
         self.collections, self.roles = list[Archive](), list[Archive]()
         self.barriers: dict[str, threading.Barrier] = {}  # requests for paths with these prefixes wait for each other
@@ -83,11 +88,18 @@ class Galaxy:
         way = parts.path.strip("/").split("/")
         if way[:3] == ["api", "v1", "roles"]:
             versions = role_versions_response(way[3], self.roles, self.base) if len(way) > 3 else None
-            answer = versions or role_response(parts.query, self.roles, self.base)
+            answer = versions or role_response(parts.query.lower(), self.roles, self.base)
+            if self._roles_as_pulp:
+                answer["results"] = [
+                    {"name": each["name"], **({"source": each["download_url"]} if versions else {"id": each["id"]})}
+                    for each in answer["results"]
+                ]
             return 200, json.dumps(answer).encode(), "application/json"
         path = parts.path.strip("/")
         document = documents(self.collections, self.base).get(f"{path}/index.json")
         document = api_document(roles=True) if path == "api" else document
+        if document is None and way[:3] == ["api", "v3", "collections"] and way[-1] == "versions":
+            document = {"meta": {"count": 0}, "links": {"next": None}, "data": []}
         if document is not None:
             return 200, json.dumps(document).encode(), "application/json"
         file = self.root / parts.path.strip("/")

@@ -50,7 +50,7 @@ class CollectionFetcher:
     ) -> StagedContent:
         """Fetch `version` of the collection `name` from the first source that has the collection."""
         context = self._context
-        release, server = context.sources.release(name, version), context.sources.server(name)
+        release, server = context.sources.release(name, version), context.sources.server(name, version)
         target = self._new_path(f"{name}-{version}.tar.gz")
         archive = context.find_stored(ContentKind.COLLECTION, name, version) or context.fetch(
             server, release, target, position

@@ -19,7 +19,7 @@ from pyplay.galaxy.lock_update import lock_mismatch_error
 from pyplay.galaxy.metadata import read_collection, tree_hash
 from pyplay.galaxy.names import ContentKind, Requirement, SourceType
 from pyplay.galaxy.requirements import collection_at
-from pyplay.galaxy.resolve import ConflictError, VersionRequirement, resolve
+from pyplay.galaxy.resolve import VersionRequirement, resolve
 from pyplay.galaxy.versions import ANY, Range
 
 if TYPE_CHECKING:
@@ -35,27 +35,17 @@ _REPOSITORY_PREFIXES = ("git+", "git@")
 
 @dataclass(frozen=True, slots=True)
 class _Index:
-    """Provides the resolver with versions and dependencies.
-
-    For a name in `pinned`, only the installed version is offered, so that no server has to be contacted.
-    """
+    """Provides the resolver with versions and dependencies."""
 
     located: Mapping[str, StagedContent]
     installed: Mapping[str, InstalledContent]
     sources: Sources
-    pinned: frozenset[str]
 
     def versions(self, name: str) -> list[str]:
         if name in self.located:
             return [self.located[name].locked.version]
-        if name not in self.installed:
-            return self.sources.versions(name)
-        installed_version = [self.installed[name].version]
-        return (
-            installed_version
-            if name in self.pinned
-            else list(dict.fromkeys([*installed_version, *self.sources.versions(name)]))
-        )
+        installed = [self.installed[name].version] if name in self.installed else []
+        return list(dict.fromkeys([*installed, *self.sources.versions(name)]))
 
     def dependencies(self, name: str, version: str) -> Mapping[str, str]:
         if name in self.located:
@@ -129,10 +119,17 @@ class CollectionSelector:
         if not locked and self._context.options.frozen:
             raise lock_mismatch_error(f"the lock has no collection from {source}", requirement.origin)
         if not locked or not all(not entry.is_local and self._is_installed(entry) for entry in locked):
-            return self._fetcher.fetch_from_location(requirement, locked, position)
+            fetched = self._fetcher.fetch_from_location(requirement, locked, position)
+            return [self._keep_installed(item.locked) if self._is_enough(item.locked) else item for item in fetched]
         for entry in locked:
             check_requirement(requirement, entry)
         return [self._keep_installed(entry) for entry in locked]
+
+    def _is_enough(self, entry: LockEntry) -> bool:
+        """Whether `ansible-galaxy` would keep the installed copy. It compares only versions, and always clones."""
+        options, copy = self._context.options, self._installed.get(entry.name)
+        is_same = copy is not None and copy.version == entry.version and not entry.commit
+        return options.as_galaxy and is_same and not (options.force or options.upgrade)
 
     def _get_by_name(
         self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]
@@ -193,19 +190,14 @@ class CollectionSelector:
         installed = {name: copy.version for name, copy in self._installed.items() if not options.upgrades(name)}
         prefer, with_dependencies = installed | locked, options.dependencies and not takes_all
 
-        def solve(pinned: frozenset[str]) -> dict[str, str]:
-            index = _Index(located, self._installed, self._context.sources, pinned)
-            versions = resolve(
-                needs, index, prefer=prefer, first=options.upgrade_only, pre=options.pre, dependencies=with_dependencies
-            )
-            self._check_withdrawn(versions, needs, index, with_dependencies=with_dependencies)
-            return versions
-
-        pinned = frozenset(name for name, version in installed.items() if prefer[name] == version)
-        if pinned and not options.upgrade:  # an upgraded collection may need newer dependencies
-            with suppress(ConflictError):
-                return solve(pinned)
-        return solve(frozenset())
+        index = _Index(located, self._installed, self._context.sources)
+        at_hand = {name for name, version in installed.items() if prefer[name] == version and name not in located}
+        versions = resolve(
+            needs, index, prefer=prefer, at_hand=at_hand, first=options.upgrade_only, pre=options.pre,
+            dependencies=with_dependencies,
+        )  # fmt: skip
+        self._check_withdrawn(versions, needs, index, with_dependencies=with_dependencies)
+        return versions
 
     def _check_withdrawn(
         self, chosen: Mapping[str, str], needs: Sequence[VersionRequirement], index: _Index, *, with_dependencies: bool

@@ -46,9 +46,15 @@ class InstallOptions:
     If `frozen` is true, exactly the versions in the lock file are used, and dependencies are not looked up again. If
     `locked` is true, versions are chosen as usual, but the result must match the lock file. `shared_lock` means that
     the lock file also has the pins of other requirements files. `upgrade_only` limits `upgrade` to these names.
+
+    `force` reinstalls what the requirements or their lock name, and `force_dependencies` all that those need, too.
+    `as_galaxy` chooses as `ansible-galaxy` does, where `pyplay install` is stricter.
     """
 
     force: bool = False
+    force_dependencies: bool = False
+    as_galaxy: bool = False
+    keeps_repository: bool = False
     upgrade: bool = False
     upgrade_only: frozenset[str] = frozenset()
     dependencies: bool = True
@@ -195,7 +201,10 @@ class FetchContext:
         """
         self._check_online(requirement)
         self.print_line(f"cloning {display_url(requirement.location)}")
-        return clone(requirement.scm, requirement.location, commit or requirement.version, target)
+        cloned = clone(requirement.scm, requirement.location, commit or requirement.version, target)
+        if not self.options.keeps_repository:
+            shutil.rmtree(target / f".{requirement.scm}")
+        return cloned
 
     @contextmanager
     def _reporting_progress(self, name: str, number: int, count: int) -> Generator[Progress]:

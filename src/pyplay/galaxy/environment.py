@@ -138,6 +138,7 @@ class InstallEnvironment:
         offline: bool,
         print_line: Callable[[str], None],
         building: ContentMirror | None = None,
+        pools: bool = False,
     ) -> Sources:
         """Return the sources of roles and collections.
 
@@ -158,7 +159,7 @@ class InstallEnvironment:
                 for entry in entries or [SourceEntry(SourceMethod.DIRECT, "")]
                 for source in self._sources_of(entry)
             ]
-        return Sources(sources, make_server=self.server, offline=offline, print_line=print_line)
+        return Sources(sources, make_server=self.server, offline=offline, print_line=print_line, pools=pools)
 
     def server(self, server_name: str) -> GalaxyServer:
         """Return the Galaxy server for `server_name`, which is a name from the settings or a URL."""

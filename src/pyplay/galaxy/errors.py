@@ -11,3 +11,7 @@ class ContentError(AuthorError):
 
 class NotFoundError(ContentError):
     """A source does not have the requested item, so the caller may try the next source."""
+
+
+class UnknownCollectionError(NotFoundError):
+    """No source has any version of a collection."""

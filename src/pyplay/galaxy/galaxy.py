@@ -1,11 +1,10 @@
 """Galaxy servers: API version 3 for collections, and version 1 for roles.
 
-Source: the responses of galaxy.ansible.com; the requests of ansible-galaxy 2.21.
+Source: the responses of galaxy.ansible.com and of pulp-ansible; the requests of ansible-galaxy 2.21.
 """
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode, urljoin
 
@@ -13,11 +12,11 @@ from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.network.urls import display_url, origin_of_url, resolve_link
-from pyplay.galaxy.server import Release, download_release
-from pyplay.galaxy.versions import newest_role
+from pyplay.galaxy.server import Release, as_mapping, download_release, mappings_in
+from pyplay.galaxy.versions import ANY, newest_role
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
     from pathlib import Path
 
     from pyplay.galaxy.names import ContentAddress
@@ -45,11 +44,11 @@ class GalaxyServer:
                 response, final_url = self._json(base)
             except NotFoundError:
                 continue
-            api_versions = _as_mapping(response).get("available_versions")
+            api_versions = as_mapping(response).get("available_versions")
             if is_map(api_versions):
-                return {
-                    str(key): resolve_link(final_url, str(relative_url)) for key, relative_url in api_versions.items()
-                }
+                root = final_url.removesuffix("/") + "/"
+                links = {key: link for key in ("v1", "v3") if isinstance(link := api_versions.get(key), str)}
+                return {key: resolve_link(root, link).removesuffix("/") + "/" for key, link in links.items()}
         message = f"{self.url} does not offer a Galaxy API"
         raise ContentError.of("bad-answer", message, help="use the URL that ends in /api/")
 
@@ -59,15 +58,20 @@ class GalaxyServer:
         if base is None:
             raise NotFoundError.of("not-found", f"{self.url} does not serve collections (no v3 API)")
         url = urljoin(base, f"collections/{address.namespace}/{address.name}/versions/?limit=100")
-        return [str(version_info.get("version")) for version_info in self._pages(url)]
+        if versions := [str(entry["version"]) for entry in self._pages(url) if entry.get("version")]:
+            return versions
+        raise NotFoundError.of("not-found", f"{self.url} has no collection {address}")  # pulp-ansible gives no 404
 
     def _pages(self, url: str) -> Iterator[dict[Any, Any]]:
         """Yield the items of a paginated list."""
         for _ in range(_MAX_PAGES):
             response, final_url = self._json(url)
-            page = _as_mapping(response)
-            yield from _mappings_in(page.get("data", page.get("results")))
-            next_url = _as_mapping(page.get("links")).get("next") or page.get("next_link") or page.get("next")
+            page = as_mapping(response)
+            if not is_list(items := page.get("data", page.get("results"))):
+                message = f"{display_url(url)} did not return a list"
+                raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
+            yield from mappings_in(items)
+            next_url = as_mapping(page.get("links")).get("next") or page.get("next_link") or page.get("next")
             if not next_url:
                 return
             url = resolve_link(final_url, str(next_url))
@@ -87,20 +91,20 @@ class GalaxyServer:
         """Return the metadata of one version of a collection."""
         url = urljoin(self._api_urls["v3"], f"collections/{address.namespace}/{address.name}/versions/{version}/")
         response, final_url = self._json(url)
-        table = _as_mapping(response)
-        sha256, link = _as_mapping(table.get("artifact")).get("sha256"), table.get("download_url")
-        if not link or not sha256:
-            message = f"{url} is missing download_url or sha256"
+        table = as_mapping(response)
+        sha256, link = as_mapping(table.get("artifact")).get("sha256"), table.get("download_url")
+        if not link:
+            message = f"{url} is missing download_url"
             raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
-        dependencies = _as_mapping(_as_mapping(table.get("metadata")).get("dependencies"))
-        signatures = tuple(str(signature.get("signature")) for signature in _mappings_in(table.get("signatures")))
+        dependencies = as_mapping(as_mapping(table.get("metadata")).get("dependencies"))
+        signatures = (entry.get("signature") for entry in mappings_in(table.get("signatures")))
         return Release(
             str(address),
             version,
             resolve_link(final_url, str(link)),
-            (f"zh:{sha256}",),
-            {str(k): str(v) for k, v in dependencies.items()},
-            signatures,
+            (f"zh:{sha256}".lower(),) if sha256 else (),
+            {str(name): str(versions or ANY) for name, versions in dependencies.items()},
+            tuple(map(str, filter(None, signatures))),
         )
 
     def role(self, address: ContentAddress, version: str) -> Release:
@@ -108,34 +112,34 @@ class GalaxyServer:
         base = self._api_urls.get("v1")
         if base is None:
             raise NotFoundError.of("not-found", f"{self.url} does not serve roles (no v1 API)")
-        url = urljoin(base, "roles/?" + urlencode({"owner__username": address.namespace, "name": address.name}))
-        response, _ = self._json(url)
-        for role in _mappings_in(_as_mapping(response).get("results")):
-            if str(role.get("name")) == address.name:
-                return self._role_release(str(address), role, version)
+        owner, _, name = str(address).rpartition(".")
+        roles = list(self._pages(urljoin(base, "roles/?" + urlencode({"owner__username": owner, "name": name}))))
+        for spelling in (str, _folded):  # servers differ in which spellings they take for the same
+            for role in roles:
+                if spelling(role.get("name")) == spelling(name):
+                    return self._role_release(str(address), role, version)
         raise NotFoundError.of("not-found", f"{self.url} has no role {address}", help="check the name")
 
     def _role_release(self, name: str, role: dict[Any, Any], version: str) -> Release:
-        releases = {
-            str(version_info.get("name")): version_info
-            for version_info in _mappings_in(_as_mapping(role.get("summary_fields")).get("versions"))
-        }
-        if version not in releases:  # the summary may list only some of the versions
+        links = _role_links(mappings_in(as_mapping(role.get("summary_fields")).get("versions")))
+        if not links.get(version):  # the summary may list only some of the versions
             listing = urljoin(self._api_urls["v1"], f"roles/{quote(str(role.get('id')), safe='')}/versions/")
-            with suppress(NotFoundError):
-                releases |= {
-                    str(version_info.get("name")): version_info
-                    for version_info in self._pages(f"{listing}?page_size=50")
-                }
-        branch = str(role.get("github_branch") or "master")
-        selected_version = version or newest_role(releases) or branch
-        if releases and selected_version not in {*releases, branch}:
-            message = f"the role {name} has no version {version}"
-            raise ContentError.of("no-version", message, help=f"available versions: {', '.join(sorted(releases))}")
-        link = releases.get(selected_version, {}).get("download_url")
-        user, repository = role.get("github_user"), role.get("github_repo")
-        url = str(link) if link else f"https://github.com/{user}/{repository}/archive/{selected_version}.tar.gz"
-        return Release(name, selected_version, resolve_link(self.url, url), (), {})
+            try:
+                links |= _role_links(self._pages(f"{listing}?page_size=50"))
+            except NotFoundError:
+                if not links:
+                    raise
+        user, repository, branch = (role.get(f"github_{key}") for key in ("user", "repo", "branch"))
+        branch = str(branch or "master")
+        selected = version or newest_role(links) or branch
+        url = links.get(selected)
+        if not url and user and repository and (selected in {*links, branch} or not links):
+            url = f"https://github.com/{user}/{repository}/archive/{selected}.tar.gz"
+        if not url:
+            available = ", ".join(sorted(links)) or "none"
+            message = f"the role {name} has no version {selected}"
+            raise ContentError.of("no-version", message, help=f"available versions: {available}")
+        return Release(name, selected, resolve_link(self.url, url), (), {})
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Download the archive to `target`. Raises ContentError if it does not match the listed hashes."""
@@ -143,9 +147,14 @@ class GalaxyServer:
         download_release(self._web, release, target, progress, source=self.url, kind="server")
 
 
-def _as_mapping(value: Any) -> dict[Any, Any]:
-    return value if is_map(value) else {}
+def _folded(name: Any) -> str:
+    return str(name).casefold().replace("-", "_")
 
 
-def _mappings_in(value: Any) -> list[dict[Any, Any]]:
-    return [item for item in value if is_map(item)] if is_list(value) else []
+def _role_links(entries: Iterable[dict[Any, Any]]) -> dict[str, str]:
+    """Return the link to the archive of each version, or "" if the server leaves that to GitHub."""
+    return {
+        str(entry["name"]): str(entry.get("download_url") or entry.get("source") or "")
+        for entry in entries
+        if entry.get("name")
+    }

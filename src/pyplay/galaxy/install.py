@@ -29,6 +29,7 @@ from pyplay.galaxy.versions import Range
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
+    from pyplay.galaxy.choice import Selection
     from pyplay.galaxy.context import FetchContext, StagedContent
     from pyplay.galaxy.lock import LockEntries, LockEntry
 
@@ -63,7 +64,7 @@ class Installer:
                 self._context, requirements, locks, {kind: stages[root] for kind, root in roots.items()}, present
             )
             targets = {staged.directory: self._prepare(staged) for staged in choice.fetched}
-            self._check_losses(choice.fetched, targets, partial(self._is_published, requirements, locks, present))
+            self._check_losses(choice, targets, partial(self._is_published, requirements, locks, present))
             publish_all(targets)
         for staged in choice.fetched:
             self._on_installed(staged.locked, targets[staged.directory])
@@ -81,13 +82,13 @@ class Installer:
 
     def _check_losses(
         self,
-        fetched: Sequence[StagedContent],
+        choice: Selection,
         targets: Mapping[Path, Path],
         is_published: Callable[[StagedContent, str], bool],
     ) -> None:
         """Raise ContentError if replacing any of the `targets` would lose something. With --force, only say so."""
         errors: list[Diagnostic] = []
-        for staged in fetched:
+        for staged in choice.fetched:
             target = targets[staged.directory]
             if target.is_symlink() or not target.exists() or (target.is_dir() and not any(target.iterdir())):
                 continue  # `publish` refuses a link
@@ -95,10 +96,11 @@ class Installer:
                 loss = collection_loss(target)
             else:
                 loss = role_loss(target, partial(is_published, staged))
-            if loss and self._context.options.force:
+            if loss and staged in choice.forced:
                 self._context.print_line(f"replacing {target}, which {loss}")
             elif loss:
-                hint = "nothing was installed: move it away, use --force to replace it, or use -p to install elsewhere"
+                force = "--force-with-deps" if self._context.options.force else "--force"
+                hint = f"nothing was installed: move it away, use {force} to replace it, or use -p to install elsewhere"
                 errors.append(Diagnostic("not-ours", f"{target} already exists and {loss}", help=hint))
         if errors:
             raise ContentError(errors)
@@ -120,7 +122,7 @@ class Installer:
         requirement = next((each for each in requirements if (each.kind, each.name) == key), None)
         if requirement is None and staged.served_as:  # a dependency
             requirement = Requirement(*key, SourceType.GALAXY, staged.served_as)
-        if requirement is None or not version or self._context.options.force:
+        if requirement is None or not version or self._context.options.force_dependencies:
             return False
         context = replace(self._context, options=replace(self._context.options, dependencies=False, frozen=False))
         with suppress(ContentError), tempfile.TemporaryDirectory() as scratch:

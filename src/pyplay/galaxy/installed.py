@@ -46,12 +46,14 @@ def collections(roots: Sequence[Path]) -> Iterator[InstalledContent]:
 def roles(roots: Sequence[Path]) -> Iterator[InstalledContent]:
     """Yield the roles installed in each of `roots`, sorted by name within a root."""
     for root in roots:
-        for path in sorted(root.glob("*")):
-            if not path.name.startswith(".") and any((path / part).is_dir() for part in ("tasks", "meta")):
+        nested = (file.parents[1] for depth in ("*/*", "*/*/*") for file in root.glob(f"{depth}/{ROLE_INFO_FILE}"))
+        for path in sorted((*root.glob("*"), *nested)):
+            name = path.relative_to(root).as_posix()
+            if "/." not in f"/{name}" and any((path / part).is_dir() for part in ("tasks", "meta")):
                 info_file = path / ROLE_INFO_FILE
                 data = load_file(info_file, as_text=in_requirements) if info_file.is_file() else None
                 version = str(data.get("version") or "") if is_map(data) else ""
-                yield InstalledContent(ContentKind.ROLE, path.name, version, path, root)
+                yield InstalledContent(ContentKind.ROLE, name, version, path, root)
 
 
 def _version(path: Path) -> str:

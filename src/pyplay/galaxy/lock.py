@@ -220,7 +220,7 @@ def mirror_name(name: str) -> str:
 
     Mirrors need an OWNER.NAME and a version for everything, but a role from a repository or directory may have neither.
     """
-    parts = name.split(".")
+    parts = (name := name.replace("/", "_")).split(".")
     return name if len(parts) == 2 and all(parts) else "local." + "_".join(parts)
 
 

@@ -19,7 +19,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import Requirement, SourceType, is_collection_name
-from pyplay.galaxy.requirements import parse_role
+from pyplay.galaxy.requirements import parse_role, role_source_and_name
 from pyplay.galaxy.versions import Version
 
 MANIFEST, FILES, GALAXY = "MANIFEST.json", "FILES.json", "galaxy.yml"
@@ -188,11 +188,9 @@ def _parse_dependency(entry: Any, base: Path) -> list[Requirement]:
     if isinstance(entry, str):
         text = entry
     elif is_map(entry):
-        src = entry.get("src") or entry.get("role") or entry.get("name")
-        scm = (
-            f"{entry['scm']}+" if entry.get("scm") in ("git", "hg") and not str(src).startswith(("git+", "hg+")) else ""
-        )
-        text = f"{scm}{src},{entry.get('version') or ''},{entry.get('name') or ''}" if src else ""
+        src, name = role_source_and_name(entry)
+        scm = f"{entry['scm']}+" if entry.get("scm") in ("git", "hg") and not src.startswith(("git+", "hg+")) else ""
+        text = f"{scm}{src},{entry.get('version') or ''},{name}" if src else ""
     else:
         text = ""
     role = parse_role(text, base) if text else None

@@ -93,5 +93,5 @@ def is_collection_name(name: str) -> bool:
 
 
 def is_role_name(name: str) -> bool:
-    """Whether `name` is valid as the name of a role's directory."""
-    return _ROLE_NAME.fullmatch(name) is not None
+    """Whether `name` is valid as the name of a role's directory, which may lie in a subdirectory: `vendor/web`."""
+    return all(map(_ROLE_NAME.fullmatch, name.split("/")))

@@ -55,7 +55,7 @@ class Operations:
         if wanted is not None:
             options, project = self._options_for(wanted), wanted.path.parent if wanted.path else None
         sources = self.environment.sources(
-            self.server, offline=options.offline, print_line=self.print_line, building=building
+            self.server, offline=options.offline, print_line=self.print_line, building=building, pools=options.as_galaxy
         )
         return FetchContext(sources, self.environment.web(), options, self.new_reporter(), project, building)
 
@@ -71,9 +71,8 @@ class Operations:
     ) -> Installer:
         """Return an installer for the directory `path`, or else for the configured ones."""
         collections, roles = self.environment.collections(path), self.environment.roles(path)
-        return Installer(
-            context, collections[0], roles[0], search=[] if path else collections, on_installed=on_installed
-        )
+        search = self.environment.collections() if self.options.as_galaxy or not path else []
+        return Installer(context, collections[0], roles[0], search=search, on_installed=on_installed)
 
     def install(self, wanted: RequirementSet, path: str | None) -> None:
         """Install `wanted`, and write its lock file unless the options forbid a change."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from typing import TYPE_CHECKING
 
@@ -17,15 +16,13 @@ if TYPE_CHECKING:
 def clone(scm: str, url: str, version: str, target: Path) -> tuple[str, int]:
     """Clone `url` into the new directory `target`. Return the commit that is checked out, and the size of its history.
 
-    `scm` is `git` or `hg`. `version` is a branch, tag or commit. Only the working files remain in `target`.
+    `scm` is `git` or `hg`. `version` is a branch, tag or commit.
 
     Raises ContentError with the program's message.
     """
     if version.startswith("-"):
         raise ContentError.of(scm, f"{display_url(url)}: '{version}' is not a branch, tag or commit", help="correct it")
-    commit = (_clone_hg if scm == "hg" else _clone_git)(url, "" if version.upper() == "HEAD" else version, target)
-    shutil.rmtree(target / f".{scm}")
-    return commit
+    return (_clone_hg if scm == "hg" else _clone_git)(url, "" if version.upper() == "HEAD" else version, target)
 
 
 def _clone_git(url: str, version: str, target: Path) -> tuple[str, int]:

@@ -77,6 +77,12 @@ def parse_role(text: str, base: Path, origin: Origin | None = None) -> Requireme
     return _make_role(src, version, name, base, origin)
 
 
+def role_source_and_name(entry: dict[Any, Any]) -> tuple[str, str]:
+    """Return the source of a role's entry, and the name to install it under, or "" if that follows from the source."""
+    src, role, name = (_text(entry, key) for key in ("src", "role", "name"))
+    return (src, role or name) if src else (role or name, "" if is_role_name(role) else name)
+
+
 def _make_role(src: str, version: str, name: str, base: Path, origin: Origin | None, *, scm: str = "") -> Requirement:
     if src.startswith(("git+", "hg+")):
         scm, _, src = src.partition("+")
@@ -104,7 +110,7 @@ def _name_from_source(src: str) -> str:
 
 def _is_location(text: str, base: Path) -> bool:
     return text.startswith(("git+", "git@", *_HTTP_PREFIXES, ".", "/", "~")) or text.endswith(_ARCHIVE_SUFFIXES) or (
-        "/" in text and (base / text).exists()
+        "/" in text and Path(_resolve_path(text, base)).exists()
     )  # fmt: skip
 
 
@@ -120,7 +126,9 @@ def _infer_type(text: str, base: Path) -> SourceType:
 
 
 def _resolve_path(text: str, base: Path) -> str:
-    return str(base / Path(text.removeprefix("file://")).expanduser())
+    """Return the path `text`. A relative one is beside the requirements, or else where ansible-galaxy looks for it."""
+    path = Path(text.removeprefix("file://")).expanduser()
+    return str(path if path.exists() and not (base / path).exists() else base / path)
 
 
 def _resolve_repository(url: str, base: Path) -> str:
@@ -220,18 +228,17 @@ class _RequirementsReader:
             self.add_error("a role must be a name or a mapping", origin, "write `- src: NAMESPACE.NAME`")
             return
         if "include" in entry:
-            yield from self.read_file(base / _text(entry, "include"), depth + 1)
+            yield from self.read_file(Path(_resolve_path(_text(entry, "include"), base)), depth + 1)
             return
         self.check_keys(entry, ROLE_KEYS, path)
-        src, scm = _text(entry, "src") or _text(entry, "role") or _text(entry, "name"), _text(entry, "scm")
+        src, name = role_source_and_name(entry)
+        scm = _text(entry, "scm")
         if scm not in {"", "git", "hg"}:
             self.add_error(f"unknown scm '{scm}'", origin_of_key(entry, "scm", path), "write git or hg")
         elif not src:
             self.add_error("a role has no `src`", origin, "add `src: NAMESPACE.NAME`, or a URL")
         else:
-            yield validate_requirement(
-                _make_role(src, _text(entry, "version"), _text(entry, "name"), base, origin, scm=scm)
-            )
+            yield validate_requirement(_make_role(src, _text(entry, "version"), name, base, origin, scm=scm))
 
     def check_keys(self, entry: dict[Any, Any], valid_keys: tuple[str, ...], path: Path) -> None:
         for warning in unknown_keys(entry, valid_keys, path):
@@ -273,7 +280,7 @@ def validate_requirement(requirement: Requirement, version_origin: Origin | None
     if requirement.kind is ContentKind.ROLE and not is_role_name(requirement.name):
         raise ContentError.of(
             "requirements", f"'{requirement.name}' is not a valid role name", requirement.origin,
-            help="set `name:` to letters and digits, with _ . + - allowed inside",
+            help="set `name:` to letters and digits, with _ . + - / allowed inside",
         )  # fmt: skip
     if requirement.location.startswith("-") or requirement.version.startswith("-"):
         raise ContentError.of(

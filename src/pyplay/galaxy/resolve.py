@@ -56,6 +56,7 @@ def resolve(
     index: Index,
     *,
     prefer: Mapping[str, str] | None = None,
+    at_hand: Collection[str] = (),
     first: Collection[str] = (),
     pre: bool = False,
     dependencies: bool = True,
@@ -64,11 +65,12 @@ def resolve(
 
     `prefer` holds the installed or locked versions, which are used if they match. Otherwise the newest matching version
     is used. Pre-releases are considered only if `pre` is true, or if a range mentions a pre-release. The collections in
-    `first` are decided before the others, whose preferred versions therefore give way to them.
+    `first` are decided before the others, whose preferred versions therefore give way to them. For those in
+    `at_hand`, the index is asked for versions only if the preferred one does not do.
 
     Raises ContentError with a list of the conflicting requirements.
     """
-    provider = _Provider(index, prefer or {}, first, pre=pre, dependencies=dependencies)
+    provider = _Provider(index, prefer or {}, at_hand, first, pre=pre, dependencies=dependencies)
     resolver: Any = resolvelib.Resolver(provider, resolvelib.BaseReporter())
     try:
         result: Any = resolver.resolve(list(needs), max_rounds=10_000)
@@ -96,9 +98,16 @@ def _conflict_error(needs: list[VersionRequirement], index: Index) -> ConflictEr
 
 class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str]):
     def __init__(
-        self, index: Index, prefer: Mapping[str, str], first: Collection[str], *, pre: bool, dependencies: bool
+        self,
+        index: Index,
+        prefer: Mapping[str, str],
+        at_hand: Collection[str],
+        first: Collection[str],
+        *,
+        pre: bool,
+        dependencies: bool,
     ) -> None:
-        self._first = first
+        self._at_hand, self._first = at_hand, first
         self._index, self._prefer, self._pre, self._with_dependencies = index, prefer, pre, dependencies
 
     def identify(self, requirement_or_candidate: VersionRequirement | Candidate) -> str:
@@ -118,19 +127,23 @@ class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str])
         identifier: str,
         requirements: Mapping[str, Iterator[VersionRequirement]],
         incompatibilities: Mapping[str, Iterator[Candidate]],
-    ) -> Callable[[], Iterator[Candidate]] | list[Candidate]:
+    ) -> Callable[[], Iterator[Candidate]]:
         ranges = [Range(need.range) for need in requirements[identifier]]
         excluded = {candidate.version for candidate in incompatibilities[identifier]}
-        preferred_version = self._prefer.get(identifier)
-        matching = [
-            version
-            for version in self._index.versions(identifier)
-            if version not in excluded
-            and is_version(version)
-            and self._is_acceptable(version, ranges, preferred=version == preferred_version)
-        ]
-        matching.sort(key=lambda version: (version == preferred_version, Version(version).key), reverse=True)
-        return [Candidate(identifier, version) for version in matching]
+        preferred = self._prefer.get(identifier, "")
+
+        def best_first() -> Iterator[str]:
+            if identifier in self._at_hand:
+                yield preferred
+            listed = set(filter(is_version, self._index.versions(identifier)))
+            listed -= {preferred} if identifier in self._at_hand else set()
+            yield from sorted(listed, key=lambda text: (text == preferred, Version(text).key, text), reverse=True)
+
+        return lambda: (
+            Candidate(identifier, version)
+            for version in best_first()
+            if version not in excluded and self._is_acceptable(version, ranges, preferred=version == preferred)
+        )
 
     def _is_acceptable(self, version: str, ranges: list[Range], *, preferred: bool) -> bool:
         allows_pre_release = preferred or self._pre or any(version_range.names_pre_release for version_range in ranges)

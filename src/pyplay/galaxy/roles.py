@@ -50,7 +50,7 @@ class RoleSelector:
         """
         fetched: list[StagedContent] = []
         kept_entries: list[LockEntry] = []
-        seen: dict[str, Requirement] = {}
+        seen, options = dict[str, Requirement](), self._context.options
         while level := [
             seen.setdefault(requirement.name, requirement)
             for requirement in requirements
@@ -61,7 +61,8 @@ class RoleSelector:
                 directory = (
                     role.directory if isinstance(role, StagedContent) else self._installed[requirement.name].path
                 )
-                needs = role_dependencies(directory) if self._context.options.dependencies else []
+                follows = options.dependencies and (isinstance(role, StagedContent) or not options.as_galaxy)
+                needs = role_dependencies(directory) if follows else []
                 requirements += [validate_requirement(replace(need, origin=requirement.origin)) for need in needs]
                 if isinstance(role, StagedContent):
                     fetched.append(replace(role, dependencies={need.name: need.version for need in needs}))
@@ -91,7 +92,10 @@ class RoleSelector:
             message = (
                 f"the role {requirement.name} is already installed at version {installed_copy.version or 'unknown'}"
             )
-            raise ContentError.of("other-version", message, requirement.origin, help="use --force to replace it")
+            hint = "use --force to replace it, or --force-with-deps for a dependency"
+            if not self._context.options.as_galaxy:
+                raise ContentError.of("other-version", message, requirement.origin, help=hint)
+            self._context.print_line(f"warning: {message}, not {requirement.version}; {hint}")
         if (
             self._context.project
             and not self._context.options.offline
@@ -129,9 +133,9 @@ class RoleSelector:
         return None
 
     def _fetch(self, requirement: Requirement, locked: LockEntry | None, position: tuple[int, int]) -> StagedContent:
-        scratch = self._scratch / requirement.name
+        scratch = self._scratch / (name := requirement.name.replace("/", " "))
         scratch.mkdir(parents=True)
-        directory, target = scratch / requirement.name, scratch / f"{requirement.name}.tar.gz"
+        directory, target = scratch / name, scratch / f"{name}.tar.gz"
         if requirement.type is SourceType.GALAXY:
             version = locked.version if locked and locked.version != NO_VERSION else requirement.version
             return self._fetch_from_server(replace(requirement, version=version), target, directory, position)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.urls import display_url
 
@@ -70,3 +71,13 @@ def download_release(web: Web, release: Release, target: Path, progress: Progres
         raise ContentError.of(
             "wrong-hash", message, help=f"report this to the {kind}'s maintainer; nothing was installed"
         )
+
+
+def as_mapping(value: Any) -> dict[Any, Any]:
+    """Return a part of a server's answer if it is a mapping, and else an empty one."""
+    return value if is_map(value) else {}
+
+
+def mappings_in(value: Any) -> list[dict[Any, Any]]:
+    """Return the mappings in a part of a server's answer that may be a list."""
+    return [item for item in value if is_map(item)] if is_list(value) else []

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from contextlib import suppress
 from fnmatch import fnmatchcase
+from itertools import dropwhile
+from operator import methodcaller
 from typing import TYPE_CHECKING, TypeVar
 from urllib.parse import urlsplit
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.galaxy.errors import ContentError, NotFoundError
+from pyplay.galaxy.errors import ContentError, NotFoundError, UnknownCollectionError
 from pyplay.galaxy.lock import mirror_name, mirror_versions
 from pyplay.galaxy.names import DEFAULT_HOST, ContentKind, address_of
 
@@ -48,15 +50,17 @@ class ConfiguredSource:
 class Sources:
     """Looks up roles and collections in a list of sources.
 
-    `make_server` returns the Galaxy server at a URL. `print_line` reports a source that failed and was skipped.
+    `make_server` returns the Galaxy server at a URL. `print_line` reports a source that failed and was skipped. With
+    `pools`, a collection has the versions of all Galaxy servers, as in ansible-galaxy. A mirror still hides the rest.
     """
 
     def __init__(
         self, sources: Sequence[ConfiguredSource], *, make_server: Callable[[str], ContentServer], offline: bool,
-        print_line: Callable[[str], None],
+        print_line: Callable[[str], None], pools: bool = False,
     ) -> None:  # fmt: skip
+        self._pools = pools
         self._sources, self._make_server, self._offline, self._print_line = sources, make_server, offline, print_line
-        self._found: dict[str, tuple[ContentServer, list[str]]] = {}
+        self._found: dict[str, dict[str, ContentServer]] = {}
         self._releases: dict[tuple[str, str], Release] = {}
         self._explicit_servers: dict[str, ContentServer] = {}
 
@@ -79,7 +83,7 @@ class Sources:
 
     def versions(self, name: str) -> list[str]:
         """Return the versions of the collection `name` in the first source that has it."""
-        return self._find_collection(name)[1]
+        return list(self._find_collection(name))
 
     def dependencies(self, name: str, version: str) -> Mapping[str, str]:
         """Return the version ranges of a release's dependencies."""
@@ -88,12 +92,12 @@ class Sources:
     def release(self, name: str, version: str) -> Release:
         """Return the metadata of one version of a collection."""
         if (name, version) not in self._releases:
-            self._releases[name, version] = self._find_collection(name)[0].release(self.address(name), version)
+            self._releases[name, version] = self.server(name, version).release(self.address(name), version)
         return self._releases[name, version]
 
-    def server(self, name: str) -> ContentServer:
-        """Return the first server that has the collection `name`."""
-        return self._find_collection(name)[0]
+    def server(self, name: str, version: str) -> ContentServer:
+        """Return the first server that has one of the `versions` of the collection `name`."""
+        return self._find_collection(name)[version]
 
     def find_mirrored(self, entry: LockEntry) -> tuple[ContentServer, Release] | None:
         """Return the first mirror that has exactly the content of `entry`, and its release."""
@@ -122,10 +126,16 @@ class Sources:
         """Return the first source that has the role, and its release."""
         return self._query_or_raise(name, "role", lambda server: server.role(self.address(name), version))
 
-    def _find_collection(self, name: str) -> tuple[ContentServer, list[str]]:
+    def _find_collection(self, name: str) -> dict[str, ContentServer]:
         if name not in self._found:
-            address = self.address(name)
-            self._found[name] = self._query_or_raise(name, "collection", lambda server: server.versions(address))
+            query = methodcaller("versions", self.address(name))
+            first, versions = self._query_or_raise(name, "collection", query)
+            found = dict.fromkeys(versions, first)
+            servers = [source for source in self._sources_for(name) if source.direct and self._pools]
+            for source in list(dropwhile(lambda source: source.server is not first, servers))[1:]:
+                if answer := self._query([replace(source, next_on_error=True)], query):
+                    found = dict.fromkeys(answer[1], answer[0]) | found
+            self._found[name] = found
         return self._found[name]
 
     def _query_or_raise(self, name: str, kind: str, query: Callable[[ContentServer], _T]) -> tuple[ContentServer, _T]:
@@ -138,7 +148,7 @@ class Sources:
         tried = (
             ", ".join(source.server.url for source in sources) or "any source, because no source is configured for it"
         )
-        raise NotFoundError.of(
+        raise (NotFoundError if kind == "role" else UnknownCollectionError).of(
             "not-found", f"the {kind} {name} was not found at {tried}", help="check its name and version"
         )
 

@@ -124,9 +124,7 @@ def test_an_index_may_hold_more_than_is_read() -> None:
     assert read_packages(data, "x") == {"linux_amd64": Package("a.zip", ())}
 
 
-@pytest.mark.parametrize(
-    "data", [[], {}, {"versions": []}, {"versions": {"1.0.0": None}}, {"versions": {"1.0.0": "x"}}]
-)
+@pytest.mark.parametrize("data", [[], {}, None, {"versions": []}, {"versions": "1.0.0"}])
 def test_an_index_of_another_shape_is_refused(data: object) -> None:
     with pytest.raises(ContentError):
         read_index(data, "x")

@@ -16,15 +16,17 @@ from origin_registry import OriginRegistry, Signer
 from provider_zips import packed
 from tls_site import Answer, TlsSite, certificate, serving
 
+from pyplay.base.dataclass import replace
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.mirror.address import read_address
 from pyplay.galaxy.mirror.build import ProviderBuild
 from pyplay.galaxy.mirror.constraints import Constraint
+from pyplay.galaxy.mirror.content_source import DirectoryWeb
 from pyplay.galaxy.mirror.hashes import archive_hashes
 from pyplay.galaxy.mirror.layout import MirrorLayout
 from pyplay.galaxy.mirror.network import NetworkMirror, base_url
-from pyplay.galaxy.mirror.registry import Registry
-from pyplay.galaxy.mirror.requirements import own_platform, read_providers
+from pyplay.galaxy.mirror.registry import Registry, read_services
+from pyplay.galaxy.mirror.requirements import own_platform, read_all, read_providers
 from pyplay.galaxy.mirror.zips import ZipDirectory
 from pyplay.galaxy.network.credentials import Credentials
 from pyplay.galaxy.network.watcher import DownloadReporter
@@ -159,7 +161,7 @@ ZH = "zh:" + "0" * 64
     [
         (b"[]", b"", "has no `versions` object"),
         (b'{"versions": []}', b"", "has no `versions` object"),
-        (b'{"versions": {"1.0.0": null}}', b"", "has no object for the version '1.0.0'"),
+        (b"{}", b"", "has no `versions` object"),
         (b'{"versions": ' + b"[" * 100_000, b"", "nested too deep"),
         (None, b"404", "lists example.com/acme/demo 1.0.0, but does not have it"),
         (None, b"{}", "has no `archives` object"),
@@ -302,13 +304,54 @@ def test_a_key_of_somebody_else_is_not_enough(origin: OriginRegistry, tmp_path: 
     [
         ("[]", "has no `versions` list"), ('{"versions": {}}', "has no `versions` list"),
         ('{"versions": [1]}', "without `version`"), ('{"versions": [{"version": 1}]}', "without `version`"),
-        ('{"versions": [{"version": "1.0.0", "platforms": {}}]}', "that are not a list"),
+        ("{}", "has no `versions` list"),
     ],
 )  # fmt: skip
 def test_hostile_documents_of_a_registry(origin: OriginRegistry, text: str, why: str) -> None:
     origin.site.json("/v1/providers/acme/demo/versions", text)
     with pytest.raises(ContentError, match=why):
         registry(origin.site).versions(DEMO)
+
+
+@pytest.mark.parametrize("platforms", [{}, {"platforms": None}, {"platforms": {}}, {"platforms": [None]}])
+def test_a_registry_need_not_list_platforms_and_may_have_odd_entries(
+    origin: OriginRegistry, tmp_path: Path, platforms: dict[str, Any]
+) -> None:
+    origin.add("1.0.0", LINUX)
+    versions = [None, {"version": None}, {"version": "1.0.0", **platforms}]
+    origin.site.json("/v1/providers/acme/demo/versions", json.dumps({"versions": versions}))
+    source = registry(origin.site)
+    assert source.versions(DEMO) == ["1.0.0"]
+    source.fetch(DEMO, "1.0.0", LINUX, tmp_path / "a", no_progress)
+    with pytest.raises(ContentError, match=f"no archive of .* for {MAC}"):
+        source.fetch(DEMO, "1.0.0", MAC, tmp_path / "b", no_progress)
+    (tmp_path / "r.yml").write_text(f"providers: [{{address: {DEMO}, platforms: all}}]")
+    build = ProviderBuild(MirrorLayout(tmp_path / "mirror"), lambda _: source, DownloadReporter(str))
+    with pytest.raises(ContentError, match="lists no platforms"):
+        build.publish(read_all(tmp_path / "r.yml", print, ())[1])
+
+
+def test_only_the_host_block_in_use_must_have_https(origin: OriginRegistry, tmp_path: Path) -> None:
+    origin.add("1.0.0", LINUX)
+    urls = {f"{DEMO.hostname}:443": f"{origin.site.base}v1/providers", "dev.test": "http://127.0.0.1:1/"}
+    blocks = (f'host "{host}" {{ services = {{ "providers.v1" = "{url}" }} }}\n' for host, url in urls.items())
+    (tmp_path / ".terraformrc").write_text("".join(blocks))
+    source = Registry(HttpWeb(5, https_only=True), services=read_services({"HOME": str(tmp_path)}))
+    assert source.versions(DEMO) == ["1.0.0"]
+    with pytest.raises(ContentError, match="is not https"):
+        source.versions(replace(DEMO, hostname="dev.test"))
+
+
+def test_a_mirror_may_have_null_for_an_object_and_odd_entries_of_other_platforms(tmp_path: Path) -> None:
+    (directory := tmp_path / str(DEMO)).mkdir(parents=True)
+    (directory / "index.json").write_text('{"versions": {"1.0.0": null, "2.0.0": {}}}')
+    (directory / "1.0.0.json").write_text(json.dumps({"archives": {MAC: None, LINUX: {"url": "a.zip"}}}))
+    (directory / "2.0.0.json").write_text('{"archives": null}')
+    (directory / "a.zip").write_bytes(b"PK")
+    source = NetworkMirror(f"{tmp_path.as_uri()}/", DirectoryWeb(tmp_path), unverified=True)
+    assert [source.platforms(DEMO, version) for version in source.versions(DEMO)] == [[MAC, LINUX], []]
+    source.fetch(DEMO, "1.0.0", LINUX, tmp_path / "a", no_progress)
+    assert (tmp_path / "a").read_bytes() == b"PK"
 
 
 # -- constraints -----------------------------------------------------------------------------------------------------------

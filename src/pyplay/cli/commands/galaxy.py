@@ -18,15 +18,16 @@ import yaml
 from pyplay.base.dataclass import replace
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools.install_options import current_environment, operations_of, print_line, print_warning
+from pyplay.cli.tools.install_options import FORCE, current_environment, operations_of, print_line, print_warning
 from pyplay.galaxy import installed
 from pyplay.galaxy.collections import CollectionSelector
-from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.errors import ContentError, UnknownCollectionError
 from pyplay.galaxy.metadata import read_collection
 from pyplay.galaxy.names import ContentKind, Requirement
 from pyplay.galaxy.ownership import check_download_list
 from pyplay.galaxy.pack import pack_collection
 from pyplay.galaxy.requirements import parse_collection, parse_role, read_requirements, validate_requirement
+from pyplay.galaxy.resolve import ConflictError
 from pyplay.galaxy.skeleton import ROLE_TYPES, new_collection, new_role
 
 if TYPE_CHECKING:
@@ -52,8 +53,7 @@ _CACHE = (
     o.option("--no-cache", is_flag=True, help="No effect: server responses are not cached."),
 )
 _DEPENDENCIES = (
-    o.option("-f", "--force", is_flag=True, help="Reinstall, including dependencies, even if already installed."),
-    o.option("--force-with-deps", is_flag=True, help="The same as --force."),
+    *FORCE,
     o.option("-n", "--no-deps", is_flag=True, help="Skip dependencies."),
     o.option("-i", "--ignore-errors", is_flag=True, help="Continue after a failure."),
 )
@@ -78,7 +78,7 @@ _ROLE_TYPE = o.option(
     "--type", "role_type", type=click.Choice(list(ROLE_TYPES)), default="default", help="The kind of role."
 )
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
-_KEEP_SCM = o.option("-g", "--keep-scm-meta", is_flag=True, help="Not supported: git metadata is never installed.")
+_KEEP_SCM = o.option("-g", "--keep-scm-meta", is_flag=True, help="Keep the .git or .hg directory of a role.")
 _INSTALL_ROLES = ((_ROLES_PATH, _ROLE_FILE, _KEEP_SCM), _SERVER, _DEPENDENCIES, o.COMMON, (_NAMES,))
 
 _UNSUPPORTED: dict[str, dict[str, str]] = {
@@ -189,12 +189,15 @@ def _read_requirements(names: tuple[str, ...], file: str | None, kind: ContentKi
 
 
 def _install(requirements: Sequence[Requirement], flags: Mapping[str, Any]) -> int:
-    if flags.get("keep_scm_meta"):
-        raise click.UsageError("git metadata is never installed: clone the role's repository if you need it")
-    operations = operations_of(flags)
+    operations = operations_of(flags, as_galaxy=True)
     installer = operations.installer(operations.context(), flags["path"], _report_installed)
-    if not flags["ignore_errors"]:
+    try:
         installer.install(requirements, {})
+    except ContentError as error:
+        # As in ansible-galaxy, collections whose versions cannot be chosen are an error all the same.
+        if not flags["ignore_errors"] or isinstance(error, (ConflictError, UnknownCollectionError)):
+            raise
+    else:
         return 0
     for requirement in requirements:
         try:
@@ -227,7 +230,7 @@ def download(names: tuple[str, ...], **flags: Any) -> int:
     check_download_list(target / "requirements.yml")
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        selector = CollectionSelector(operations_of(flags).context(), Path(scratch), {}, {})
+        selector = CollectionSelector(operations_of(flags, as_galaxy=True).context(), Path(scratch), {}, {})
         lines: list[dict[str, str]] = []
         for staged in selector.choose(requirements)[0]:
             locked = staged.locked
@@ -340,7 +343,7 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int
 def verify(names: tuple[str, ...], **flags: Any) -> int:
     """Verify collections against their own checksums and against their server."""
     requirements = _read_collections(names, flags)
-    operations, code = operations_of({**flags, "no_deps": True}), 0
+    operations, code = operations_of({**flags, "no_deps": True}, as_galaxy=True), 0
     for requirement in requirements:
         try:
             problems = operations.compare_with_origin(requirement, flags["path"])

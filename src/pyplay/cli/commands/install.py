@@ -13,6 +13,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.install_options import (
+    FORCE,
     LOCK_OPTIONS,
     current_environment,
     operations_of,
@@ -61,7 +62,7 @@ def command() -> None:
 @_ROLE
 @_PATH
 @o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server (a URL, or a name in server_list).")
-@o.option("-f", "--force", is_flag=True, help="Reinstall even if already installed.")
+@o.shared(FORCE)
 @o.option("-n", "--no-deps", is_flag=True, help="Skip dependencies.")
 @o.option("--pre", is_flag=True, help="Include pre-releases.")
 @o.option("--keyring", metavar="FILE", help="Keyring for verifying signatures.")

@@ -29,6 +29,10 @@ UPGRADE = o.option(
     is_flag=True,
     help="Use the newest matching versions instead of the locked ones: of all, or of each NAME.",
 )
+FORCE = (
+    o.option("-f", "--force", is_flag=True, help="Reinstall what you name, even if it is installed or edited."),
+    o.option("--force-with-deps", is_flag=True, help="Like --force, but also for its dependencies."),
+)
 LOCK_OPTIONS = (
     UPGRADE,
     o.option("--frozen", is_flag=True, help="Use exactly the locked versions, or fail."),
@@ -81,12 +85,15 @@ def current_environment(flags: Mapping[str, Any] | None = None) -> InstallEnviro
     return InstallEnvironment(os.environ, str(Path.cwd()), print_error, timeout=timeout, insecure=insecure, token=token)
 
 
-def operations_of(flags: Mapping[str, Any]) -> Operations:
+def operations_of(flags: Mapping[str, Any], *, as_galaxy: bool = False) -> Operations:
     """Return the operations with a command's options. An option that the command lacks has its default."""
     environment, get = current_environment(flags), flags.get
     keys = environment.signature_options(get("keyring"), disabled=bool(get("disable_gpg_verify")))
     options = InstallOptions(
         force=bool(get("force") or get("force_with_deps")),
+        force_dependencies=bool(get("force_with_deps")),
+        as_galaxy=as_galaxy,
+        keeps_repository=bool(get("keep_scm_meta")),
         upgrade=bool(get("upgrade")),
         dependencies=not get("no_deps"),
         pre=bool(get("pre")),

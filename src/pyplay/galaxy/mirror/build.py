@@ -74,7 +74,11 @@ class ProviderBuild:
 
     def _add_to_plan(self, plan: _Plan, requirement: ProviderRequirement, *, frozen: bool) -> None:
         source, address = self._source_of(requirement), requirement.address
-        for version in self._lock.choose_versions(requirement, source):
+        versions = self._lock.choose_versions(requirement, source)
+        if not (frozen or requirement.platforms or any(source.platforms(address, version) for version in versions)):
+            message = f"{source.shown} lists no platforms for {address}"
+            raise ContentError.of("no-platform", message, help="name them in `platforms`")
+        for version in versions:
             published, missing = self._layout.published(address, version), plan.setdefault((address, version), {})
             locked = self._lock.archives(address, version)
             self._pins.setdefault((address, version), []).extend([requirement] if requirement.hashes else ())

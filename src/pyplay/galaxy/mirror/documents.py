@@ -43,27 +43,29 @@ def read_index(data: Any, location: str, *, any_version: bool = False) -> list[s
 
     If `any_version` is true, any valid tag name counts as a version. `location` names the index in errors.
     """
-    versions: Any = data.get("versions") if is_map(data) else None
-    if not is_map(versions):
-        raise _document_error(location, "has no `versions` object")
-    for key, value in versions.items():
-        if not is_map(value):
-            raise _document_error(location, f"has no object for the version {key!r}")
     is_valid = is_tag if any_version else is_version
-    return [str(key) for key in versions if is_valid(str(key))]
+    return [str(key) for key in _object(data, "versions", location) if is_valid(str(key))]
 
 
 def read_packages(data: Any, location: str) -> dict[str, Package]:
     """Return the archives in a `VERSION.json` by platform. Raises ContentError if the document is malformed."""
-    archives: Any = data.get("archives") if is_map(data) else None
-    if not is_map(archives):
-        raise _document_error(location, "has no `archives` object")
-    return {
-        str(key): _parse_package(entry, str(key), location) for key, entry in archives.items() if is_platform(str(key))
-    }
+    return {key: parse_package(entry, key, location) for key, entry in read_archives(data, location).items()}
 
 
-def _parse_package(entry: Any, platform: str, location: str) -> Package:
+def read_archives(data: Any, location: str) -> dict[str, Any]:
+    """Return the entries of a `VERSION.json` by platform, for `parse_package`. Raises ContentError."""
+    return {str(key): entry for key, entry in _object(data, "archives", location).items() if is_platform(str(key))}
+
+
+def _object(data: Any, key: str, location: str) -> dict[Any, Any]:
+    value: Any = data.get(key, False) if is_map(data) else False
+    if not is_map(value) and value is not None:  # a server in Go writes an empty object as null
+        raise _document_error(location, f"has no `{key}` object")
+    return value or {}
+
+
+def parse_package(entry: Any, platform: str, location: str) -> Package:
+    """Return the archive that an entry of a `VERSION.json` describes. Raises ContentError."""
     url: Any = entry.get("url") if is_map(entry) else None
     if not isinstance(url, str) or not url:
         raise _document_error(location, f"has no `url` for {platform}")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.source.shapes import is_map
 from pyplay.galaxy.versions import is_numbered, newest_role
 
 if TYPE_CHECKING:
@@ -29,11 +30,11 @@ History = dict[str, Place]
 
 def read_history(index: Any) -> History:
     """Return the places that a valid `index.json` records."""
-    entries: Mapping[str, Mapping[str, Any]] = index["versions"]
+    entries: Mapping[str, Any] = index["versions"] or {}
     return {
         version: Place(entry["branch"], entry["position"])
         for version, entry in entries.items()
-        if isinstance(entry.get("branch"), str) and isinstance(entry.get("position"), int)
+        if is_map(entry) and isinstance(entry.get("branch"), str) and isinstance(entry.get("position"), int)
     }
 
 

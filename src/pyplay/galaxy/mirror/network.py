@@ -6,11 +6,11 @@ The mirror's base URL is only a prefix for other URLs. It is never requested its
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 from urllib.parse import urlsplit
 
 from pyplay.galaxy.errors import ContentError, NotFoundError
-from pyplay.galaxy.mirror.documents import Package, read_index, read_packages
+from pyplay.galaxy.mirror.documents import Package, parse_package, read_archives, read_index
 from pyplay.galaxy.mirror.hashes import check_hashes, check_listed
 from pyplay.galaxy.mirror.provider_source import no_platform_error
 from pyplay.galaxy.network.urls import checked_url, display_url, resolve_link
@@ -36,7 +36,7 @@ class NetworkMirror:
         self.url = url if url.startswith("file:") else base_url(url)
         self.shown = display_url(self.url)
         self._web, self._unverified = web, unverified
-        self._packages = cache(self._fetch_packages)
+        self._archives = cache(self._fetch_archives)
 
     def versions(self, address: ProviderAddress) -> list[str]:
         """Return the versions that the mirror lists. Raises NotFoundError if it has no such provider."""
@@ -47,21 +47,21 @@ class NetworkMirror:
             raise NotFoundError.of("not-found", message, help="check the address and the mirror") from error
         return read_index(document, display_url(document_url))
 
-    def packages(self, address: ProviderAddress, version: str) -> dict[str, Package]:
-        """Return the archives of a listed version by platform, with absolute URLs."""
-        return self._packages(address, version)
+    def package(self, address: ProviderAddress, version: str, platform: str) -> Package:
+        """Return one archive of a listed version, with an absolute URL. The entries of other platforms are not read."""
+        entries, document_url = self._archives(address, version)
+        if platform not in entries:
+            raise no_platform_error(address, version, platform, entries, self.shown)
+        package = parse_package(entries[platform], platform, display_url(document_url))
+        return Package(self._archive_url(document_url, package.url), package.hashes)
 
     def platforms(self, address: ProviderAddress, version: str) -> list[str]:
         """Return the platforms of a listed version."""
-        return list(self.packages(address, version))
+        return list(self._archives(address, version)[0])
 
     def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
         """Download an archive to `target`, and check it against all supported hashes that the mirror lists."""
-        packages = self.packages(address, version)
-        package = packages.get(platform)
-        if package is None:
-            raise no_platform_error(address, version, platform, packages, self.shown)
-        name = f"{address} {version} {platform}"
+        package, name = self.package(address, version, platform), f"{address} {version} {platform}"
         check_listed(package.hashes, name, unverified=self._unverified)
         self._web.download(package.url, target, progress=progress)
         try:
@@ -70,17 +70,13 @@ class NetworkMirror:
             target.unlink(missing_ok=True)
             raise
 
-    def _fetch_packages(self, address: ProviderAddress, version: str) -> dict[str, Package]:
+    def _fetch_archives(self, address: ProviderAddress, version: str) -> tuple[dict[str, Any], str]:
         try:
             document, document_url = self._web.json(resolve_link(self.url, f"{address}/{version}.json"))
         except NotFoundError as error:
             message = f"the mirror {self.shown} lists {address} {version}, but does not have it"
             raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
-        packages = read_packages(document, display_url(document_url))
-        return {
-            key: Package(self._archive_url(document_url, package.url), package.hashes)
-            for key, package in packages.items()
-        }
+        return read_archives(document, display_url(document_url)), document_url
 
     def _archive_url(self, document_url: str, url: str) -> str:
         """Return the absolute URL of an archive.

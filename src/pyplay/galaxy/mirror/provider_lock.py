@@ -126,7 +126,8 @@ class ProviderLock:
         address = requirement.address
         for version in self.choose_versions(requirement, mirror):
             entries = dict(self.archives(address, version))
-            for platform, package in mirror.packages(address, version).items():
+            for platform in mirror.platforms(address, version):
+                package = mirror.package(address, version, platform)
                 if not package.hashes:
                     message = f"{mirror.shown} lists no hash for {address} {version} {platform}, so it cannot be locked"
                     raise ContentError.of("unverified", message, help="copy it to a mirror with `pyplay mirror build`")

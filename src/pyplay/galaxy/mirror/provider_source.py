@@ -43,7 +43,7 @@ def no_platform_error(
     address: ProviderAddress, version: str, platform: str, platforms: Iterable[str], source_name: str
 ) -> ContentError:
     """Return the error for a version without an archive for a platform."""
-    available = ", ".join(sorted(platforms)) or "none"
+    available = ", ".join(sorted(platforms)) or "none are listed"
     return ContentError.of(
         "no-platform",
         f"{source_name} has no archive of {address} {version} for {platform}",

@@ -19,6 +19,7 @@ from pyplay.galaxy.mirror.provider_source import no_platform_error
 from pyplay.galaxy.mirror.signing import check_signature
 from pyplay.galaxy.network.cli_config import cli_config_paths, read_cli_config
 from pyplay.galaxy.network.urls import checked_url, display_url, resolve_link
+from pyplay.galaxy.server import as_mapping, mappings_in
 from pyplay.galaxy.versions import is_version
 
 if TYPE_CHECKING:
@@ -83,16 +84,12 @@ class Registry:
         return list(self._platforms_by_version(address))
 
     def platforms(self, address: ProviderAddress, version: str) -> list[str]:
-        """Return the platforms of a version."""
+        """Return the platforms that the registry lists for a version. It need not list any."""
         return self._platforms_by_version(address)[version]
 
     def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
         """Write an archive to `target`, verified against the registry's checksum and the signed checksum list."""
         name = f"{address} {version} {platform}"
-        if platform not in self.platforms(address, version):
-            raise no_platform_error(
-                address, version, platform, self.platforms(address, version), self._display_name(address)
-            )
         download = self._fetch_download_info(address, version, platform)
         is_keyless = address.hostname == OPENTOFU_HOST and not download.keys and not self._needs_keys
         expected = self._expected_sha256(download, name, is_keyless=is_keyless and bool(download.sums_url))
@@ -108,7 +105,7 @@ class Registry:
     def _discover(self, host: str) -> str:
         """Return the base URL of the provider API for `host`."""
         if not self._url and host in self._services:
-            return self._services[host]
+            return _as_base(self._services[host])
         document_url = resolve_link(self._url or f"https://{host}/", "/.well-known/terraform.json")
         try:
             document, document_url = self._web.json(checked_url(document_url, https_only=True))
@@ -119,8 +116,7 @@ class Registry:
         if not isinstance(link, str) or not link:
             message = f"{host} is not a provider registry: {display_url(document_url)} has no `{_SERVICE}`"
             raise NotFoundError.of("no-registry", message, help="specify another source for this provider")
-        base = checked_url(resolve_link(document_url, link), https_only=True)
-        return base if base.endswith("/") else base + "/"
+        return _as_base(resolve_link(document_url, link))
 
     def _fetch_versions(self, address: ProviderAddress) -> dict[str, list[str]]:
         """Return the platforms of each version."""
@@ -130,17 +126,13 @@ class Registry:
         except NotFoundError as error:
             message = f"the registry {self._display_name(address)} does not have {address}"
             raise NotFoundError.of("not-found", message, help="check the address") from error
-        versions: Any = document.get("versions") if is_map(document) else None
-        if not is_list(versions):
+        versions = as_mapping(document).get("versions", False)
+        if not is_list(versions) and versions is not None:  # a server in Go writes an empty list as null
             raise _registry_error(document_url, "has no `versions` list")
-        by_version: dict[str, list[str]] = {}
-        for entry in versions:
-            version = entry.get("version") if is_map(entry) else None
-            if not isinstance(version, str):
-                raise _registry_error(document_url, "lists a version without `version`")
-            if is_version(version):
-                by_version[version] = _platforms(entry.get("platforms"), document_url)
-        return by_version
+        entries = {_text(entry, "version"): entry for entry in mappings_in(versions)}
+        if versions and not any(entries):
+            raise _registry_error(document_url, "lists only entries without `version`")
+        return {version: _platforms(entry) for version, entry in entries.items() if is_version(version)}
 
     def _fetch_download_info(self, address: ProviderAddress, version: str, platform: str) -> _DownloadInfo:
         system, _, machine = platform.partition("_")
@@ -148,17 +140,16 @@ class Registry:
         try:
             document, document_url = self._web.json(resolve_link(self._base_url(address.hostname), path))
         except NotFoundError as error:
+            if platform not in (listed := self.platforms(address, version)):
+                raise no_platform_error(address, version, platform, listed, self._display_name(address)) from error
             message = f"the registry lists {address} {version} for {platform}, but does not have it"
             raise ContentError.of("bad-registry", message, help=_HELP) from error
-        table = document if is_map(document) else {}
+        table = as_mapping(document)
         url, file, sha256 = (_text(table, key) for key in ("download_url", "filename", "shasum"))
         if not url or not _FILE.fullmatch(file):
             raise _registry_error(document_url, "is missing `download_url` or a plain `filename`")
         keys: Any = table.get("signing_keys")
-        listed: Any = keys.get("gpg_public_keys") if is_map(keys) else None
-        armours = (
-            tuple(_text(key_info, "ascii_armor") for key_info in listed if is_map(key_info)) if is_list(listed) else ()
-        )
+        armours = (_text(key, "ascii_armor") for key in mappings_in(as_mapping(keys).get("gpg_public_keys")))
         links = [resolve_link(document_url, _text(table, key)) if _text(table, key) else "" for key in _LINKS]
         return _DownloadInfo(
             resolve_link(document_url, url), file, sha256.lower(), links[0], links[1], tuple(filter(None, armours))
@@ -199,12 +190,12 @@ class Registry:
         return {match[2]: match[1].lower() for match in matches if match is not None}
 
 
-def _platforms(value: Any, document_url: str) -> list[str]:
-    if value is None:
-        return []
-    if not is_list(value):
-        raise _registry_error(document_url, "has `platforms` that are not a list")
-    names = [f"{_text(item, 'os')}_{_text(item, 'arch')}" for item in value if is_map(item)]
+def _as_base(url: str) -> str:
+    return checked_url(url, https_only=True).removesuffix("/") + "/"
+
+
+def _platforms(entry: Mapping[Any, Any]) -> list[str]:
+    names = [f"{_text(item, 'os')}_{_text(item, 'arch')}" for item in mappings_in(entry.get("platforms"))]
     return [name for name in names if is_platform(name)]
 
 
@@ -227,6 +218,5 @@ def read_services(environ: Mapping[str, str]) -> dict[str, str]:
         block_services: Any = block.values.get("services") if block.type == "host" and len(block.labels) == 1 else None
         url: Any = block_services.get(_SERVICE) if is_map(block_services) else None
         if isinstance(url, str) and url:
-            normalized = checked_url(url, https_only=True)
-            services[block.labels[0].lower()] = normalized if normalized.endswith("/") else normalized + "/"
+            services[block.labels[0].lower().removesuffix(":443")] = url
     return services

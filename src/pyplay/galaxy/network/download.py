@@ -8,14 +8,16 @@ Source: RFC 9110, sections 8.8 (validators), 13.1.5 (If-Range) and 14.
 from __future__ import annotations
 
 import errno
+import gzip
 import hashlib
 import http.client
 import json
 import re
 import time
+import zlib
 from contextlib import contextmanager
 from email.utils import parsedate_to_datetime
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, BinaryIO
 
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.retries import SlowError
@@ -33,17 +35,22 @@ _DISK_ERRORS = frozenset({
     errno.ENOSPC, errno.EDQUOT, errno.EACCES, errno.EROFS, errno.EFBIG, errno.EIO, errno.ENOENT, errno.ENOTDIR,
     errno.EISDIR, errno.EPERM,
 })  # fmt: skip
+_COMPRESSED = (b"PK", b"\x1f\x8b")  # how a zip and a .tar.gz begin
 _CONTENT_RANGE = re.compile(r"bytes ([0-9]{1,18})-([0-9]{1,18})/([0-9]{1,18})", re.ASCII)
 
 
 class Download:
-    """The download of `url` to `target`, which may take several HTTP responses."""
+    """The download of `url` to `target`, which may take several HTTP responses.
+
+    `is_gzipped` is whether the server has named gzip as the encoding.
+    """
 
     def __init__(self, url: str, target: Path, *, max_bytes: int, progress: Callable[[int, int | None], None]) -> None:
         self._url, self._target, self._max_bytes, self._progress = url, target, max_bytes, progress
         self._resume_file = target.with_name(target.name + ".resume")
         self._validator = self._read_validator()
         self._digest: Any = None
+        self.is_gzipped = False
 
     @property
     def size(self) -> int:
@@ -93,7 +100,27 @@ class Download:
     def finish(self) -> str:
         """Discard the resume state and return the SHA-256 of the complete file."""
         self._resume_file.unlink(missing_ok=True)
+        if self.is_gzipped:
+            self._decode()
         return str(self._digest.hexdigest())
+
+    def _decode(self) -> None:
+        """Take off the encoding if an archive is inside. Otherwise the server has only labelled a .tar.gz like that."""
+        with (
+            _translating_disk_errors(self._target),
+            self._target.open("rb") as file,
+            unpacking(file, self._url) as inner,
+        ):
+            if not inner.peek(2).startswith(_COMPRESSED):
+                return
+            self._target.unlink()
+            self._digest = hashlib.sha256()
+            with self._target.open("wb") as stream:
+                while chunk := inner.read(CHUNK):
+                    stream.write(chunk)
+                    self._digest.update(chunk)
+                    if stream.tell() > self._max_bytes:
+                        raise self._too_large_error()
 
     def _parse_range(self, response: BaseHTTPResponse) -> tuple[int, int | None]:
         """Return the file offset at which `response` begins, and the file's total size, or None if unknown."""
@@ -122,6 +149,17 @@ class Download:
     def _too_large_error(self) -> ContentError:
         message = f"{display_url(self._url)} is larger than {self._max_bytes >> 20} MB"
         return ContentError.of("too-large", message, help="check that this is the right file")
+
+
+@contextmanager
+def unpacking(body: BinaryIO, url: str) -> Generator[gzip.GzipFile]:
+    """Yield the content of a `body` that has the encoding gzip. Raises ContentError if it is damaged."""
+    try:
+        with gzip.GzipFile(fileobj=body) as stream:
+            yield stream
+    except (gzip.BadGzipFile, EOFError, zlib.error) as error:
+        message = f"{display_url(url)} was sent with the encoding gzip, but cannot be unpacked"
+        raise ContentError.of("bad-answer", message, help="report this to the server's maintainer") from error
 
 
 @contextmanager

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import time
 from functools import partial
@@ -10,7 +11,7 @@ from urllib.parse import urlencode
 
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.galaxy.errors import ContentError
-from pyplay.galaxy.network.download import Download, chunks
+from pyplay.galaxy.network.download import Download, chunks, unpacking
 from pyplay.galaxy.network.retries import RetryPolicy
 from pyplay.galaxy.network.transport import StatusError, Transport, check_encrypted
 from pyplay.galaxy.network.urls import display_url
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
 MAX_JSON = 32 << 20
 MAX_ARCHIVE = 4 << 30
 _MAX_DOCUMENT_SECONDS = 300.0
+_GZIP = ("gzip", "x-gzip")  # an object store sends a file as it is stored, whatever the client accepts
 
 
 class Web(Protocol):
@@ -127,7 +129,7 @@ class HttpWeb:
             download.discard_resume_state()
             response = self._open(url, {}, self._archive_credentials)
         with response:
-            _check_encoding(response, url, "gzip", "x-gzip")  # some servers label a .tar.gz like that
+            download.is_gzipped = _is_gzipped(response, url)
             download.receive(response, timeout=self.timeout, clock=self._clock)
 
     def _open(self, url: str, headers: Mapping[str, str], credentials: Authorizer | None) -> BaseHTTPResponse:
@@ -151,13 +153,14 @@ class HttpWeb:
             return self._read(response, url, max_bytes), str(response.url), _content_type(response)
 
     def _read(self, response: BaseHTTPResponse, url: str, max_bytes: int) -> bytes:
-        _check_encoding(response, url)
-        body, announced = bytearray(), response.length_remaining or 0
+        is_gzipped, body, announced = _is_gzipped(response, url), bytearray(), response.length_remaining or 0
         if announced <= max_bytes:
             for chunk in chunks(response, timeout=self.timeout, clock=self._clock, total=_MAX_DOCUMENT_SECONDS):
                 body += chunk
                 if len(body) > max_bytes:
                     break
+        if is_gzipped and max(announced, len(body)) <= max_bytes:
+            body = _gunzipped(body, url, max_bytes + 1)
         if max(announced, len(body)) > max_bytes:
             message = f"the response from {display_url(url)} is larger than {max_bytes >> 20} MB"
             raise ContentError.of("bad-answer", message, help="check the address")
@@ -182,8 +185,15 @@ def _parse_json(body: bytes, url: str) -> Any:
         ) from error
 
 
-def _check_encoding(response: BaseHTTPResponse, url: str, *allowed: str) -> None:
+def _is_gzipped(response: BaseHTTPResponse, url: str) -> bool:
     encoding = response.headers.get("Content-Encoding", "identity")
-    if encoding.lower() not in {"identity", "", *allowed}:
+    if encoding.lower() not in {"identity", "", *_GZIP}:
         message = f"{display_url(url)} was sent with the unexpected encoding {escape(encoding)[:100]}"
         raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
+    return encoding.lower() in _GZIP
+
+
+def _gunzipped(body: bytearray, url: str, size: int) -> bytes:
+    """Return the first `size` bytes of what `body` holds."""
+    with unpacking(io.BytesIO(body), url) as stream:
+        return stream.read(size)
