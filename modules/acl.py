@@ -79,7 +79,7 @@ def split_entry(entry, module):
 def build_entry(kind, entity, permissions, nfs):
     """Return the entry as setfacl reads it."""
     if nfs:
-        return ":".join([kind, entity, permissions or "", "allow"])
+        return "A:%s:%s:%stcy" % ("g" if kind == "group" else "", entity, permissions or "")
     return "%s:%s%s" % (kind, entity, ":" + permissions if permissions else "")
 
 
@@ -185,7 +185,9 @@ def find_unknown_entity(args):
 
 def change_nfs_acl(module, action, entry):
     """Set or remove an entry of an NFSv4 ACL, and return whether that changes the ACL."""
-    present = any(line.replace(" ", "") == entry for line in run_for_lines(module, build_argv(module, "get")))
+    who, _, permissions = entry.rpartition(":")
+    listed = [line.replace(" ", "").rpartition(":") for line in run_for_lines(module, build_argv(module, "get"))]
+    present = any(parts[0] == who and set(parts[2]) == set(permissions) for parts in listed)
     changed = present != (action == "set")
     if changed and not module.check_mode:
         run_for_lines(module, build_argv(module, action, entry))
@@ -203,6 +205,8 @@ def check_options(module):
     if state == "query" and args["recalculate_mask"] != "default":
         module.fail("recalculate_mask cannot be used with state=query")
     if args["entry"]:
+        if state == "query":
+            module.fail("entry cannot be used with state=query, the default: set state to present or absent")
         if args["etype"] or args["entity"] or args["permissions"]:
             module.fail("entry cannot be combined with etype, entity or permissions")
         if args["use_nfsv4_acls"]:

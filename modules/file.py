@@ -93,7 +93,8 @@ class FileTask:
 
     def record_state_change(self, before, after):
         """Record in the diff that the path changes its type, for example from "absent" to "link"."""
-        self.before["state"], self.after["state"] = before, after
+        if before != after:
+            self.before["state"], self.after["state"] = before, after
         self.changed = True
 
     def set_attributes(self, path, initial_mode=None, directory_fd=None):
@@ -213,7 +214,7 @@ def ensure_absent(task, file_stat):
         except FileNotFoundError:
             pass  # another process removed it first
         except OSError as error:
-            task.module.fail("cannot remove %s: %s" % (task.path, error))
+            files.fail(task.path, "cannot remove %s: %s" % (task.path, error))
     return task.result()
 
 

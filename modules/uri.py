@@ -146,7 +146,7 @@ def encode_form(body):
     flat = []
     for name, value in pairs:
         flat += [(name, item) for item in (value if isinstance(value, (list, tuple)) else [value])]
-    return urllib.parse.urlencode(flat)
+    return urllib.parse.urlencode([pair for pair in flat if pair[1] is not None])
 
 
 def read_source(module):
