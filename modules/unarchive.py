@@ -232,6 +232,14 @@ def zip_time(info):
     return time.mktime(info.date_time + (0, 0, -1))
 
 
+def zip_name(info):
+    """Return the name of a zip entry. Like unzip, keep the bytes of an unflagged name unless it comes from Windows."""
+    if info.create_system in (0, 6, 11):  # FAT, HPFS and NTFS
+        return info.filename if "/" in info.filename else info.filename.replace("\\", "/")
+    is_decoded = info.flag_bits & 0x800 or info.filename != info.orig_filename
+    return info.filename if is_decoded else os.fsdecode(info.filename.encode("cp437"))
+
+
 class Zip:
     """A zip archive."""
 
@@ -253,10 +261,12 @@ class Zip:
         listed = []
         with zipfile.ZipFile(self.path) as archive:
             for info in archive.infolist():
-                unix = info.external_attr >> 16
-                kind = "directory" if info.filename.endswith("/") else "link" if stat.S_ISLNK(unix) else "file"
+                name, unix = zip_name(info), info.external_attr >> 16
+                kind = "directory" if name.endswith("/") else "link" if stat.S_ISLNK(unix) else "file"
+                if not unix and kind == "file" and info.external_attr & 1:  # read-only, on Windows
+                    unix = 0o444 & ~current_umask()
                 # Like unzip, drop the setuid, setgid and sticky bits.
-                member = Member(info.filename, kind, unix & 0o777 or None, info.file_size, zip_time(info))
+                member = Member(name, kind, unix & 0o777 or None, info.file_size, zip_time(info))
                 member.checksum = info.CRC
                 if kind == "link":
                     member.link = archive.read(info).decode("utf-8", "surrogateescape")
@@ -661,6 +671,8 @@ def run(module):
             members = archive.select_members(args["include"], args["exclude"])
         except (tarfile.TarError, zipfile.BadZipFile, OSError, EOFError, zlib.error) as error:
             module.fail("the archive %s cannot be read: %s" % (args["src"], error))
+        if not members and (args["include"] or isinstance(archive, Tar)):
+            module.fail(phrases.NO_HANDLER % args["src"] + " It is empty, or include and exclude select nothing in it")
         with Destination(module, archive.directory) as destination:
             if not module.check_mode:
                 staging.remove_abandoned(destination.tree.fd)
