@@ -86,6 +86,13 @@ def test_a_local_host_and_its_own_delegate_copy_within_themselves(bench: Bench) 
     assert words(bench, own) == f"{HEAD}{TAIL}/a /b"
 
 
+@pytest.mark.usefixtures("rsync")
+def test_a_delegate_sends_to_a_host_that_has_no_address_or_port(bench: Bench) -> None:
+    found = words(bench, "synchronize: {src: /a, dest: /b}\ndelegate_to: localhost")
+    assert found.endswith(":/b")
+    assert "localhost" not in found
+
+
 @pytest.mark.parametrize(
     ("text", "variables"),
     [

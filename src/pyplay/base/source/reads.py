@@ -156,11 +156,12 @@ READS = (
         "tasks.hosts.start_options: the host's log",
         SetBy.USERS,
     ),
+    VariableRead("ansible_rsync_path", "tasks.actions.synchronize: the program to start", SetBy.USERS),
     VariableRead(
         "ansible_module_compression ansible_deprecation_warnings "
         "ansible_win_async_startup_timeout ansible_worker_session_isolation "
         "ansible_connection_path ansible_local_tmp "
-        "ansible_rsync_path ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
+        "ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
         "ansible_scp_extra_args ansible_scp_executable ansible_sftp_extra_args ansible_sftp_executable "
         "ansible_sftp_batch_mode ansible_admin_users ansible_common_remote_group "
         "ansible_remote_addr ansible_remote_user ansible_shell_allow_world_readable_temp ansible_sshpass_prompt",

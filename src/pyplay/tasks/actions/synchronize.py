@@ -64,18 +64,17 @@ async def run(call: ActionCall) -> Result:
         )
     await call.render(_check_paths, call)
     connection, become = await call.remote.route()
-    name = module_name(call.task)
-    if call.delegate is None:
-        if connection.kind == "local":
-            return await call.remote.module(name, _with_local_paths(call, both=True))
-        args = _with_local_paths(call)
-        if connection.kind in LOGIN_KINDS:
-            return await _run_on_controller(call, _ssh_args(args, connection, become))
-        return await _run_through_engine(call, args, connection, become)
-    if call.delegate == call.host:
-        return await call.remote.module(name, call.args)
-    login = await call.render(_login_from_variables, call)
-    return await call.remote.module(name, _remote_args(call.args, login))
+    if program := await call.render(read_option, call.templar, "ansible_rsync_path"):
+        call.args["_local_rsync_path"] = program
+    login = await call.render(_login_from_variables, call) if call.delegate else {}
+    if call.delegate in (call.host, login["host"]) if login else connection.kind == "local":
+        return await call.remote.module(module_name(call.task), _with_local_paths(call, both=True))
+    args = _with_local_paths(call)
+    if login:
+        return await call.remote.module(module_name(call.task), _ssh_args(args, connection, become, login))
+    if connection.kind in LOGIN_KINDS:
+        return await _run_on_controller(call, _ssh_args(args, connection, become, {}))
+    return await _run_through_engine(call, args, connection, become)
 
 
 async def source_on_controller(call: ActionCall) -> str:
@@ -85,7 +84,7 @@ async def source_on_controller(call: ActionCall) -> str:
     source = str(_unquoted(call.args.get("src")))
     if ":" in source.partition("/")[0] or not ((is_here and pushes) if call.delegate else (is_here or pushes)):
         return ""
-    return _local_path(call, source, exists=call.delegate is None)
+    return _local_path(call, source, exists=True)
 
 
 async def _run_through_engine(
@@ -198,10 +197,15 @@ def _local_path(call: ActionCall, path: str, *, exists: bool) -> str:
     return os.path.join(call.templar.basedir, path)  # noqa: PTH118  # a trailing slash is significant
 
 
-def _ssh_args(args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
-    """Return the arguments with the host's path made remote, and the SSH options to reach it."""
+def _ssh_args(
+    args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None, own: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Return the arguments with the host's path made remote, and the SSH options to reach it.
+
+    For a delegated task, `connection` is the delegate's. As in ansible.posix, it supplies what the host's `own` lacks.
+    """
     login = {"host": connection.address, "user": connection.user, "port": connection.port}
-    login["key"] = connection.private_key_file
+    login = {**login, "key": connection.private_key_file, **own}
     if boolean(args, "use_ssh_args"):
         argument_lines = (connection.ssh_args, connection.ssh_common_args, connection.ssh_extra_args)
         login["ssh_args"] = " ".join(filter(None, argument_lines))
@@ -250,14 +254,12 @@ def _remote_path(path: str, login: Mapping[str, Any], *, with_user: bool) -> str
 
 
 def _login_from_variables(call: ActionCall) -> dict[str, Any]:
-    """Return the `login` with which a delegate reaches the task's host, from that host's variables."""
-    templar = call.templar
-    host = read_option(templar, "ansible_host") or read_option(templar, "ansible_ssh_host") or call.host
-    user = read_option(templar, "ansible_user") or read_option(templar, "ansible_ssh_user")
-    check_login(call.host, str(host), None if user is None else str(user))
-    return {
-        "host": host,
-        "user": user,
-        "port": read_option(templar, "ansible_port") or read_option(templar, "ansible_ssh_port"),
-        "key": read_option(templar, "ansible_private_key_file") or read_option(templar, "ansible_ssh_private_key_file"),
+    """Return what the variables of a delegated task's own host say about its `login`."""
+    templar = call.own_templar or call.templar
+    found = {
+        part: read_option(templar, f"ansible_{name}") or read_option(templar, f"ansible_ssh_{name}")
+        for part, name in (("host", "host"), ("user", "user"), ("port", "port"), ("key", "private_key_file"))
     }
+    login = {"host": call.host} | {part: value for part, value in found.items() if value}
+    check_login(call.host, str(login["host"]), str(login["user"]) if "user" in login else None)
+    return login
