@@ -54,7 +54,7 @@ TABLE: dict[str, Any] = {
     [
         ({"path": "/a"}, {"path": "/a", "state": "file", "force": False, "src": None}),
         ({"dest": "/a", "force": "yes"}, {"path": "/a", "force": True}),
-        ({"path": "/a", "state": None}, {"state": "file"}),
+        ({"path": "/a", "size": None}, {"size": None}),
         ({"path": "/a", "size": "3", "force": "no"}, {"size": 3}),
         ({"path": "/a", "tags": "1,2"}, {"tags": [1, 2]}),
         ({"path": "/a", "tags": 5}, {"tags": [5]}),
@@ -77,6 +77,8 @@ def test_arguments_are_converted_and_completed(given_args: dict[str, Any], expec
     [
         ({}, "missing-option", "path", "missing required arguments: path"),
         ({"path": None}, "missing-option", "path", "missing required arguments: path"),
+        ({"path": "/a", "state": None}, "bad-choice", "state", "must be one of"),
+        ({"path": "/a", "force": None}, "wrong-type", "force", "it is null"),
         ({"path": "/a", "stat": "file"}, "unknown-option", "stat", "did you mean 'state'"),
         ({"path": "/a", "qqq": 1}, "unknown-option", "qqq", "Supported parameters include: force, login"),
         ({"path": "/a", "state": "fil"}, "bad-choice", "state", "did you mean 'file'"),

@@ -18,9 +18,12 @@ An option has these keys:
 - `options`: the sub-options of a dictionary. Rules such as `required_if` can be put next to this key.
 - `no_log`: the value is a secret, and is masked wherever it appears in the result.
 - `hidden`: the value is left out of the arguments shown in the result, because it may be long.
-- `nullable`: null is a real value. By default, an option that is null counts as not given.
-- `null_counts`: like `nullable`, but null is a type error unless the type is `raw`, `str` or `path`.
+- `nullable`: null is a real value.
+- `null_counts`: null is treated as for an option that has a default.
 - `blank_unset`: "" also counts as not given, because playbooks pass it with that meaning.
+
+An option without a default that is null counts as not given. Null never selects a default, which is often the widest
+choice: it stays null for `raw`, is empty for `str` and `path`, and is an error for other types, as in ansible-core.
 """
 
 import os
@@ -259,9 +262,6 @@ _TYPE_NAMES = {
     "bits": "a size in bits",
 }
 
-_NULLABLE_TYPES = ("raw", "str", "path")
-"""The types that accept null in an option with `null_counts`."""
-
 _ITEM_KEYS = ("options", "apply_defaults", "no_log") + rules.KEYS
 """The keys of a list option that apply to each of its items."""
 
@@ -290,7 +290,7 @@ def options_of(spec: dict) -> dict:
 def is_unset(value: object, option: dict) -> bool:
     """Whether `value` counts as "not given" for `option`."""
     if value is None:
-        return not option.get("nullable") and not option.get("null_counts")
+        return not option.get("nullable") and not option.get("null_counts") and option.get("default") is None
     return bool(option.get("blank_unset") and value == "")
 
 
@@ -376,8 +376,10 @@ class _Validator:
         A value that cannot be converted is reported and returned as it is.
         """
         kind = option.get("type", "str")
-        if self.dynamic(value) or (value is None and not (option.get("null_counts") and kind not in _NULLABLE_TYPES)):
+        if self.dynamic(value) or (value is None and (option.get("nullable") or is_unset(value, option))):
             return value
+        if value is None and kind in ("str", "path"):
+            value = ""
         if kind not in CONVERTERS:
             kinds = "type %r of option %r is not one of: %s" % (kind, where, ", ".join(sorted(CONVERTERS)))
             self.faults.append(Fault("unknown-type", where, kinds, ""))
@@ -388,7 +390,8 @@ class _Validator:
             value = CONVERTERS[kind](value)
         except ConversionError as error:
             message = "option %r must be %s" % (where, _TYPE_NAMES[kind])
-            self.faults.append(Fault("wrong-type", where, message, str(error)))
+            advice = "it is null: give it a value, or omit it" if value is None else str(error)
+            self.faults.append(Fault("wrong-type", where, message, advice))
             return value
         if option.get("no_log"):
             self.secrets.extend(no_log.texts_in(value))
