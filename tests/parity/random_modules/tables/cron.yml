@@ -1,5 +1,7 @@
 where: lab
-reset: rm -f /etc/cron.d/pc /var/spool/cron/crontabs/*
+reset: |
+  rm -f /etc/cron.d/pc /var/spool/cron/crontabs/*
+  fake() { mkdir -p bin; printf '#!/bin/sh\n%s\n' "$2" > bin/$1; chmod +x bin/$1; }
 states:
   - - ""
     - |
@@ -10,10 +12,10 @@ states:
   - [""]
 options: {user: [root, plain], env: []}
 forms:
-  - &job
+  - &timed
     always: {name: [job, job, other é], job: [/bin/true, "echo 5% > /dev/null", "/bin/true\n"]}
     options: {special_time: [], minute: [5, "*/2"], hour: ["1,2"], day: [1], month: [jan], weekday: [mon-fri, 0]}
-  - {<<: *job, always: {name: [job, other], job: [/bin/true, /bin/date], cron_file: [pc, /etc/cron.d/pc], user: [root]}}
+  - {<<: *timed, always: {name: [job, other], job: [/bin/true, /bin/date], cron_file: [pc, /etc/cron.d/pc], user: [root]}}
   - always: {name: [job, other], job: [/bin/true], special_time: [annually, daily, hourly, monthly, reboot, weekly, yearly]}
   - always: {name: [job, other], state: [absent]}
     options: {cron_file: [pc], special_time: []}
@@ -21,3 +23,35 @@ forms:
     options: {insertafter: [A, Z], insertbefore: [B], special_time: [], cron_file: [pc]}
 observe: |
   for user in root plain; do crontab -l -u $user | grep -n '' | sed "s/^/$user /"; done; grep -n '' /etc/cron.d/pc; stat -c '%a %s' /etc/cron.d/pc
+plain:
+  - ["", &job {name: job, job: /bin/true}]
+cases:
+  - ["", &file {<<: *job, cron_file: $D/t, user: root}]
+  - ["printf '#Ansible: job\\n@daily root a\\n1 2 * * * root b\\n#Ansible: job\\n@daily root c\\n' > t", *file]
+  - ["printf '#Ansible: job\\n@daily root a\\n1 2 * * * root b\\n#Ansible: job\\n@daily root c\\n' > t", {<<: *file, state: absent}]
+  - ["printf '#Ansible: job\\n* * * * * root /bin/true' > t", *file]
+  - ["printf '#Ansible: None\\n* * * * * root /bin/true\\n' > t", *file]
+  - ["printf '* * * * * root /bin/true\\n' > t", {<<: *file, backup: true}]
+  - ["printf '#Ansible: job\\n' > t", *file, &once {runs: [first]}]
+  - ["printf '#Ansible: job\\n@daily root a\\n\\n' > t", {<<: *file, state: absent}]
+  - ["printf '#Ansible: job\\n@daily root a\\n' > t", {<<: *file, state: absent}, {runs: [first], diff: false}]
+  - ["printf 'A=1\\nB=2\\nA=3\\n' > t", &variable {<<: *file, name: A, env: true}]
+  - ["printf 'A=1\\nB=2\\nA=3\\n' > t", {<<: *variable, state: absent}]
+  - ["printf 'A=1\\n' > t", {<<: *variable, state: absent}, *once]
+  - ["printf 'A = 1\\na-b=2\\n' > t", *variable]
+  - ["printf 'a-b=2\\n' > t", {<<: *variable, name: a-b}]
+  - ["printf 'B=1\\nC=2\\nB=3\\n' > t", {<<: *variable, insertafter: B}, *once]
+  - ["printf 'B=1\\n' > t", {<<: *variable, insertbefore: B}, *once]
+  - ["", {<<: *variable, insertbefore: B}, *once]
+  - ["", {<<: *variable, name: a b}, *once]
+  - ["", {<<: *file, cron_file: $D/a.b, special_time: daily, disabled: true}, *once]
+  - ["", {<<: *file, cron_file: $D/no/t}, *once]
+  - ["", {<<: *file, job: "a\nb"}, {runs: [first, again]}]
+  - ["", {<<: *file, state: absent, insertafter: A}, *once]
+  - ["", {<<: *job, cron_file: pc}, *once]
+  - ["", {<<: *job, insertafter: A}, *once]
+  - ["", {<<: *job, minute: 99}, *once]
+  - ["", {<<: *job, user: missing}, *once]
+  - ["", {name: job}, *once]
+  - ["fake crontab 'exit 2'", *job, &fakes {runs: [first], environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
+  - ["fake crontab '[ $1 = -l ] && printf \"# (/tmp/a installed on b)\\n# (Cron version 1)\\n# mine\\n\" || cat $1 > $D/new'", *job, *fakes]

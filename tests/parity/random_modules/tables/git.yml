@@ -5,6 +5,16 @@ prepare: |
   echo 2 > f; git commit -qam 2; git tag -am two v2; echo 3 > f; git commit -qam 3
   git checkout -q dev; echo d > g; git add g; git commit -qm d; git update-ref refs/pull/1/head HEAD; git checkout -q main
   git clone -q --mirror . ../mirror
+  git init -q -b main ../outer; cd ../outer; git config user.name a; git config user.email a@b
+  for name in s u; do git -c protocol.file.allow=always submodule -q add ../origin $name; git -C $name checkout -q v1; done
+  git config -f .gitmodules submodule.u.branch dev; git add .; git commit -qm 1
+reset: |
+  rm -rf $F/git.tar $F/git.zip $F/bare $F/elsewhere
+  export GIT_AUTHOR_DATE='2020-01-01T00:00:00Z' GIT_COMMITTER_DATE='2020-01-01T00:00:00Z'
+  clone() { git -c protocol.file.allow=always clone -q "$@" file://$F/${from:-origin} t; }
+  commit() { git -C t -c user.name=a -c user.email=a@b commit -q --allow-empty -m mine; }
+  fake() { mkdir -p bin; printf '#!/bin/sh\n%s\n' "$2" > bin/$1; chmod +x bin/$1; }
+  signed() { fake git "case \$1 in verify-*) echo '[GNUPG:] NEWSIG' >&2; echo '[GNUPG:] VALIDSIG SUB a b c d e f g h MAIN' >&2;; *) exec git \"\$@\";; esac"; }
 states:
   - ["", "", "", "mkdir t", "git clone -q file://$F/origin t", "git clone -q file://$F/origin t; git -C t reset -q --hard v1",
      "git clone -q file://$F/origin t; echo mine > t/f", "git clone -q -b dev file://$F/origin t; echo u > t/untracked",
@@ -25,7 +35,6 @@ untried: {gpg_allowlist: needs signed commits; tests/modules/test_git.py has the
 observe: |
   cd t 2>/dev/null && { git rev-parse HEAD; git symbolic-ref -q HEAD; git remote -v; git rev-list --count HEAD; git status --porcelain; } 2>/dev/null
   cd $D; ls -d elsewhere 2>/dev/null; test -e $F/git.tar && tar tf $F/git.tar; test -e $F/git.zip && unzip -Z1 $F/git.zip
-reset: rm -rf $F/git.tar $F/git.zip $F/bare $F/elsewhere
 words: [cmd, stderr, stdout]  # git is asked with other commands
 ignored: [rc, stderr_lines, stdout_lines]  # as cmd
 forms:
@@ -38,6 +47,53 @@ forms:
   - always: {bare: [true], dest: [$F/bare]}
     options: {verify_commit: [true, false]}
   - always: {separate_git_dir: [$F/elsewhere]}
+plain:
+  - ["", &origin {repo: "file://$F/origin", dest: $D/t}]
+cases:
+  - ["", &outer {repo: "file://$F/outer", dest: $D/t}, &local {environment: &allowed {GIT_ALLOW_PROTOCOL: file}}]
+  - ["from=outer; clone", *outer, *local]
+  - ["from=outer; clone --recursive", {<<: *outer, track_submodules: true}, *local]
+  - ["from=outer; clone --recursive; git -C t/s checkout -q v2", {<<: *outer, force: true}, *local]
+  - ["", *outer, &once {runs: [first]}]
+  - ["", {<<: *origin, repo: $F/origin, dest: $D/a/b/t, depth: 1, version: dev, single_branch: true, reference: $F/mirror}]
+  - ["", {<<: *origin, depth: 1, refspec: "+refs/pull/1/head:refs/heads/pull", version: pull}]
+  - ["", {<<: *origin, depth: 1, version: 8c48a8e}, *once]
+  - ["", {<<: *origin, dest: $F/bare, bare: true, remote: up}, *once]
+  - ["", {repo: "file://$F/origin", clone: false, version: v2}, *once]
+  - ["", {<<: *origin, version: missing}]
+  - ["", {<<: *origin, repo: "file://$F/missing"}, *once]
+  - ["", {<<: *origin, umask: 18}, *once]
+  - ["", {<<: *origin, umask: nine}, *once]
+  - ["", {<<: *origin, archive: $D/a.rar}, *once]
+  - ["", {<<: *origin, archive: $D/no/a.tar}, *once]
+  - ["clone; echo old > $F/git.tar", {<<: *origin, archive: $F/git.tar, archive_prefix: p/, update: false, version: origin/dev}]
+  - ["clone; git -C t archive -o $F/git.tar HEAD; git -C t reset -q --hard v1", {<<: *origin, archive: $F/git.tar}, *once]
+  - ["clone; ln -s origin $F/elsewhere", {<<: *origin, repo: "file://$F/origin/"}, *once]
+  - ["git clone -q $F/origin t", {<<: *origin, repo: $F/origin}, *once]
+  - [clone, {<<: *origin, separate_git_dir: $F/elsewhere}]
+  - ["clone; mkdir $F/elsewhere", {<<: *origin, separate_git_dir: $F/elsewhere}, *once]
+  - ["mkdir t; echo gitdir: nowhere > t/.git", *origin, *once]
+  - ["mkdir t; echo a gitdir: b > t/.git", *origin, *once]
+  - ["mkdir t; : > t/mine", *origin]
+  - ["clone; commit", {<<: *origin, version: main}]
+  - ["clone; commit", {<<: *origin, version: main, force: true}, *once]
+  - ["clone; git -C t checkout -qb mine", *origin]
+  - ["clone; echo mine > t/f", {<<: *origin, force: true}]
+  - ["clone; echo mine > t/g", {<<: *origin, version: dev}, *once]
+  - ["clone; git -C t reset -q --hard v1; : > t/.git/index.lock", *origin, *once]
+  - ["clone; git -C t tag -f v1 >/dev/null", {<<: *origin, version: v1}, *once]
+  - ["clone --depth 1", {<<: *origin, depth: 1, version: dev}]
+  - ["clone --depth 1", {<<: *origin, depth: 1, version: v1}, *once]
+  - ["clone --depth 1", {<<: *origin, depth: 2}, *once]
+  - [clone, {<<: *origin, remote: up}, *once]
+  - [clone, {<<: *origin, repo: "file://$F/missing"}, *once]
+  - ["", {<<: *origin, verify_commit: true}, *once]
+  - [signed, &signed {<<: *origin, executable: $D/bin/git, verify_commit: true, version: v2, gpg_allowlist: [SUB]}, *once]
+  - [signed, {<<: *signed, version: v1, gpg_allowlist: [OTHER]}, *once]
+  - - &ssh fake ssh 'for last; do :; done; case "$*" in *-G*) exit 0;; esac; for a; do echo "$a"; done | grep -E "Strict|Batch|Ident|key|Comp" | sort -u > $D/options; exec sh -c "$last"'
+    - {<<: *origin, repo: "host.invalid:$F/origin", accept_hostkey: true, ssh_opts: -o Compression=yes, key_file: /key}
+    - {runs: [first], environment: {GIT_SSH: $D/bin/ssh}}
+  - [*ssh, {<<: *origin, repo: "host.invalid:$F/origin", accept_newhostkey: true}, {runs: [first], environment: {GIT_SSH_COMMAND: $D/bin/ssh}}]
 documented:
   - {row: "`git` with `depth`, `refspec` and a tag", case: '^git: (?=.*"depth")(?=.*"refspec").*Failed to checkout v\d', lines: '^(first|again) (status: \w+ for failed|host: )'}
   - {row: "`git` in check mode, with a changed `repo`", case: '^git: .*git clone -q file://\$F/mirror', lines: '^check host: \[.origin\\t\S+mirror|^first(\.remote_url_changed: True for False| status: changed for ok)'}

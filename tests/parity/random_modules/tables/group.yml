@@ -1,7 +1,24 @@
 where: lab
-reset: userdel -r -f pu 2>/dev/null; groupdel -f pg 2>/dev/null
+reset: |
+  userdel -r -f pu 2>/dev/null; groupdel -f pg 2>/dev/null
+  libuser() { mkdir bin; for name in add mod del; do ln -s /usr/sbin/group$name bin/lgroup$name; done; }
 states:
   - ["", "", "groupadd -g 4700 pg", "groupadd -r pg", "groupadd -g 4700 pg; useradd -M -g pg pu"]
 always: {name: [pg]}
 options: {gid: [4700, 4701, "4702", 0], gid_min: [3000], gid_max: [3500, 900], local: [false]}
 observe: getent group pg
+plain:
+  - ["", {name: pg}]
+cases:
+  - ["", {name: pg, gid: 1, non_unique: true, system: true}]
+  - ["", {name: pg, gid_min: 3000, gid_max: 3500, system: true}, &once {runs: [first]}]
+  - ["", {name: pg, gid: 1}, *once]
+  - [groupadd pg, {name: pg, gid: 1, non_unique: true}]
+  - ["groupadd pg; useradd -M -g pg pu", {name: pg, state: absent}]
+  - ["groupadd pg; useradd -M -g pg pu", {name: pg, state: absent, force: true}]
+  - ["", {name: pg, local: true, gid_min: 3000}, *once]
+  - ["", {name: pg, local: true, gid_max: 3000}, *once]
+  - ["", {name: pg, local: true, force: true}, *once]
+  - [libuser, {name: pg, local: true, gid: 4700}, &fakes {environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
+  - [libuser, {name: pg, local: true, gid: 1, non_unique: true}, *fakes]
+  - ["libuser; groupadd pg", {name: pg, local: true, state: absent}, *fakes]

@@ -1,7 +1,47 @@
 where: lab
-reset: umount /srv/pm 2>/dev/null; rm -rf /srv/pm
+reset: |
+  for point in /srv/pm/in /srv/pm /srv/pm; do umount $point 2>/dev/null; done; rm -rf /srv/pm
+  listed() { echo tmpfs /srv/pm tmpfs size=1m 0 0 > fstab; }
+  mounted() { listed; mkdir /srv/pm; mount -T fstab /srv/pm; echo data > /srv/pm/data; }
 states:
   - ["printf '# c\\n/dev/a / ext4 defaults 0 1\\n' > fstab", "echo tmpfs /srv/pm tmpfs size=1m 0 0 > fstab", "echo tmpfs /srv/pm tmpfs size=1m 0 0 > fstab; mkdir /srv/pm; mount -T fstab /srv/pm"]
 always: {path: [/srv/pm], fstab: [$D/fstab], src: [tmpfs], fstype: [tmpfs], state: [absent, absent_from_fstab, mounted, mounted, present, unmounted, remounted, ephemeral]}
 options: {opts: [size=1m, "size=2m,noexec"], dump: ["1"], passno: [2]}
-observe: findmnt -n /srv/pm; ls -d /srv/pm
+observe: findmnt -n /srv/pm; find /srv/pm
+plain:
+  - [listed, &tmpfs {path: /srv/pm, fstab: $D/fstab, src: tmpfs, fstype: tmpfs, state: mounted}]
+cases:
+  - [listed, {<<: *tmpfs, path: /srv/pm/a/b, opts: sise=1m}]
+  - [listed, {<<: *tmpfs, opts: sise=1m}, &once {runs: [first]}]
+  - ["", {<<: *tmpfs, opts: sise=1m}, *once]
+  - [mounted, {<<: *tmpfs, opts: sise=1m}, *once]
+  - [mounted, {<<: *tmpfs, opts: sise=1m, state: remounted}, *once]
+  - [mounted, {<<: *tmpfs, opts: sise=1m, state: ephemeral}, *once]
+  - [mounted, {<<: *tmpfs, src: other}]
+  - [mounted, {<<: *tmpfs, src: other, state: ephemeral}]
+  - [mounted, {<<: *tmpfs, opts: "size=2m,ro"}]
+  - ["mounted; mount -o remount,noexec /srv/pm", {path: /srv/pm, fstab: $D/fstab, state: remounted}, *once]
+  - ["listed; mkdir /srv/pm; mount -t tmpfs other /srv/pm; echo data > /srv/pm/data", *tmpfs]
+  - ["mounted; mkdir /srv/pm/in; mount -t tmpfs in /srv/pm/in", {<<: *tmpfs, state: absent}, *once]
+  - ["mounted; mkdir /srv/pm/in; mount -t tmpfs in /srv/pm/in", {<<: *tmpfs, state: unmounted}, *once]
+  - ["listed; mkdir /srv/pm; : > /srv/pm/kept", {<<: *tmpfs, state: absent}]
+  - ["mounted; : > fstab", {<<: *tmpfs, state: absent}]
+  - ["mkdir /srv/pm; : > fstab", {<<: *tmpfs, state: absent}]
+  - ["listed; mkdir /srv/pm", {<<: *tmpfs, state: remounted}]
+  - ["listed; : > /srv/pm", {<<: *tmpfs, path: /srv/pm/a}, *once]
+  - [listed, {<<: *tmpfs, src: /mnt/small, fstype: none, opts: bind}]
+  - [listed, {<<: *tmpfs, src: /mnt/small, fstype: none, opts: "bind,ro", state: ephemeral}]
+  - ["listed; : > /srv/pm", {<<: *tmpfs, src: /etc/debian_version, fstype: none, opts: bind, state: present}, *once]
+  - ["listed; : > /srv/pm", {<<: *tmpfs, src: /proc/version, fstype: none, opts: bind}]
+  - ["", {<<: *tmpfs, state: ephemeral, boot: false, opts: size=1m}, *once]
+  - ["", {<<: *tmpfs, fstab: $D/new/fstab, state: present, opts: noauto, boot: false}]
+  - ["", {<<: *tmpfs, state: unmounted, opts: noauto}]
+  - [": > file", {<<: *tmpfs, fstab: $D/file/fstab, state: present}, *once]
+  - [listed, {<<: *tmpfs, path: "/srv/pm/a&b c", src: "a&b", state: present, opts: "password=long secret", opts_no_log: true}]
+  - ["printf '\\n# c\\nshort line\\ntmpfs /srv/pm tmpfs defaults 0 0 # mine' > fstab", {<<: *tmpfs, state: present}]
+  - ["printf '\\n# c\\nshort line\\ntmpfs /srv/pm tmpfs defaults 0 0 # mine\\n' > fstab", {<<: *tmpfs, state: absent_from_fstab}, *once]
+  - ["printf 'tmpfs\\t/srv/pm\\ttmpfs\\tdefaults\\n' > fstab", {<<: *tmpfs, state: present}]
+  - ["printf 'tmpfs\\t/srv/pm\\ttmpfs\\tdefaults\\n' > fstab", {<<: *tmpfs, state: absent_from_fstab, backup: true}, *once]
+  - ["listed; echo /a none swap sw 0 0 >> fstab", {<<: *tmpfs, src: /b, path: none, fstype: swap, state: present}, *once]
+  - ["listed; echo /a none swap sw 0 0 >> fstab", {<<: *tmpfs, src: /a, path: none, state: absent, backup: true}, *once]
+  - ["echo /a swap swap sw 0 0 > fstab", {<<: *tmpfs, src: /b, path: swap, fstype: swap, state: present}, *once]

@@ -22,3 +22,27 @@ forms:
   - always: {requirements: [$F/needs.txt]}
   - always: {name: [little, little==1.0], executable: [$F/venv/bin/pip], virtualenv: []}
 observe: stat -c '%n %a' $F/venv/lib/python3*/site-packages/little*
+plain:
+  - ["", &little {name: little, virtualenv: $F/venv}]
+cases:
+  - ["", {<<: *little, virtualenv: venv, chdir: $F}, &once {runs: [first]}]
+  - ["", {<<: *little, name: ["little>0.5,<3,little[a,b]"]}, *once]
+  - ["", {<<: *little, version: "1.0", state: latest}, *once]
+  - ["", {<<: *little, name: [a, b], version: "1.0"}, *once]
+  - ["", {<<: *little, name: little>1, version: "1.0"}, *once]
+  - ["", {<<: *little, umask: nine}, *once]
+  - ["", {<<: *little, name: []}, *once]
+  - ["", {<<: *little, name: $F/little-1.0-py3-none-any.whl}, {runs: [check]}]
+  - ["cp -r $F/1.0/* $F/venv/lib/python3*/site-packages", {<<: *little, name: little==2.0, state: absent}, {runs: [check, first]}]
+  - ["", {name: little, executable: missing}, *once]
+  - ["mkdir -p v/bin; : > v/bin/activate", {<<: *little, virtualenv: $D/v}, *once]
+  - - &recording |
+      mkdir bin; printf '%s\n' '#!/bin/sh' 'case $1 in list) exit 2;; freeze|--version) exit;; esac; echo "$* $PIP_BREAK_SYSTEM_PACKAGES ${PATH%%:*} $PWD" >> $D/calls; echo Successfully installed' > bin/pip9
+      printf '%s\n' '#!/bin/sh' '[ $1 != --help ] || exit 0; echo "$*" | sed s/-p.usr.*python[0-9.]*/-pOWN/ >> $D/calls; for last; do :; done' 'mkdir -p $last/bin; : > $last/bin/activate; cp $D/bin/pip9 $last/bin/pip' > bin/virtualenv; chmod +x bin/*
+    - {name: little, virtualenv: $D/v}
+    - &fakes {runs: [check, first], environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}
+  - [*recording, {name: [], virtualenv: $D/v, virtualenv_site_packages: true, virtualenv_python: python9}, *fakes]
+  - [*recording, {name: little, virtualenv: $D/v, virtualenv_command: "virtualenv -m venv", virtualenv_python: python9}, *fakes]
+  - [*recording, {name: little, virtualenv: $D/v, virtualenv_command: /bin/false, virtualenv_site_packages: true}, *fakes]
+  - [*recording, {name: [pip, "git+file:///a#egg=a"], executable: pip9, editable: true, break_system_packages: true}, {<<: *fakes, runs: [first]}]
+  - [*recording, {name: setuptools, executable: pip9}, *fakes]

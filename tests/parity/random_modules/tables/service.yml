@@ -1,2 +1,45 @@
-like: systemd_service
-options: {arguments: [--now], pattern: [sleep], runlevel: [default], sleep: [1], use: [auto, systemd]}
+like: sysvinit
+ignored: [status]  # times, process ids and counters
+plain:
+  - [sysv, &started {name: pv, state: started, use: service}]
+cases:
+  - [sysv, {<<: *started, enabled: true, arguments: "a 'b c'"}]
+  - [sysv, {name: pv, state: started}, &once {runs: [first]}]
+  - [sysv, {<<: *started, use: missing}, *once]
+  - [sysv, {<<: *started, name: missing}, *once]
+  - [sysv, {<<: *started, pattern: sshd}, *once]
+  - [sysv, {<<: *started, state: reloaded}, *once]
+  - [sysv, {<<: *started, state: restarted}, *once]
+  - [running, {<<: *started, state: restarted, sleep: 1}, *once]
+  - [running, {<<: *started, state: restarted}, *once]
+  - [running, {<<: *started, state: reloaded}, *once]
+  - [running, {<<: *started, state: stopped}]
+  - ["running; echo exit 1 > stop", {<<: *started, state: restarted}, *once]
+  - ["sysv; echo 'echo no; exit 1' > start", *started, *once]
+  - ["sysv; echo 'echo no >&2; exit 1' > start", *started, *once]
+  - ["sysv; echo 'echo pv stop/waiting; exit 0' > status", *started, *once]
+  - ["sysv; echo 'echo pv is not running; exit 0' > status", *started, *once]
+  - ["sysv; echo 'echo started; exit 0' > status", *started, *once]
+  - ["sysv; echo 'echo pv dead but pid file exists; exit 0' > status", *started, *once]
+  - ["sysv; echo 'echo could not access PID file; exit 0' > status", *started, *once]
+  - ["sysv; echo 'echo pv dead but subsys locked; exit 0' > status", *started, *once]
+  - ["sysv; echo 'echo pv is dead and pid file exists; exit 0' > status", *started, *once]
+  - ["sysv; echo 'exit 9' > status", *started, *once]
+  - ["sysv; update-rc.d pv defaults", &disabled {name: pv, enabled: false, use: service}]
+  - ["sysv; chkconfig; fake update-rc.d 'echo no >&2; exit 1'", &enabled {<<: *disabled, enabled: true}, &fakes {runs: [first], environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
+  - ["sysv; chkconfig", *enabled, &all {environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
+  - ["sysv; chkconfig; bin/chkconfig on", *disabled, *fakes]
+  - ["sysv; chkconfig; fake chkconfig 'echo chkconfig --add pv >&2; exit 1'", *enabled, *fakes]
+  - ["sysv; chkconfig; rm bin/chkconfig; fake insserv 'l=/etc/rc3.d/S01pv; if [ $1 = -n ]; then [ -h $l ] || echo enable service >&2; else ln -s ../init.d/pv $l; fi'", *enabled, *all]
+  - ["sysv; chkconfig; bin/chkconfig on; rm bin/chkconfig; fake insserv 'l=/etc/rc3.d/S01pv; if [ $1 = -n ]; then [ ! -h $l ] || echo remove service >&2; else rm $l; fi'", *disabled, *all]
+  - - &openrc |
+      sysv; : > /sbin/openrc; rm -rf /etc/runlevels; mkdir -p /etc/runlevels/default
+      fake rc-service 'if [ $2 != status ]; then /etc/init.d/pv $2; elif [ -e /run/pv.on ]; then echo status: started; else echo status: stopped; exit 3; fi'
+      fake rc-update 'l=/etc/runlevels/default/pv; case $1 in show) [ ! -h $l ] || echo " pv | default";; add) ln -s /etc/init.d/pv $l;; delete) rm $l;; esac'
+    - {<<: *started, enabled: true}
+    - *all
+  - [*openrc, {<<: *started, enabled: false, state: restarted}, *fakes]
+  - ["systemctl stop cron; systemctl disable cron", {name: cron, state: started, enabled: true, use: service}]
+  - ["", {name: cron, state: restarted, use: service}, *once]
+  - ["", {name: missing, state: stopped, use: service}, *once]
+  - ["", {name: cron, state: started, sleep: 1, pattern: cron, arguments: --now, runlevel: default}, *once]

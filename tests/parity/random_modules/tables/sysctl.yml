@@ -9,5 +9,27 @@ forms:
   - always: {name: [net.ipv4.ip_local_port_range], value: ["32768 60999", "30000   60000"]}
   - always: {name: [net.ipv4.unknown], value: [1]}
 observe: cd /proc/sys/net/ipv4; grep '' tcp_keepalive_time tcp_sack ip_local_port_range; cd $D
+plain:
+  - ["", &time {name: net.ipv4.tcp_keepalive_time, value: 600, sysctl_file: $D/t}]
+cases:
+  - ["echo net.ipv4.tcp_keepalive_time=600 > t", *time]
+  - ["echo net.ipv4.tcp_keepalive_time=600 > t", {<<: *time, state: absent}]
+  - ["echo net.ipv4.tcp_keepalive_time= > t", {<<: *time, state: absent}, &once {runs: [first]}]
+  - ["echo 'net.ipv4.tcp_sack = 1' > t", {<<: *time, state: absent}]
+  - ["", {<<: *time, state: absent}]
+  - ["echo net/ipv4/tcp_keepalive_time=5 > t", *time]
+  - ["echo -net.ipv4.tcp_keepalive_time=5 > t", *time, *once]
+  - ["", {<<: *time, name: " net.ipv4.tcp_keepalive_time ", sysctl_set: true, ignoreerrors: true}]
+  - ["", {<<: *time, name: net.ipv4.tcp_sack, value: "n"}]
+  - ["", {<<: *time, name: net.ipv4.tcp_sack, value: "y", reload: false}, *once]
+  - ["", {<<: *time, name: net.ipv4.ip_local_port_range, value: 30000, sysctl_set: true}, *once]
+  - ["", {<<: *time, value: bad, sysctl_set: true}, *once]
+  - ["", {<<: *time, name: net.ipv4.unknown, sysctl_set: true, reload: false}]
+  - ["", {<<: *time, name: kernel.ostype, value: 1}, *once]
+  - ["echo net.ipv4.unknown=1 > t", *time, {runs: [first, again]}]
+  - ["echo '# c' > real; ln -s real t", *time, *once]
+  - ["", {<<: *time, sysctl_file: $D/no/t}, *once]
+  - ["", {<<: *time, name: ""}, *once]
+  - ["", {<<: *time, value: ""}, *once]
 documented:
   - {row: "`sysctl` with `ignoreerrors`", case: '^sysctl: (?=.*unknown)(?=.*"ignoreerrors": (true|"yes"))', lines: 'status: ok for changed'}

@@ -27,3 +27,13 @@ forms:
   - always: {baseurl: ["file:///a", "file:///$releasever", ["file:///a", "file:///b"]]}
   - always: {metalink: ["file:///m"]}
   - always: {mirrorlist: ["file:///m"]}
+plain:
+  - ["", &epel {name: epel, reposdir: $D, description: Old, baseurl: "file:///a"}]
+cases:
+  - ["printf '[epel]\\nname=Old\\n[other]\\nname=O\\n' > epel.repo", {<<: *epel, exclude: [a], includepkgs: [b], enabled: true}]
+  - ["printf '# c\\n[epel]\\nname=Old\\nbaseurl=file:///a\\n' > epel.repo", *epel]
+  - ["printf '[epel]\\nname=Old\\n' > epel.repo", {<<: *epel, state: absent}]
+  - ["printf '[epel]\\nname=Old\\n' > real; ln -s real epel.repo", {<<: *epel, mode: "0600"}, &once {runs: [first]}]
+  - ["mkdir epel.repo", *epel, *once]
+  - ["echo nonsense > epel.repo", *epel, *once]
+  - ["", {<<: *epel, reposdir: $D/missing}, *once]

@@ -1,0 +1,25 @@
+where: lab
+prepare: "[ -e /etc/hostname.own ] || cp /etc/hostname /etc/hostname.own"
+reset: |
+  cp /etc/hostname.own /etc/hostname; hostname -F /etc/hostname; rm -rf /etc/machine-info /etc/HOSTNAME /etc/sysconfig /etc/conf.d; systemctl stop systemd-hostnamed
+  fake() { mkdir -p bin; printf '#!/bin/sh\n%s\n' "$2" > bin/$1; chmod +x bin/$1; }
+observe: hostname; grep -H '' /etc/hostname /etc/machine-info /etc/HOSTNAME /etc/sysconfig/network /etc/conf.d/hostname
+plain:
+  - ["", {name: new}]
+cases:
+  - ["", {name: New.example.org}]
+  - ["", {name: new, use: debian}, &once {runs: [first]}]
+  - ["echo new > /etc/hostname", {name: new}, *once]
+  - ["hostname other", {name: new}, *once]
+  - ["", {name: a_b}, *once]
+  - ["", {name: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa}, *once]
+  - ["", {name: new, use: alpine}, &twice {runs: [first, again]}]
+  - ["", {name: new, use: sles}, *twice]
+  - ["", {name: new, use: generic}, *once]
+  - ["mkdir /etc/sysconfig; printf 'A=1\\nHOSTNAME=old\\n' > /etc/sysconfig/network", {name: new, use: redhat}, *twice]
+  - ["", {name: new, use: redhat}, *once]
+  - ["mkdir /etc/conf.d; printf '# c\\nhostname=\"old\"\\n' > /etc/conf.d/hostname", {name: new, use: openrc}, *twice]
+  - ["", {name: new, use: openrc}, *once]
+  - ["mkdir /etc/HOSTNAME", {name: new, use: sles}, *once]
+  - ["fake hostnamectl 'exit 1'", {name: new}, &fakes {runs: [first], environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
+  - ["fake hostnamectl 'case $* in *--static\\ set*) exit 1;; esac; exec /usr/bin/hostnamectl \"$@\"'", {name: new}, *fakes]
