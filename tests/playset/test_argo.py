@@ -93,7 +93,36 @@ def test_a_merge_on_server_overrides_the_right_cluster(site, dot, keys, generato
     assert result.playset.pass_parameters is False
 
 
+def rendered(site, generator, name="{{path.basename}}"):
+    template = {"metadata": {"name": name}, "spec": {"destination": {"name": "h1"}}}
+    spec = {"generators": [generator], "template": template}
+    text = convert(yaml.safe_dump({"kind": "ApplicationSet", "metadata": {"name": "a"}, "spec": spec}), "a")
+    site.write({"playset.yml": text, "site.yml": "[]"})
+    return sorted(site.reconcile().applications)
+
+
+@pytest.mark.parametrize("glob", ["apps/*/c.yaml", "apps/**/c.yaml", "apps/**.yaml", "*.yaml", "apps/t*i/c.*"])
+def test_a_glob_for_files_matches_what_git_lists(site, glob):
+    site.commit(dict.fromkeys(("apps/c.yaml", "apps/web/c.yaml", "apps/team/api/c.yaml", "other/c.json"), "{}"))
+    listed = sorted(path.split("/")[-2] for path in site.git("ls-files", "--", glob).split())
+    assert rendered(site, {"git": {"repoURL": "repo", "files": [{"path": glob}]}}) == listed != []
+
+
+def test_stars_in_directories_stay_on_one_level_and_a_prefixed_path_is_a_text(site):
+    site.commit({"web/a/x": "", "db/x": ""})
+    git = {"repoURL": "repo", "directories": [{"path": "**"}], "pathParamPrefix": "app"}
+    assert rendered(site, {"git": git}, "{{app.path}}") == ["db", "web"]
+
+
+@pytest.mark.parametrize(("second", "is_noted"), [("list: {elements: [name: b]}", True), ("list: {elements: [a: b]}", False)])  # fmt: skip
+def test_a_matrix_is_noted_only_if_its_generators_may_clash(second, is_noted):
+    text = convert(f"{{kind: ApplicationSet, spec: {{generators: [matrix: {{generators: [clusters: {{}}, {second}]}}]}}}}", "a")  # fmt: skip
+    assert ("may set name" in text, "not converted" in text) == (is_noted, False)
+
+
 @pytest.mark.parametrize(("theirs", "ours"), [
+    ("{{ .head_short_sha_7 }}", "{{ head_sha[:7] }}"),
+    ("{{target_branch_slug}}", None),
     ("{{path}}/{{path[1]}}", "{{ path.path }}/{{ path.segments[1] }}"),
     ("{{metadata.labels.a.io/b}}", '{{ labels["a.io/b"] }}'),
     ('{{ index .path.segments 0 | replace "_" "-" | lower }}', '{{ path.segments[0] | replace("_", "-") | lower }}'),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any
 
 import yaml
@@ -32,6 +33,8 @@ def convert(text: str, name: str) -> str:
     Comments at the top list what the user must check by hand. Raises PlaysetError.
     """
     text = check_characters(text, Origin(name, 1))
+    for prefix in re.findall(r"pathParamPrefix\W+(\w+)", text):  # without Go templates, PREFIX.path is a text
+        text = re.sub(rf"\{{\{{ *({prefix}\.path) *\}}\}}", r"{{\1.path}}", text)
     try:
         documents = [Node(document) for document in yaml.safe_load_all(text)]
     except yaml.YAMLError as error:

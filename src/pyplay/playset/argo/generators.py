@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from functools import reduce
+from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.combining import merge
@@ -14,6 +15,7 @@ from pyplay.playset.argo.templates import parameter_name
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+_MAX_STARS = 4
 _API_PATHS = {"github": "/api/v3", "gitlab": "/api/v4", "gitea": "/api/v1"}
 
 
@@ -34,6 +36,7 @@ def generator(node: Node) -> dict[str, Any]:
     """Convert a generator, apart from its template. A generator without an equivalent becomes an empty `list`."""
     for argo_name, (own_name, convert) in _CONVERTERS.items():
         if node[argo_name] and (options := convert(node[argo_name])) is not None:
+            node.used.update([node[argo_name].path] * (node[argo_name].raw == {}))
             return {
                 own_name: options,
                 **node[argo_name].take_as(values="values"),
@@ -72,7 +75,21 @@ def _git(node: Node) -> dict[str, Any]:
         files="files",
         path_param_prefix="pathParamPrefix",
     )
+    for kind in ("directories", "files"):
+        if is_list(rules := options.get(kind)) and all(is_map(rule) and "path" in rule for rule in rules):
+            options[kind] = [{**rule, "path": glob} for rule in rules for glob in _globs(str(rule["path"]), node, kind)]
     return {key: value for key, value in options.items() if value}  # exported manifests have `revision: ""`
+
+
+def _globs(pattern: str, node: Node, kind: str) -> list[str]:
+    """Return globs that match what `pattern` does in Argo CD. There, stars cross directories only in `files`."""
+    first, *rest = re.split(r"\*+", pattern.replace("[^", "[!"))
+    if kind == "directories" or len(rest) > _MAX_STARS:
+        if kind == "files":
+            node[kind].note(f"in Argo CD, the stars of {pattern} also match /; write **/ where that is needed")
+        return ["*".join((first, *rest))]
+    stars = (["*/**"] if text.startswith("/") else ["*", "*/**/*"] for text in rest)
+    return [first + "".join(map(str.__add__, choice, rest)) for choice in product(*stars)]
 
 
 def _clusters(node: Node) -> dict[str, Any]:
@@ -83,12 +100,30 @@ def _clusters(node: Node) -> dict[str, Any]:
 
 
 def _matrix(node: Node) -> list[Any]:
+    names = [_parameter_names(item) for item in node["generators"]]
+    if len(names) > 1 and (shared := names[0] & names[1]):
+        node.note(
+            f"both generators may set {', '.join(sorted(shared))}: two values are an error here, while with "
+            "goTemplate the first wins; rename one, or set `path_param_prefix`"
+        )
     return [generator(item) for item in node["generators"]]
+
+
+def _parameter_names(node: Node) -> set[str]:
+    """Return the parameters that the generator `node` is known to set."""
+    names = {str(key) for element in node["list"]["elements"] for key in element.members()} - {"values"}
+    for options in node.members().values():
+        owners = (options, *options["elements"])
+        names |= {f"values.{key}" for owner in owners for key in owner["values"].members()}
+        names = names.union(*map(_parameter_names, options["generators"]))
+    if git := node["git"]:
+        names |= {str(git["pathParamPrefix"].raw or "path"), *["the keys in their files"] * bool(git["files"])}
+    return names | ({"name"} if node["clusters"] else set())
 
 
 def _merge(node: Node) -> dict[str, Any]:
     keys = [parameter_name(str(key.take())) for key in node["mergeKeys"]]
-    generators, clusters = _matrix(node), [*map(_has_clusters, node["generators"])]
+    generators, clusters = [*map(generator, node["generators"])], [*map(_has_clusters, node["generators"])]
     if "server" in keys and any(clusters):
         # A group has no URL of its own, so each generator provides the key in the one place that all of them can.
         keys = ["values.server" if key == "server" else key for key in keys]
@@ -125,6 +160,10 @@ def _scm(node: Node) -> dict[str, Any] | None:
                 | item.take_as(paths_exist="pathsExist", paths_do_not_exist="pathsDoNotExist")
                 for item in node["filters"]
             ]
+            if provider == "gitea" and any("label_match" in rule for rule in filters):
+                node["filters"].note("`label_match` tests a repository's topics; Argo CD tests its labels for issues")
+            if len({rule.keys() <= {"repository_match", "label_match"} for rule in filters}) > 1:
+                node["filters"].note("here one filter is enough; Argo CD needs one on repositories and one on branches")
             options = _forge(forge, provider) | forge.take_as(organization=owner, all_branches="allBranches")
             return options | node.take_as(clone_protocol="cloneProtocol") | compact(filters=filters)
     return None
@@ -140,6 +179,7 @@ def _pull_request(node: Node) -> dict[str, Any] | None:
                 )
                 for item in node["filters"]
             ]
+            node.note("pull requests from forks are left out; Argo CD includes them, as `forks: true` does")
             return _forge(forge, provider) | compact(
                 repository=repository, labels=forge["labels"].take(), filters=filters
             )

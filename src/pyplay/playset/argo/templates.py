@@ -19,6 +19,8 @@ _RENAMED = (
     (r"^metadata\.annotations\b", "vars"),
     (r"\bpath\[(\d+)\]$", r"path.segments.\1"),
 )
+_COMPUTED = {"head_short_sha_7": "head_sha[:7]", "short_sha_7": "sha[:7]"}
+_LACKING = ("target_branch_slug", "repository_id")
 _PARAMETER = re.compile(r'(?:index +)?(\.?)([A-Za-z_][\w./\[\]-]*)((?: +(?:\d+|"[\w./-]*"))*)')
 _FUNCTIONS = {
     r"lower|upper|trim|title": r"\g<0>",
@@ -59,6 +61,8 @@ def _parameter(text: str) -> str | None:
     match = _PARAMETER.fullmatch(text)
     if not match or text in ("end", "else") or bool(match[3]) != text.startswith("index "):
         return None
+    if match[2] in (*_COMPUTED, *_LACKING):
+        return None if match[3] else _COMPUTED.get(match[2])
     name = "path.path" if text == "path" else parameter_name(match[2])
     # Without Go templates, everything after `metadata.labels.` is a single key, even if it contains dots.
     is_flat_label = not match[1] and match[2].startswith("metadata.")
