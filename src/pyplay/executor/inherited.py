@@ -66,6 +66,7 @@ class WorkerSetup:
         before_send: Is called with the messages that are about to go to the controller.
         notices: Receives the warnings that arise while files and plugins are loaded.
         fork_server: The address of the process that starts the processes of action plugins (`plugins.tasks.warm`).
+        plugin_pools: In a cluster's worker, what stands for the `Pools` of those processes on the controller.
         definitions: The encoded `Define` messages so far, which those processes need, too.
         position: How far the log has been read.
     """
@@ -88,6 +89,7 @@ class WorkerSetup:
     before_send: Callable[[list[Any]], None] = lambda _: None
     notices: Notices = field(default_factory=Notices)
     fork_server: socket.socket | None = None
+    plugin_pools: Any = None
     definitions: list[bytes] = field(default_factory=list[bytes])
     position: int = 0
 

@@ -12,7 +12,7 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_clu
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.inputs import view
-from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, controller_program, is_planned, zone_of
+from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, is_planned, needs_rsync, zone_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.templating.syntax import has_template
 from pyplay.report.shown import join_names
@@ -67,9 +67,7 @@ def open_cluster(
         raise
 
     def stays_here(task: Task) -> bool:
-        with suppress(AuthorError):  # the worker reports an unknown module
-            return bool(controller_program(task, project.search)) and not is_planned(project.options)
-        return False
+        return needs_rsync(task) and not is_planned(project.options)
 
     has_choice = len({node.zones for node in nodes}) > 1 and any(len(node.zones) > 1 for node in nodes)
     delegate_zones = zones.of_delegates(inputs.tasks.values()) if has_choice else {}

@@ -6,6 +6,7 @@ import base64
 import hashlib
 import os
 import re
+import subprocess
 import sys
 import textwrap
 from contextlib import suppress
@@ -47,7 +48,6 @@ def test_hosts_go_to_their_zones_and_two_runs_share_the_cluster(run, cluster):
 
 
 TOUCH = {"shell": "touch {{ playbook_dir }}/touched"}
-PLUGIN = "class ActionModule: pass\n"
 EAST, WEST = "pyplay_zone: east\n", "pyplay_zone: west\n"
 REFUSALS = {
     "no worker serves the zone 'north' of demo2": ({"host_vars/demo2.yml": "pyplay_zone: north"}, [], {}),
@@ -60,11 +60,6 @@ REFUSALS = {
     "synchronize cannot be used on a cluster": (
         {"host_vars/demo2.yml": EAST},
         [{"synchronize": {"src": ".", "dest": "x"}}],
-        {},
-    ),
-    "the action plugin 'own' cannot": (
-        {"action_plugins/own.py": PLUGIN, "host_vars/demo2.yml": EAST},
-        [{"own": {}}],
         {},
     ),
     "the connection plugin 'own' cannot": ({"connection_plugins/own.py": ""}, [{"ping": {}, "connection": "own"}], {}),
@@ -97,31 +92,71 @@ def test_what_cannot_work_is_refused_before_any_host_is_touched(run, message):
     assert not (run.root / "touched").exists()
 
 
+ACTION = """
+    import os, tempfile
+    from ansible.plugins.action import ActionBase
+
+    class ActionModule(ActionBase):
+        def run(self, tmp=None, task_vars=None):
+            with open("word") as word, tempfile.NamedTemporaryFile("w", dir=".") as file:
+                print(word.read(), task_vars["item"], task_vars["colour"], file=file, flush=True)
+                task = self._task.copy()
+                task.args = {"src": os.path.abspath(file.name), "dest": task.args["dest"]}
+                copy = self._shared_loader_obj.action_loader.get(
+                    "ansible.builtin.copy", task=task, connection=self._connection, play_context=self._play_context,
+                    loader=self._loader, templar=self._templar, shared_loader_obj=self._shared_loader_obj,
+                )
+                return copy.run(task_vars=task_vars)
+"""
+
+
 @pytest.mark.long
-def test_a_plan_refuses_action_plugins(run):
-    run.write({"site.yml": play({"own": {}}), "action_plugins/own.py": PLUGIN})
-    assert "in a plan or an apply, the action plugin 'own' cannot" in run("plan", "site.yml").err
+def test_an_action_plugin_is_planned_and_applied_in_a_zone_and_later_commands_take_that_way(run, cluster):
+    task = {"own": {"dest": "{{ playbook_dir }}/made"}, "loop": ["item"], "vars": {"colour": "red"}}
+    run.write({"site.yml": play(task, hosts="demo1"), "action_plugins/own.py": ACTION, "word": "word"})
+    planned = run("plan", "site.yml", "-o", "plan", "-e", "pyplay_zone=east")
+    assert (planned.code, (run.root / "made").exists()) == (0, False), planned.out + planned.err
+    applied = run("apply", "plan")
+    assert applied.code == 0, applied.out + applied.err
+    assert (run.root / "made").read_text() == "word item red\n"
+    del run.environ["PYPLAY_EXECUTOR"]
+    for words in ("drift",), ("undo", "last", "--auto-approve"):
+        before = (cluster.directory / "w1.log").read_text().count("Starting session")
+        done = run(*words)
+        assert done.code == 0, done.out + done.err
+        assert (cluster.directory / "w1.log").read_text().count("Starting session") > before
+    assert not (run.root / "made").exists()
+
+
+@pytest.mark.long
+def test_a_filter_reads_its_own_files_and_the_advice_for_a_host_key_works_on_the_controller(run):
+    code = "class FilterModule:\n  def filters(self): return {'data': lambda _: open(__file__[:-2] + 'dat').read()}"
+    tasks = {"ping": {}}, {"assert": {"that": "0 | data == 'here'"}}
+    run.write({"site.yml": play(*tasks, hosts="demo1"), "filter_plugins/a.py": code, "filter_plugins/a.dat": "here"})
+    known = f"ansible_ssh_common_args='-F none -o UserKnownHostsFile={run.root}/known -o StrictHostKeyChecking=yes'"
+    advice = re.search(r"run on the controller: (echo .*?/known)", run("site.yml", "-e", known).out)
+    subprocess.run(["sh", "-c", advice[1]], check=True)
+    done = run("site.yml", "-e", known)
+    assert done.code == 0, done.out + done.err
 
 
 @pytest.mark.long
 def test_what_is_found_late_fails_its_task(run):
     tasks = [
-        {"own": {}},
         {"synchronize": {"src": ".", "dest": "x"}},
         {"ping": {}, "connection": "own"},
         {"ping": {}, "delegate_to": "demo2"},
         {"ping": {}, "vars": {"ansible_ssh_extra_args": "-o ProxyCommand=false"}},
     ]
     included = str([{**task, "ignore_errors": True, "ignore_unreachable": True} for task in tasks])
-    plugins = {"action_plugins/own.py": PLUGIN, "connection_plugins/own.py": ""}
+    plugins = {"connection_plugins/own.py": ""}
     zones = {"host_vars/demo1.yml": WEST, "host_vars/demo2.yml": EAST}
     run.write(
         {"site.yml": play({"include_tasks": "more.yml"}, hosts="demo1"), "more.yml": included, **plugins, **zones}
     )
     done = run("site.yml")
-    assert "ignored=5" in done.out, done.out + done.err
+    assert "ignored=4" in done.out, done.out + done.err
     for words in (
-        "the action plugin 'own' cannot",
         "synchronize cannot",
         "the connection plugin 'own' cannot",
         "it is in the zone 'east', which the delegating host's worker lacks",

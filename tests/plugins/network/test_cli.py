@@ -285,5 +285,6 @@ def test_a_worker_of_the_zone_holds_the_session(rack, tmp_path):
     with cluster_with(tmp_path, w1="east") as cluster:
         rack.pyplay.environ["PYPLAY_EXECUTOR"] = cluster.url
         rack.play(SET_NTP + WORKS_AGAIN, gather_facts=True)
-        assert "is in a zone" in rack.play("- cisco.ios.ios_config: {backup: true}", code=None)
-    assert (NTP in switch.config, switch.logins) == (True, 1)
+        assert (NTP in switch.config, switch.logins) == (True, 1)
+        rack.play("- cisco.ios.ios_config: {backup: true, backup_options: {filename: saved}}")
+    assert NTP in (rack.pyplay.root / "backup/saved").read_text()

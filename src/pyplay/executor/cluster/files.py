@@ -75,6 +75,7 @@ class ControllerView(inputs.InputView):
         self._peer, self._own, self._store = peer, inputs.InputView(), store
         self._cache: dict[Any, _Cached] = {}  # by circumstances and question
         self._asked: dict[bytes, Future[bytes]] = {}  # the requests that are under way
+        self.decrypted: dict[str, bytes] = {}  # by path: an action plugin's copies, which must not be stored
         self._epoch, self._lock = 0, ForkSafeLock()
 
     def follow(self, own: inputs.InputView) -> None:
@@ -167,11 +168,11 @@ class ControllerView(inputs.InputView):
         inputs.note_path(name, is_listed=function is os.listdir)
         return self.on_controller(bundles.query_path, function, name)
 
-    def content(self, path: inputs.StrPath) -> bytes | str:
-        """See `InputView`."""
+    def content(self, path: inputs.StrPath, *, may_abort: bool = True) -> bytes | str:
+        """See `InputView`. With `may_abort`, a caller on the event loop may be repeated in a thread."""
         name = plain(path)
-        if is_installed(name):
-            return name
+        if is_installed(name) or name in self.decrypted:
+            return self.decrypted.get(name, name)
         inputs.note_path(name)
         question = (bundles.digest_of, name)
         cached = self._cached(question)
@@ -179,7 +180,7 @@ class ControllerView(inputs.InputView):
         if stored := self._store.find(digest):
             return stored
         # On a slow line, the other hosts would stand still. But the loading of a plugin cannot be aborted.
-        if is_repeatable() and not name.endswith(".py"):
+        if may_abort and is_repeatable() and not name.endswith(".py"):
             require_thread()
         if size > PIECE_BYTES:
             return self._store.receive(digest, self._pieces(name, size))
@@ -225,6 +226,16 @@ class ControllerView(inputs.InputView):
     def circumstances(self) -> Callable[[], AbstractContextManager[object]]:
         """See `InputView`."""
         return self._own.circumstances()
+
+    def continuation(self) -> Callable[[Any], AbstractContextManager[object]]:
+        """See `InputView`."""
+        return self._own.continuation()
+
+    def local_copy(self, path: str) -> str:
+        """Return where this machine has the content of the controller's file `path`. No plan records that."""
+        with self.live():
+            content = self.content(path, may_abort=False)
+        return content if isinstance(content, str) else self._store.put(content)
 
     def take_records(self) -> Mapping[str, Any] | None:
         """See `InputView`."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import copy
+import shlex
 import struct
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
@@ -15,6 +16,7 @@ from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.executor.cluster.calls import Shared
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, check_worker_can_log_in
 from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.ssh.failures import describe_key
 from pyplay.transport.connection.ssh.host_keys import KnownKeys
 from pyplay.transport.connection.ssh.keys import KeyStore, OfferedKeys
 from pyplay.transport.connection.ssh.tickets import has_gssapi, may_have_tickets
@@ -137,8 +139,18 @@ class LoginService:
         return signers, offered.tried, offered.skipped
 
     async def decide_trust(self, options: ConnectionOptions, target: SshTarget, key: bytes) -> bool:
-        """Return whether to trust an unknown host key."""
-        return await self._credentials.decide_trust(options, target, asyncssh.import_public_key(key))
+        """Return True to trust an unknown host key. Else raise HostUnreachable, with advice for the controller."""
+        if await self._credentials.decide_trust(options, target, parsed := asyncssh.import_public_key(key)):
+            return True
+        name = target.key_name if target.key_port == 22 else f"[{target.key_name}]:{target.key_port}"
+        line = f"{name} {parsed.get_algorithm()} {base64.b64encode(parsed.public_data).decode()}"
+        file = target.known_hosts_file
+        file = "~/.ssh/known_hosts" if file in (None, "/dev/null") else shlex.quote(file)
+        reason = (
+            f"the host key is not known ({describe_key(parsed)}, as the worker sees it). "
+            f"If you trust it, run on the controller: echo {shlex.quote(line)} >> {file}"
+        )
+        raise HostUnreachable(options.host, target.address, reason)
 
 
 class _Signer:

@@ -23,6 +23,7 @@ from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.vault import VaultSecrets
 from pyplay.executor.cluster import tunnels
+from pyplay.executor.cluster.actions import ActionService
 from pyplay.executor.cluster.bundles import Bundle, Bundler, NotingView, noting
 from pyplay.executor.cluster.calls import Peer, Shared, compressed, dumps, expanded, reduce_vault
 from pyplay.executor.cluster.environment import outline
@@ -93,6 +94,7 @@ def set_up(server: Server, worker_inputs: WorkerInputs, fds: Sequence[int]) -> R
             run_worker(channel, own)
         else:
             inputs.install(noting_view)
+            setup.fork_server = fork_server
             feed = VariableFeed(setup, log, worker_inputs.roles.values())
             relay = partial(Relay, setup, node, feed, Requests(server, node, session))
             asyncio.run(_relay(channel, relay, worker_inputs, bundle))
@@ -182,6 +184,7 @@ class Relay:
                 self._prompter.answer(replace(message, number=-number))
                 return
             case Define(tasks, roles):
+                self._setup.definitions.append(bytes(payload))
                 self._feed.withhold([*(task.role for task in tasks), *chain(*roles.values())])
                 payload = shared.codec.encode(message)
                 with noting() as of_roles, suppress(OSError):
@@ -288,6 +291,14 @@ class Relay:
         from pyplay.executor.cluster.logins import LoginService  # noqa: PLC0415  # imports asyncssh
 
         return LoginService(self.connector.credentials, self._node.zones, self._zone_of)
+
+    def action(self, method: str, *args: Any) -> Any:
+        """Call a method of the `ActionService`."""
+        return getattr(self._actions, method)(*args)
+
+    @cached_property
+    def _actions(self) -> ActionService:
+        return ActionService(self._setup, self._feed.catch_up)
 
     def open_tunnel(self, options: ConnectionOptions, reason: str) -> Awaitable[Shared]:
         """Make a connection that the worker cannot make, for `reason`. Raises HostUnreachable."""

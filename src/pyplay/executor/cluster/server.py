@@ -171,6 +171,7 @@ class Server:
     def _try_writing(self, connection: Any) -> None:
         if self.scheme == "rediss":
             connection.default_channel.client.set("pyplay.check", "", px=1)
+            connection.default_channel.client.eval("return 1", 0)  # kombu makes queues expire with scripts
         else:  # RabbitMQ tells only a sender that it is full, and drops a message that has no queue
             connection.default_channel.basic_publish_confirm(amqp.Message("?"), routing_key="pyplay.check")
 
@@ -197,6 +198,10 @@ class Server:
             return "start the broker, or correct the address and the port in the URL"
         if "ACCESS_REFUSED" in error or "NOT_ALLOWED" in error:
             return "let the certificate's user, or else the user guest, use the virtual host from this machine"
+        if _refusal(cause) and any(word in error.lower() for word in ("eval", "script")):
+            return "let Redis run Lua scripts: allow +@scripting in its ACL, and do not rename EVAL, EVALSHA or SCRIPT"
+        if "no permissions" in error.lower():
+            return "allow that command, and all keys and channels, for the user `default` in Redis's ACL"
         if _refusal(cause):
             return "see the server's log; it needs free memory and disk space, and must let pyplay write"
         return "check the scheme and the address, and that the same authority has signed its certificate and ours"

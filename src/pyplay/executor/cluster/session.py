@@ -19,10 +19,12 @@ from pyplay.base.diagnostics.bugs import describe_crash
 from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable
 from pyplay.base.portable import name_the_user
 from pyplay.base.source import inputs, limits
+from pyplay.executor.cluster.actions import ForwardedPools
 from pyplay.executor.cluster.calls import Peer, compressed, counterparts, expanded
 from pyplay.executor.cluster.environment import adopt
 from pyplay.executor.cluster.files import ControllerView
 from pyplay.executor.cluster.lookups import ForwardedLookups
+from pyplay.executor.cluster.plugin_files import redirect_opens
 from pyplay.executor.cluster.responses import NODE_IS_GONE, Responses
 from pyplay.executor.cluster.rounds import prefetch
 from pyplay.executor.cluster.store import ContentStore, StoreError
@@ -49,6 +51,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import Round
 
 _READ_SIZE = 1 << 18
+_MAX_CALLS = 4096  # each action plugin may wait for its host
 _LETTING_GO_SECONDS = 45  # modules get 30 s to end
 
 
@@ -74,7 +77,7 @@ class Session:
         self._ours, self._theirs = socket.socketpair()
         self._begun = Future[tuple[Any, ...] | None]()
         self._secrets, self._writer = SecretTexts(), ThreadPoolExecutor(1)
-        self._peer = Peer(self._send, self, calls=ThreadPoolExecutor().submit, casts=_at_once)
+        self._peer = Peer(self._send, self, calls=ThreadPoolExecutor(_MAX_CALLS).submit, casts=_at_once)
         self._view = ControllerView(self._peer, store)
         self._bundles: deque[Bundle] = deque()  # of the rounds that have not begun
         self._running: set[tuple[str, int]] = set()  # by host and task
@@ -116,6 +119,7 @@ class Session:
         limits.install(run.settings)
         own_key = os.path.expanduser(os.environ.get("PYPLAY_WORKER_KEY", ""))  # noqa: PTH111  # it may be empty
         self._imitate(*machine)
+        redirect_opens(view)
 
         def variables(environment: TemplateEnvironment) -> SessionVariables:
             merging, plays = run.settings.hash_behaviour == "merge", list(run.plays.values())
@@ -127,6 +131,7 @@ class Session:
         view.learn(bundle)
         setup = setup_of(run, variables, partial(ForwardedLookups, lookups, view), self._secrets)
         setup.transport = partial(WorkerConnector, self._peer.root, view.forget, own_key)
+        setup.plugin_pools = ForwardedPools(self._peer.root, view, setup.codec)
         setup.before_call = self._responses.check_lease
         setup.before_round, setup.before_send = partial(self._before_round, setup), self._before_send
         with suppress(AuthorError):  # each task reports it

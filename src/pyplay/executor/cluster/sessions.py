@@ -11,6 +11,7 @@ import multiprocessing
 import os
 import tempfile
 import threading
+import time
 from collections import deque
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
@@ -33,10 +34,10 @@ _log = logging.getLogger("pyplay")
 class Answers:
     """The answers of the session at the other end of `pipe`. Each is kept until the controller has confirmed it."""
 
-    def __init__(self, pipe: Connection, lease: float) -> None:
+    def __init__(self, pipe: Connection, lease: float, began: float = 0) -> None:
         self._pipe, self._lease, self._lock = pipe, lease, threading.Lock()
         self._answers: dict[int, Future[bytes | None]] = {}
-        self._confirmed, self._has_ended = 0, False
+        self._confirmed, self.has_ended, self.began = 0, False, began
         self._is_closed = threading.Event()
 
     def to(self, request: Request) -> bytes | None:
@@ -47,7 +48,7 @@ class Answers:
                 return None
             self._answers = {number: each for number, each in self._answers.items() if number >= self._confirmed}
             if request.number not in self._answers:
-                if self._has_ended:
+                if self.has_ended:
                     return None
                 self._answers[request.number] = Future()
                 with suppress(OSError):  # `read` notices it
@@ -63,7 +64,7 @@ class Answers:
             while answer := self._pipe.recv():
                 self._answers[answer[0]].set_result(answer[1])
         with self._lock:
-            self._has_ended = True
+            self.has_ended = True
             self._pipe.close()
         for waiting in self._answers.values():
             with suppress(InvalidStateError):
@@ -106,10 +107,12 @@ class Sessions:
             if not self._open:
                 self._store.trim()
             _log.info("Starting session %s", name)
+            now, running = time.time(), (each for each in self._open.values() if not each.has_ended)
+            self._store.needed_since = min((each.began for each in running), default=now)
             ours, theirs = self._context.Pipe()
             with theirs:
                 self._start(target=serve, args=(theirs, lease, hold, self._store), name=name)
-            self._open[name] = Answers(ours, lease)
+            self._open[name] = Answers(ours, lease, now)
             threading.Thread(target=self._follow, args=(name,), daemon=True).start()
 
     def _start(self, **process: Any) -> None:

@@ -11,12 +11,14 @@ import fcntl
 import hashlib
 import os
 import shutil
+import time
 from contextlib import contextmanager, suppress
 from stat import S_ISDIR
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable
+    from io import FileIO
     from pathlib import Path
 
 _MAX_KEPT_BYTES = 256 << 20
@@ -27,10 +29,13 @@ class StoreError(OSError):
 
 
 class ContentStore:
-    """The contents in `directory`, which is made whenever it is missing."""
+    """The contents in `directory`, which is made whenever it is missing.
+
+    If its file system is full, the contents that nobody has used since the time `needed_since` make room.
+    """
 
     def __init__(self, directory: Path) -> None:
-        self._directory = directory
+        self._directory, self.needed_since = directory, time.time()
         self._verified: dict[str, tuple[int, int, int]] = {}  # by digest: the file's inode, size and time of change
 
     def find(self, digest: str) -> str | None:
@@ -39,6 +44,8 @@ class ContentStore:
             return None
         path = self._directory / digest
         try:
+            if digest not in self._verified:
+                os.utime(path, (time.time(),) * 2)
             status = path.stat()
             version = status.st_ino, status.st_size, status.st_ctime_ns
             if self._verified.get(digest) != version:
@@ -71,8 +78,7 @@ class ContentStore:
                 for piece in pieces:
                     actual.update(piece)
                     with self._writing():
-                        if file.write(piece) < len(piece):
-                            raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))  # noqa: TRY301  # as if by `write`
+                        self._write(file, piece)
                 if actual.hexdigest() != digest:
                     raise OSError(errno.ESTALE, "it changed while it was sent to a worker")  # noqa: TRY301  # the same
             except BaseException:
@@ -82,7 +88,26 @@ class ContentStore:
                 file.seek(0)
                 return self.receive(digest, iter(lambda: file.read(1 << 20), b""))
             with self._writing():
+                os.utime(partial, (time.time(),) * 2)  # the system's own stamps lag
                 return str(partial.rename(self._directory / digest))
+
+    def _write(self, file: FileIO, data: bytes) -> None:
+        while data:
+            try:
+                data = data[file.write(data) :]
+            except OSError as error:
+                if error.errno not in (errno.ENOSPC, errno.EDQUOT) or not self._make_room():
+                    raise
+
+    def _make_room(self) -> bool:
+        """Remove the contents that no running session has used, and return whether there were any."""
+        has_removed = False
+        for path in self._directory.iterdir():
+            with suppress(FileNotFoundError):  # another session makes room, too
+                if not path.suffix and path.stat().st_mtime < self.needed_since:
+                    has_removed = True
+                    path.unlink()
+        return has_removed
 
     def create(self) -> None:
         """Make the directory if it is missing. Raises OSError."""

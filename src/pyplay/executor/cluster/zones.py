@@ -9,7 +9,6 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.contract.values import variable
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.open import reason_for_system_ssh
-from pyplay.transport.shipping.search import is_portable_device_action
 
 if TYPE_CHECKING:
     from pyplay.base.config.options import RunOptions
@@ -17,7 +16,6 @@ if TYPE_CHECKING:
     from pyplay.language.templating.templar import Templar
     from pyplay.transport.connection.base import ConnectionOptions
     from pyplay.transport.connection.login.target import SshTarget
-    from pyplay.transport.shipping.search import ModuleSearch
 
 ZONE = "pyplay_zone"
 DEFAULT_ZONE = "default"
@@ -31,11 +29,9 @@ def zone_of(host_templar: Templar) -> str:
     return str.__str__(str(variable(host_templar, ZONE) or DEFAULT_ZONE))
 
 
-def controller_program(task: Task, search: ModuleSearch) -> str:
-    """Return the name of the program or plugin that `task` runs on the controller, or "" if there is none."""
-    if (plugin := search.action_plugin(task)) and not is_portable_device_action(plugin, task.args):
-        return f"the action plugin '{plugin.name}'"
-    return "synchronize" if traits_of(task.resolved_action).name == "synchronize" else ""
+def needs_rsync(task: Task) -> bool:
+    """Whether `task` runs rsync on the controller."""
+    return traits_of(task.resolved_action).name == "synchronize"
 
 
 def is_planned(options: RunOptions) -> bool:

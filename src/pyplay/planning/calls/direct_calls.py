@@ -12,17 +12,19 @@ import json
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.diagnostics.model import AD_HOC
+from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.documents import MACHINE
 from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options
+from pyplay.planning.calls.routes import EXECUTOR
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
 from pyplay.scheduler.context import Observer
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
+from pyplay.tasks.contract.values import variable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.executor.zygote import Zygote
@@ -33,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import TaskResult
 
-_GROUP = "visited_by_pyplay"
+_GROUP, _ZONE = "visited_by_pyplay", "pyplay_zone"
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,10 +64,55 @@ def call_hosts(
 
     Raises AuthorError as a run does, and KeyboardInterrupt.
     """
-    if not direct_calls:
-        return {}
+    by_executor: dict[str, dict[str, DirectCall]] = {}
+    for name, call in direct_calls.items():
+        by_executor.setdefault(_executor_for(project, ledger, name), {})[name] = call
+    answers: dict[str, Any] = {}
+    for calls in by_executor.values():
+        answers |= _call_on_one_executor(project, ledger, calls, on_answer, zygote if len(by_executor) == 1 else None)
+    return {name: answers[name] for name in direct_calls}
+
+
+def follow_recorded_way(project: Project, ledger: Ledger, machines: Collection[str]) -> None:
+    """Have `project` reach `machines` through the cluster and zones of their last run.
+
+    Behind a zone's NAT, a host's address may be that of another machine here. A zone in the inventory comes first.
+    """
+    clusters = sorted({_executor_for(project, ledger, name) for name in machines} - {"local"})
+    if not clusters:
+        return
+    if project.settings.executor == "local":
+        message = f"using the cluster of the last run, {clusters[0].partition('?')[0]}; --executor chooses another way"
+        project.warn(Diagnostic("recorded-executor", message, severity=Severity.WARNING))
+    project.settings, variables = project.settings.changed(executor=clusters[0]), project.new_variables([])
+    basedir = project.directories[0] if project.directories else project.directory
+    for name in filter(project.inventory.hosts.__contains__, machines):
+        zone = _recorded_variables(ledger, name).get(_ZONE)
+        if zone and not variable(variables.host_templar(name, basedir), _ZONE):
+            project.inventory.add_host(name, variables=as_options({_ZONE: zone}))
+
+
+def _executor_for(project: Project, ledger: Ledger, name: str) -> str:
+    if project.request.executor or project.settings.executor != "local":
+        return project.settings.executor
+    return _recorded_variables(ledger, name).get(EXECUTOR, "local")
+
+
+def _recorded_variables(ledger: Ledger, name: str) -> JsonObject:
+    recorded: JsonObject = ledger.document(MACHINE, name).body or {}
+    return recorded.get("words", {})
+
+
+def _call_on_one_executor(
+    project: Project,
+    ledger: Ledger,
+    direct_calls: Mapping[str, DirectCall],
+    on_answer: Callable[[str, Any], None] | None,
+    zygote: Zygote | None,
+) -> dict[str, Any]:
     direct_project, console = _quiet_project(project)
     names = {_add_host(direct_project, ledger, name): name for name in direct_calls}  # by name in the inventory
+    follow_recorded_way(direct_project, ledger, direct_calls)
     basedir = project.directories[0] if project.request.playbooks and project.directories else project.directory
     plays = direct_project.loader.load_text(_dummy_playbook(names), AD_HOC, basedir=basedir)
     collector = _AnswerCollector(names, on_answer)
@@ -109,9 +156,7 @@ def _quiet_project(project: Project) -> tuple[Project, Console]:
 def _add_host(project: Project, ledger: Ledger, name: str) -> str:
     """Put a host into the group that is called, and return its name in the inventory."""
     if (host := project.inventory.get_host(name)) is None:
-        recorded: JsonObject = ledger.document(MACHINE, name).body or {}
-        connection_variables = recorded.get("words", {})
-        host = project.inventory.add_host(name, variables=as_options(connection_variables))
+        host = project.inventory.add_host(name, variables=as_options(_recorded_variables(ledger, name)))
     if not host.implicit:
         project.inventory.join(_GROUP, (host.name,))
     return host.name

@@ -8,9 +8,11 @@ A file that was written with `become_user: app` must be removed as `app`, too, e
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
+from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.variables.scope import VariableScope
 from pyplay.ledger.machines import LOCAL, binding_of, digest_of, route_anchor
 from pyplay.transport.connection.peer import way_digest
@@ -22,9 +24,12 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.scope import Scope
     from pyplay.language.templating.secrets import SecretTexts
+    from pyplay.tasks.item_run import ItemRun
     from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.transport.connection.peer import Peer
 
+EXECUTOR = "pyplay_executor"
+"""The key of the cluster's URL among the recorded connection variables of a machine."""
 _USER_VARIABLES = frozenset({"ansible_user", "ansible_ssh_user"})
 
 
@@ -75,6 +80,18 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
     from pyplay.planning.calls.secrecy import holds_secret  # noqa: PLC0415
 
     return {name: value for name, value in variables.items() if not holds_secret(value, secrets)}
+
+
+def cluster_variables(item: ItemRun, machine: str) -> dict[str, str]:
+    """Return the variables that say through which cluster and zone `item` has reached `machine`, if through any."""
+    executor, zone = item.context.settings.executor, ""
+    if executor == "local" or machine in LOCALHOST_NAMES:
+        return {}
+    from pyplay.executor.cluster.zones import ZONE, zone_of  # noqa: PLC0415  # only on a cluster
+
+    with suppress(KeyError):  # a delegate outside the inventory
+        zone = zone_of(item.context.variables.host_templar(machine, item.play.basedir))
+    return _without_empty({EXECUTOR: executor, ZONE: zone})
 
 
 def _without_empty(variables: dict[str, Any]) -> dict[str, Any]:

@@ -181,10 +181,9 @@ class _ReportingItem:
         """Note which machine has answered a call that changed nothing. `marks` has its machine id and host key."""
         ledger_view, machine, peer = self._ledger_view, self._claimant.machine, call.remote.peer
         identity = machine_identity_of(peer, marks)
-        secrets = self._item.base.environment.secrets
         # A delegate need not be in the inventory. If it were not reported, it would look like a host's former name.
         is_delegate = machine not in (self._item.host, CONTROLLER)
-        ledger_view.machines.note(machine, identity, peer.options, secrets, only_if_changed=not is_delegate)
+        ledger_view.machines.note(machine, identity, peer.options, self._item, only_if_changed=not is_delegate)
         self._identified_machine = machine
         if ledger_view.machines.is_replaced(machine):
             await self._record_on_new_machine(call)

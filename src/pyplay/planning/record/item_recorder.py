@@ -310,7 +310,7 @@ class ItemRecorder:
         """Tell the ledger which machine has answered, if `finding` says so."""
         if finding.machine and self.ledger_view is not None:
             machine = self.identified_machine = self.claimant.machine
-            self.ledger_view.machines.note(machine, finding.machine, connection, self.item.base.environment.secrets)
+            self.ledger_view.machines.note(machine, finding.machine, connection, self.item)
 
     @property
     def lifts_protection(self) -> bool:

@@ -16,15 +16,15 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_other_machine, is_proven, updated
-from pyplay.planning.calls.routes import connection_variables_of, identity_key
+from pyplay.planning.calls.routes import cluster_variables, connection_variables_of, identity_key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.base.source.shapes import JsonObject
-    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.ledger.claims import Report
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.tasks.item_run import ItemRun
     from pyplay.transport.connection.base import ConnectionOptions
 
 
@@ -54,7 +54,7 @@ class SeenMachines:
         machine: str,
         identity: JsonObject,
         connection: ConnectionOptions,
-        secrets: SecretTexts,
+        item: ItemRun,
         *,
         only_if_changed: bool = False,
     ) -> None:
@@ -68,7 +68,8 @@ class SeenMachines:
         if key in identities:
             return
         record = self.record_of(machine)
-        variables = connection_variables_of(connection, secrets, stored=record.get(_CONNECTION_VARIABLES))
+        secrets, stored = item.base.environment.secrets, record.get(_CONNECTION_VARIABLES)
+        variables = connection_variables_of(connection, secrets, stored) | cluster_variables(item, machine)
         identity = identities[key] = {**identity, _CONNECTION_VARIABLES: variables}
         if not (only_if_changed and _is_up_to_date(record, identity)):
             self.unreported.setdefault(machine, []).append(identity)

@@ -19,6 +19,7 @@ from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.planning.calls.direct_calls import follow_recorded_way
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.modes import plain_mode
@@ -178,6 +179,7 @@ class RemovalHandlers(Observer):
         project, recorder = self._remover.project, self._recording and self._recording.recorder
         addresses = {play for removal in removals for _, play, _ in removal.handlers}
         plays = [play for play in project.loader.plays.values() if not addresses.isdisjoint((play.address, ""))]
+        follow_recorded_way(project, self._remover.ledger, {removal.claim.host for removal in removals})
         console = Console(
             project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
         )

@@ -166,6 +166,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
             lacks_class = isinstance(error, AttributeError) and error.name == class_name
             why = f"it has no class {class_name}" if lacks_class else f"{type(error).__name__}: {error}"
             message = f"Skipping {self.kind} plugin '{os.path.basename(path).removesuffix('.py')}': {why}"  # noqa: PTH119
+            message += " (on a worker, which needs the plugin's libraries)" * inputs.view().is_remote
             origin = PluginFile(self.kind, name, path).origin_of(error)
             self._on_warning(Diagnostic("broken-plugin", message, origin, severity=Severity.WARNING))
             return {}

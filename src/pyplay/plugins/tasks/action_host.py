@@ -7,7 +7,8 @@ result. During planning, a request whose effect cannot be predicted ends the plu
 from __future__ import annotations
 
 import asyncio
-from contextlib import nullcontext, suppress
+import io
+from contextlib import closing, nullcontext, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -226,7 +227,7 @@ class TaskHost:
         """Copy a file from the host to the controller."""
         self.stop_plan("it fetches a file")
         args, become = {"src": path, "dest": local, "fail_on_missing": True}, self._files.is_temporary(path)
-        with Path(local).open("wb") as stream:
+        with closing(inputs.view().create_on_controller(io.open, local, "wb")) as stream:
             self._wait(lambda: self._files.call("fetch", args, become=become, sink=stream.write))
 
     def _check_write(self, path: str) -> None:

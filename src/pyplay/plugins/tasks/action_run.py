@@ -14,17 +14,16 @@ from pyplay.plugins.tasks.action_call import PluginCall
 from pyplay.plugins.tasks.action_host import TaskHost
 from pyplay.plugins.tasks.action_inputs import action_inputs
 from pyplay.plugins.tasks.host_files import HostFiles
+from pyplay.plugins.tasks.warm.client import work_of
 from pyplay.tasks.actions.base import NO_JOB_KEY, NO_LOG_KEY, ActionCall, ActionRefused
 from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.transport.shipping.fact_rules import named_facts
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
-
     from pyplay.base.source.shapes import Result
     from pyplay.plugins.network.device import Device
     from pyplay.plugins.tasks.plugin_code import PluginCode
-    from pyplay.plugins.tasks.warm.pool import Pool
+    from pyplay.plugins.tasks.warm.pool import Pools
     from pyplay.plugins.tasks.warm.replica import Replica
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.remote import TaskRemote
@@ -43,24 +42,25 @@ class ActionRun:
         files = HostFiles(context, remote.request)
         self._host = TaskHost(call, remote, files, code.plugin_env, device, plans=bool(context.options.planning))
 
-    async def result(self, worker: Replica, threads: PluginThreads, pool: Callable[[], Pool] | None) -> Result:
+    async def result(self, worker: Replica, threads: PluginThreads, pools: Pools | None) -> Result:
         """Run the plugin and return the task's result. Raises the same exceptions as built-in actions.
 
         A plugin that the setting `unforked_plugins` names runs in a thread of the worker, any other in a process.
-        Without a `pool`, it also runs in a thread, with its own copy of the modules that it imports.
+        Without `pools`, it also runs in a thread, with its own copy of the modules that it imports. On a cluster, the
+        processes are on the controller, so that setting does not apply.
         """
         call, host, printed, background = self._call, self._host, io.StringIO(), self._request.background
         names = {self._code.file.name, call.task.action}
         is_forked = not names.isdisjoint(call.settings.forked_plugins) or "all" in call.settings.forked_plugins
         action = action_inputs(call, self._request, *await self._route(), self._device, needs_new_process=is_forked)
         try:
-            if pool is None or not (is_forked or names.isdisjoint(call.settings.unforked_plugins)):
-                importer = self._device.importer() if self._device and pool is None else None
+            is_unforked = not (is_forked or worker.plugin_pools or names.isdisjoint(call.settings.unforked_plugins))
+            if pools is None or is_unforked:
+                importer = self._device.importer() if self._device and pools is None else None
                 plugin = PluginCall(self._code.file, action, call.templar, worker, host)
                 result = await threads.run(partial(plugin.result, partial(self._code.fresh, importer)), printed)
             else:
-                async with pool().process() as process:
-                    result = await threads.run(partial(process.call, action, call.templar, host, printed))
+                result = await pools.run(self._code.file, work_of(action, call.templar), host, printed)
         except ThreadError as error:
             raise host.ending or self._failure(error.raised) from None
         finally:

@@ -14,7 +14,7 @@ import posixpath
 import secrets
 import shlex
 import signal
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
@@ -210,7 +210,7 @@ class PluginConnection:
         The worker creates and removes the local copy, because the plugin's process may be killed.
         """
         name, file = private_file(data)
-        with file:
+        with closing(file):
             return await self._call("upload", name, reader.user if reader else "root")
 
     async def _call(self, method: str, *args: Any, become: BecomeMethod | None = None) -> Any:

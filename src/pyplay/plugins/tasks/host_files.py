@@ -13,6 +13,7 @@ import tempfile
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
 from pyplay.tasks.actions.base import ActionFailed, Remote
 from pyplay.transport.connection.shells import for_each_place
@@ -90,12 +91,24 @@ class HostFiles:
 
 
 def private_file(data: bytes) -> tuple[str, Any]:
-    """Write `data` to a private local file, in memory if possible. Return its path and the open file.
+    """Write `data` to a private file on the controller, in memory if possible. Return its path and the open file.
 
     Closing the file removes it.
     """
-    memory = "/dev/shm"  # noqa: S108  # safe: the file gets a random name and mode 0600
-    file = tempfile.NamedTemporaryFile(prefix="pyplay-", dir=memory if os.access(memory, os.W_OK) else None)  # noqa: SIM115
-    file.write(data)
-    file.flush()
-    return file.name, file
+    file = inputs.view().create_on_controller(_PrivateFile, data)
+    return file.path(), file
+
+
+class _PrivateFile:
+    def __init__(self, data: bytes) -> None:
+        memory = "/dev/shm"  # noqa: S108  # safe: the file gets a random name and mode 0600
+        directory = memory if os.access(memory, os.W_OK) else None
+        self._file = tempfile.NamedTemporaryFile(prefix="pyplay-", dir=directory)  # noqa: SIM115
+        self._file.write(data)
+        self._file.flush()
+
+    def path(self) -> str:
+        return self._file.name
+
+    def close(self) -> None:
+        self._file.close()

@@ -30,7 +30,7 @@ from pyplay.plugins.tasks.become import with_become_plugin
 from pyplay.plugins.tasks.connection import connection_keywords, with_connection_plugin
 from pyplay.plugins.tasks.options import read_options
 from pyplay.plugins.tasks.plugin_code import PluginCode
-from pyplay.plugins.tasks.warm.pool import Pool
+from pyplay.plugins.tasks.warm.pool import Pools
 from pyplay.transport.connection.kinds import DEVICE_KINDS
 from pyplay.transport.shipping.search import is_portable_device_action
 
@@ -49,15 +49,12 @@ if TYPE_CHECKING:
     from pyplay.tasks.remote import TaskRemote
     from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
-_SPARE_PROCESSES = 4  # of a plugin, while another one is in use
-
 
 class PluginRuntime:
     """Implements `TaskPlugins`."""
 
     def __init__(self, worker: Replica) -> None:
         self._worker, self._classes, self._plugin_env = worker, worker.plugins.classes, worker.plugins.plugin_env
-        self._pools: dict[PluginFile, Pool] = {}
         self._loaded: dict[PluginFile, PluginCode] = {}
         self._devices: Devices | None = None
         self._devices_lock = threading.Lock()
@@ -73,18 +70,17 @@ class PluginRuntime:
         """Run an action plugin and return the task's result. Raises the same exceptions as built-in actions."""
         device = cast("Device | None", await remote.device())
         on_device = bool(device is not None and split_name(plugin.name) and plugin.path)
-        file = _action_file(plugin, call, on_device=on_device)
+        if on_device and inputs.view().is_remote:  # the others need the controller's files
+            on_device = is_portable_device_action(plugin, call.args)
+        file = _action_file(plugin, call)
         if file not in self._loaded:
             self._loaded[file] = PluginCode(file, self._plugin_env())
         run = ActionRun(self._loaded[file], call, context, remote, device)
-        return await run.result(self._worker, self._threads, None if on_device else partial(self._pool, file))
+        return await run.result(self._worker, self._threads, None if on_device else self._pools)
 
-    def _pool(self, file: PluginFile) -> Pool:
-        for other in self._pools.keys() - {file}:
-            self._pools[other].close_idle(keep=_SPARE_PROCESSES)
-        if file not in self._pools:
-            self._pools[file] = Pool(file, self._worker, self._threads)
-        return self._pools[file]
+    @cached_property
+    def _pools(self) -> Pools:
+        return self._worker.plugin_pools or Pools(self._worker, self._threads)
 
     def device(self, reader: OptionReader, remote: TaskRemote, context: TaskContext, access: HostAccess) -> Device:
         """Return the network device that the task of `reader` runs on. Raises AuthorError."""
@@ -161,15 +157,11 @@ def _silence(code: PluginCode) -> PluginCode:
     return code
 
 
-def _action_file(plugin: ResolvedPlugin, call: ActionCall, *, on_device: bool = False) -> PluginFile:
-    """Return the file of an action plugin. Raises PlaybookError if it is refused or missing."""
+def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
+    """Return the file of an action plugin. Raises PlaybookError if it is missing."""
     if not plugin.path:
         message = f"'{call.task.action}' needs the action plugin '{plugin.name}', which was not found"
         raise PlaybookError.of("unknown-module", message, call.task.origin, help=install_hint(plugin.name))
-    if inputs.view().is_remote and not (on_device and is_portable_device_action(plugin, call.args)):
-        raise PlaybookError(
-            [not_on_cluster(f"in a zone, a plan or an apply, the action plugin '{plugin.name}'", call.task.origin)]
-        )
     return PluginFile("action", plugin.name, plugin.path)
 
 

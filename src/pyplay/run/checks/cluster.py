@@ -15,8 +15,8 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.executor.cluster.zones import (
     DEFAULT_ZONE,
     check_worker_can_log_in,
-    controller_program,
     is_planned,
+    needs_rsync,
     only_from_controller,
     zone_of,
 )
@@ -58,11 +58,11 @@ class ClusterCheck:
     def check(self, play: Play, task: Task) -> Diagnostic | None:
         """Return an error if `task` cannot run on a cluster."""
         traits, route = traits_of(task.resolved_action), (route_key(play, task), str(task.delegate_to))
-        if program := controller_program(task, self._project.search):
+        if needs_rsync(task):
             if is_planned(self._project.options):
-                return not_on_cluster(f"in a plan or an apply, {program}", task.origin)
+                return not_on_cluster("in a plan or an apply, synchronize", task.origin, "use copy or unarchive")
             if host := next((host for host in self._hosts_of(play) if self._is_far(host, play)), None):
-                return not_on_cluster(f"for {host}, which is in a zone, {program}", task.origin)
+                return not_on_cluster(f"for {host}, which is in a zone, synchronize", task.origin, "use copy")
         if traits.contacts_host and not traits.statement and (problem := self._hand_over_problem(play, task, route)):
             return problem
         if route in self._checked or not traits.contacts_host or traits.statement or has_template(route[1]):

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pyplay.plugins.tasks.warm.replica import Replica
 
 
+Work = tuple[Any, ...]
 LayerKey = tuple[int, int]
 """The version of the inventory, and the `id` of one of its layers of variables."""
 
@@ -37,7 +38,7 @@ class ForkServer:
     """The server that starts the processes of the plugin `file`. This waits until it has imported the libraries."""
 
     def __init__(self, file: PluginFile, worker: Replica) -> None:
-        assert worker.fork_server is not None  # noqa: S101  # only a cluster's workers have none, and refuse plugins
+        assert worker.fork_server is not None  # noqa: S101  # only a cluster's workers have none; their relays do
         self._file, self._worker, self._address = file, worker, worker.fork_server
         self._encoded: dict[
             LayerKey, tuple[Mapping[str, Any], bytes]
@@ -130,14 +131,14 @@ class ProcessHandle:
         self._child = self._server.start()
         self._child.outcome(self)
 
-    def call(self, action: ActionInputs, templar: Templar, host: TaskHost, printed: io.StringIO) -> dict[str, Any]:
+    def call(self, work: Work, host: TaskHost, printed: io.StringIO) -> dict[str, Any]:
         """Run the plugin, and return its result. Raises its error, ChildEndedError or OSError."""
         self._host, self.is_reusable = host, False
         child, codec = cast("Child", self._child), self._worker.codec
         try:
             update = Update.since(self._definitions_sent, self._worker)
             self._definitions_sent += len(update.definitions)
-            task = codec.encode((action, _overlays(templar), inputs.view().continuation()), PluginPickler)
+            task = codec.encode(work, PluginPickler)
             with suppress(ConnectionError):  # `outcome` tells how it ended
                 child.channel.send((update, self._new_secrets(), task))
             outcome, self.is_reusable = unwrap_outcome(child.outcome(self))
@@ -187,6 +188,11 @@ class ProcessHandle:
     def facts(self, host: str) -> dict[str, Any]:
         """Return the facts of `host`, in the form of a fact cache."""
         return {**self._worker.variables.store.facts(host), CHECKED: True}
+
+
+def work_of(action: ActionInputs, templar: Templar) -> Work:
+    """Return what a process needs for one call, apart from its copy of the run."""
+    return action, _overlays(templar), inputs.view().continuation()
 
 
 def _overlays(templar: Templar) -> list[Mapping[str, Any]]:

@@ -13,19 +13,23 @@ import os
 from collections import deque
 from contextlib import asynccontextmanager
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.portable import BusyClock
 from pyplay.plugins.tasks.warm.client import ForkServer, ProcessHandle
 from pyplay.tasks.deadline import uncounted
 
 if TYPE_CHECKING:
+    import io
     from collections.abc import AsyncGenerator
 
     from pyplay.plugins.isolation.threads import PluginThreads
     from pyplay.plugins.loading.class_plugins import PluginFile
+    from pyplay.plugins.tasks.action_host import TaskHost
+    from pyplay.plugins.tasks.warm.client import Work
     from pyplay.plugins.tasks.warm.replica import Replica
 
+_SPARE_PROCESSES = 4  # of a plugin, while another one is in use
 _REVIEW_SECONDS = 0.2
 _BUSY_SHARE = 0.4  # of the time
 _MAX_GROWTH = 4  # the factor by which a pool grows in one review
@@ -33,6 +37,22 @@ _STALL_SECONDS = 2  # if no call ends in this time, one may be in an endless loo
 _IMPORT_SECONDS = 5  # an import that takes longer may hang, so the task's timeout applies again
 _IDLE_SECONDS = 60  # after this time without a call, the processes end
 _FILES_PER_PROCESS = 12  # it takes up to six descriptors; half of the limit is left for connections
+
+
+class Pools:
+    """The processes of all action plugins of `worker`."""
+
+    def __init__(self, worker: Replica, threads: PluginThreads) -> None:
+        self._worker, self._threads, self._pools = worker, threads, dict["PluginFile", "Pool"]()
+
+    async def run(self, file: PluginFile, work: Work, host: TaskHost, printed: io.StringIO) -> dict[str, Any]:
+        """Make one call of the plugin `file`, and return its result. Raises ThreadError."""
+        for other in self._pools.keys() - {file}:
+            self._pools[other].close_idle(keep=_SPARE_PROCESSES)
+        if file not in self._pools:
+            self._pools[file] = Pool(file, self._worker, self._threads)
+        async with self._pools[file].process() as process:
+            return await self._threads.run(partial(process.call, work, host, printed))
 
 
 class Pool:

@@ -6,7 +6,7 @@ variable changes. It only has to be told how far to read, and which tasks have b
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 if TYPE_CHECKING:
     import socket
@@ -32,6 +32,7 @@ class Replica(Protocol):
     plugins: UserPlugins
     mode: RunMode
     fork_server: socket.socket | None
+    plugin_pools: Any
     definitions: list[bytes]
     position: int
 

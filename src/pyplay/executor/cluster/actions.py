@@ -1,0 +1,113 @@
+"""Run a worker's action plugins on the controller, where their files and programs are.
+
+The task stays in its session, and so does what a plan knows about its host. The plugin runs in a warm process of the
+relay, which passes each of its requests to the task's `TaskHost`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+import io
+from itertools import count
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.base.source import inputs
+from pyplay.executor.cluster.calls import Shared
+from pyplay.plugins.isolation.channel import PluginPickler
+from pyplay.plugins.isolation.forking import attempt, unwrap_outcome
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.executor.cluster.files import ControllerView
+    from pyplay.executor.inherited import WorkerSetup
+    from pyplay.language.variables.codec import ValueCodec
+    from pyplay.plugins.loading.class_plugins import PluginFile
+    from pyplay.plugins.tasks.action_host import TaskHost
+    from pyplay.plugins.tasks.warm.client import Work
+
+
+class ForwardedPools:
+    """Stands for `warm.pool.Pools` in a session. `relay` passes its calls to an `ActionService`."""
+
+    def __init__(self, relay: Any, view: ControllerView, codec: ValueCodec) -> None:
+        self._relay, self._view, self._codec, self._numbers = relay, view, codec, count()
+
+    async def run(self, file: PluginFile, work: Work, host: TaskHost, printed: io.StringIO) -> dict[str, Any]:
+        """See `Pools`."""
+        number, served = next(self._numbers), _ServedHost(host, self._view)
+        try:
+            encoded = self._codec.encode(work, PluginPickler)
+            result, text = await self._relay.action.later("run", number, file, encoded, Shared(served))
+        except asyncio.CancelledError:
+            self._relay.action.cast("cancel", number)
+            raise
+        finally:
+            served.end()
+        printed.write(text)
+        return result
+
+
+class _ServedHost:
+    """Makes the plugin's requests in the context of its task."""
+
+    def __init__(self, host: TaskHost, view: ControllerView) -> None:
+        self._host, self._view, self._context = host, view, contextvars.copy_context()
+        self._copies: list[str] = []
+
+    def call(self, method: str, args: tuple[Any, ...], options: dict[str, Any]) -> Any:
+        self._view.forget()  # the plugin may have written files
+        value, error = self._context.copy().run(attempt, getattr(self._host, method), *args, **options)
+        if method == "make_copy" and error is None:
+            self._view.decrypted[value] = args[0]
+            self._copies.append(value)
+        return value, error
+
+    def end(self) -> None:
+        self._view.forget()
+        while self._copies:
+            del self._view.decrypted[self._copies.pop()]
+
+
+class _HostInSession:
+    """Stands for the `TaskHost` in the relay."""
+
+    def __init__(self, served: Any) -> None:
+        self._served = served
+
+    def __getattr__(self, method: str) -> Callable[..., Any]:
+        return lambda *args, **options: unwrap_outcome(self._served.call(method, args, options))  # pyright: ignore[reportUnknownLambdaType]
+
+    def learn(self, secrets: Any, notices: Any, records: Any) -> None:
+        inputs.view().add_records(records or {})  # they hold the controller's files
+        if secrets or notices:
+            unwrap_outcome(self._served.call("learn", (secrets, notices, None), {}))
+
+
+class ActionService:
+    """Runs the action plugins of one session. `catch_up` brings the variables of `setup` up to date."""
+
+    def __init__(self, setup: WorkerSetup, catch_up: Callable[[], None]) -> None:
+        from pyplay.plugins.isolation.threads import PluginThreads  # noqa: PLC0415  # few runs have action plugins
+        from pyplay.plugins.tasks.warm.pool import Pools  # noqa: PLC0415
+
+        self._codec, self._catch_up, self._pools = setup.codec, catch_up, Pools(setup, PluginThreads())
+        self._running: dict[int, asyncio.Task[Any]] = {}
+
+    def run(self, number: int, file: PluginFile, work: bytes, served: Any) -> asyncio.Task[Any]:
+        """Start the call `number`. Its task gives the plugin's result and what it has printed."""
+
+        async def call() -> tuple[dict[str, Any], str]:
+            self._catch_up()
+            host, printed = cast("TaskHost", _HostInSession(served)), io.StringIO()
+            return await self._pools.run(file, self._codec.decode(work), host, printed), printed.getvalue()
+
+        task = self._running[number] = asyncio.create_task(call())
+        task.add_done_callback(lambda _: self._running.pop(number))
+        return task
+
+    def cancel(self, number: int) -> None:
+        """Kill the process of a call, unless it has ended."""
+        if task := self._running.get(number):
+            task.cancel()
