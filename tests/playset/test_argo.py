@@ -112,6 +112,7 @@ def test_stars_in_directories_stay_on_one_level_and_a_prefixed_path_is_a_text(si
     site.commit({"web/a/x": "", "db/x": ""})
     git = {"repoURL": "repo", "directories": [{"path": "**"}], "pathParamPrefix": "app"}
     assert rendered(site, {"git": git}, "{{app.path}}") == ["db", "web"]
+    assert rendered(site, {"list": {"elements": [{"path": "own"}]}}, "{{path}}") == ["own"]
 
 
 @pytest.mark.parametrize(("second", "is_noted"), [("list: {elements: [name: b]}", True), ("list: {elements: [a: b]}", False)])  # fmt: skip

@@ -35,6 +35,8 @@ def convert(text: str, name: str) -> str:
     text = check_characters(text, Origin(name, 1))
     for prefix in re.findall(r"pathParamPrefix\W+(\w+)", text):  # without Go templates, PREFIX.path is a text
         text = re.sub(rf"\{{\{{ *({prefix}\.path) *\}}\}}", r"{{\1.path}}", text)
+    if not re.search(r"\bgit\W*:", text):  # then `path` is an ordinary parameter
+        text = re.sub(r"\{\{ *path *\}\}", "{{.path}}", text)
     try:
         documents = [Node(document) for document in yaml.safe_load_all(text)]
     except yaml.YAMLError as error:
