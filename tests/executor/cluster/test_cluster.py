@@ -13,7 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from clusters import play, redis_client, running, start_worker
+from clusters import cluster_with, play, redis_client, running, start_worker
 from waiting import shell_wait, wait_until
 
 from pyplay.base.source.vault import VaultSecret, encrypt
@@ -138,6 +138,13 @@ def test_a_filter_reads_its_own_files_and_the_advice_for_a_host_key_works_on_the
     subprocess.run(["sh", "-c", advice[1]], check=True)
     done = run("site.yml", "-e", known)
     assert done.code == 0, done.out + done.err
+
+
+@pytest.mark.long
+def test_a_redis_without_scripts_gets_advice_about_them(pyplay, tmp_path):
+    with cluster_with(tmp_path) as cluster, redis_client(cluster) as client:
+        client.execute_command("ACL", "SETUSER", "default", "-@scripting")
+        assert "+@scripting" in pyplay("adhoc", "localhost", "-m", "ping", "--executor", cluster.url).err
 
 
 @pytest.mark.long

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from hashlib import sha256
 from pathlib import Path
 
@@ -48,3 +50,24 @@ def test_a_content_that_was_cut_short_during_a_run_is_replaced(tmp_path):
 def test_a_content_that_was_overwritten_between_runs_is_replaced(tmp_path):
     Path(ContentStore(tmp_path).put(b"onetwo")).write_bytes(b"twoone")
     assert Path(ContentStore(tmp_path).receive(DIGEST, [b"onetwo"])).read_bytes() == b"onetwo"
+
+
+FILL = """
+import os, pathlib, sys
+from pyplay.executor.cluster.store import ContentStore, StoreError
+for run in range(4):
+    store = ContentStore(pathlib.Path(sys.argv[1]))
+    needed = store.put(os.urandom(600_000))
+try:
+    store.put(os.urandom(600_000))
+except StoreError:
+    print("full", os.path.exists(needed))
+"""
+
+
+@pytest.mark.long
+def test_the_contents_of_earlier_runs_make_room_but_not_those_of_this_one(tmp_path):
+    small = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o size=1m none "$0" && exec "$@"', tmp_path]
+    if subprocess.run(["env", *small, "true"], check=False).returncode:
+        pytest.skip("needs mount namespaces")
+    assert subprocess.check_output([*small, sys.executable, "-c", FILL, tmp_path], text=True) == "full True\n"

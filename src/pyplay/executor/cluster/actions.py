@@ -77,7 +77,7 @@ class _HostInSession:
         self._served = served
 
     def __getattr__(self, method: str) -> Callable[..., Any]:
-        return lambda *args, **options: unwrap_outcome(self._served.call(method, args, options))  # pyright: ignore[reportUnknownLambdaType]
+        return lambda *args, **options: unwrap_outcome(self._served.call(method, args, options))
 
     def learn(self, secrets: Any, notices: Any, records: Any) -> None:
         inputs.view().add_records(records or {})  # they hold the controller's files

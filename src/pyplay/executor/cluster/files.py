@@ -171,8 +171,10 @@ class ControllerView(inputs.InputView):
     def content(self, path: inputs.StrPath, *, may_abort: bool = True) -> bytes | str:
         """See `InputView`. With `may_abort`, a caller on the event loop may be repeated in a thread."""
         name = plain(path)
-        if is_installed(name) or name in self.decrypted:
-            return self.decrypted.get(name, name)
+        if is_installed(name):
+            return name
+        if name in self.decrypted:
+            return self.decrypted[name]
         inputs.note_path(name)
         question = (bundles.digest_of, name)
         cached = self._cached(question)

@@ -27,7 +27,7 @@ def redirect_opens(view: ControllerView) -> None:
         if not isinstance(file, int) and set(mode) <= set("rbt") and (home := _home_of_caller()):
             path = inputs.abspath(plain(file))
             file = view.local_copy(path) if path.startswith(f"{home}/") else file
-        return own_open(file, mode, *args, **options)  # pyright: ignore[reportUnknownVariableType]
+        return own_open(file, mode, *args, **options)
 
     builtins.open = io.open = open_file
 

@@ -45,7 +45,7 @@ class ContentStore:
         path = self._directory / digest
         try:
             if digest not in self._verified:
-                os.utime(path, (time.time(),) * 2)
+                os.utime(path, (time.time(), time.time()))
             status = path.stat()
             version = status.st_ino, status.st_size, status.st_ctime_ns
             if self._verified.get(digest) != version:
@@ -88,7 +88,7 @@ class ContentStore:
                 file.seek(0)
                 return self.receive(digest, iter(lambda: file.read(1 << 20), b""))
             with self._writing():
-                os.utime(partial, (time.time(),) * 2)  # the system's own stamps lag
+                os.utime(partial, (time.time(), time.time()))  # the system's own stamps lag
                 return str(partial.rename(self._directory / digest))
 
     def _write(self, file: FileIO, data: bytes) -> None:

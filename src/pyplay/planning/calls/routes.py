@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.variables.scope import VariableScope
@@ -90,7 +90,7 @@ def cluster_variables(item: ItemRun, machine: str) -> dict[str, str]:
     from pyplay.executor.cluster.zones import ZONE, zone_of  # noqa: PLC0415  # only on a cluster
 
     with suppress(KeyError):  # a delegate outside the inventory
-        zone = zone_of(item.context.variables.host_templar(machine, item.play.basedir))
+        zone = zone_of(cast("Any", item.context.variables).host_templar(machine, item.play.basedir))
     return _without_empty({EXECUTOR: executor, ZONE: zone})
 
 
