@@ -293,6 +293,8 @@ class Search:
 def run(module):
     """Search the paths."""
     args = module.args
+    if args["limit"] is not None and args["limit"] < 1:
+        module.fail("limit cannot be %d: omit it to find all files" % args["limit"])
     try:
         search = Search(args, FileFilter(module))
         for path in args["paths"]:

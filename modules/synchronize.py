@@ -145,7 +145,8 @@ def build_argv(args, program, check):
     if args["rsync_timeout"]:
         arguments.append("--timeout=%d" % args["rsync_timeout"])
     arguments += attribute_arguments(args) + precautions(args)
-    if is_remote(args["src"]) or is_remote(args["dest"]):
+    has_rsh = any(option.startswith("--rsh") for option in args["rsync_opts"])
+    if not has_rsh and (is_remote(args["src"]) or is_remote(args["dest"])):
         arguments.append("--rsh=" + ssh_command(args))
     if args["rsync_path"]:
         arguments.append("--rsync-path=" + args["rsync_path"])

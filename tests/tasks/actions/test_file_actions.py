@@ -320,7 +320,7 @@ def test_assemble_puts_local_fragments_together(bench: Bench, tmp_path: Path, th
         ("x\\", None),
     ],
 )
-def test_assemble_joins_alike_on_the_host_and_the_controller(
+def test_assemble_joins_on_the_host_and_the_controller(
     bench: Bench, there: Path, *, remote: bool, delimiter: str, joined: bytes | None
 ) -> None:
     (there / "parts").mkdir()
@@ -332,7 +332,8 @@ def test_assemble_joins_alike_on_the_host_and_the_controller(
     if joined is None:
         assert "incomplete escape" in found.result["msg"]
     else:
-        assert (there / "f").read_bytes() == joined
+        after_e = b"\xa9\n" if remote else b"\xa9\n\n"  # ansible-core's controller always adds a newline
+        assert (there / "f").read_bytes() == joined.replace(b"\xa9\n", after_e)
 
 
 @pytest.mark.long

@@ -89,6 +89,6 @@ def _join_fragments(call: ActionCall, folder: str) -> bytes:
     inputs.read_ahead("files", *paths)
     pieces = [read_bytes(call, path, decrypt=decrypt) for path in paths]
     try:
-        return join(pieces, text(args, "delimiter") or "")
+        return join(pieces, text(args, "delimiter") or "", adds_newline=True)
     except ValueError as error:
         raise ActionFailed(str(error)) from error

@@ -106,6 +106,7 @@ async def run(call: ActionCall) -> Result:
     _OPTIONS.check(args)
     if isinstance(files := args.get("ignore_files"), str):
         call.templar.notices.append(deprecated("ignore-files-text", {}, origin_of(files)))
+        args["ignore_files"] = files.replace(",", " ").split()
     files_read = _FilesRead()
     try:
         variables = await call.render(_read_variables, call, files_read)
