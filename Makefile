@@ -63,8 +63,9 @@ test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL) $(call marked,parity)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
+# EDGES=1 adds null and empty options, and delegation.
 # module-reach gives the share of ansible-core's statements that they reach. CACHE keeps ansible-core's records.
-test-modules: MODULE_FLAGS = --edges
+test-modules: MODULE_FLAGS = $(if $(EDGES),--edges)
 module-reach: MODULE_FLAGS = --measure --lines
 test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \

@@ -93,6 +93,14 @@ class Handler(BaseHTTPRequestHandler):
             self.answer(404, b"no")
         elif what == "packed":
             self.answer(200, gzip.compress(b"unpacked text"), Content_Encoding="gzip")
+        elif what == "attachment":
+            self.answer(200, b"attached", Content_Disposition='attachment; filename="../given.txt"')
+        elif what == "problem":
+            self.answer(200, b'{"a": 1}', "application/problem+json")
+        elif what == "short":
+            self.answer(200, b"less", **{"Content-Length": "10"})
+        elif self.path.endswith("/empty/"):
+            self.answer(200, b"")
         elif what == "key":
             self.answer(200, KEY.encode())
         elif what == "a.tar.gz":

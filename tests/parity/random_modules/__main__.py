@@ -59,6 +59,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--new", action="store_true", help="skip the cases that agreed when they last ran")
     parser.add_argument("--show", action="store_true", help="also print ansible-core's record of each case")
     parser.add_argument("--measure", action="store_true", help="give the share of statements that is reached")
+    parser.add_argument("--kept", action="store_true", help="with --measure, run nothing: count what the cache has")
     parser.add_argument("--lines", action="store_true", help="with --measure, list the unreached lines")
     return parser.parse_args()
 
@@ -103,9 +104,12 @@ def _compare(pair: Pair, cases: list[Draw], *, show: bool) -> int:
     return int(totals["all"]["differ"] > 0)
 
 
-def _measure(pair: Pair, names: list[str], cases: list[Draw], *, lines: bool) -> int:
+def _measure(pair: Pair, names: list[str], cases: list[Draw], *, lines: bool, kept: bool) -> int:
+    cases = [case for case in cases if not kept or pair.path_of(case).exists()]
+    written = [read(CASES / f"{name}.yml") for name in names]
+    written = [case for case in written if case.where in PLACES and (not kept or pair.kept(case.sections).exists())]
     traces = [record["trace"] for batch in _batches(cases) for record in pair.core_records(batch)]
-    traces += [written_trace(pair, name) for name in names if read(CASES / f"{name}.yml").where in PLACES]
+    traces += [written_trace(pair, case.name) for case in written]
     reaches = {name: measure(pair.oracle, name, traces) for name in names}
     if lines:
         sys.stdout.writelines(listing(reach) for parts in reaches.values() for reach in parts.values())
@@ -123,7 +127,7 @@ def main() -> int:
         pair = Pair(Path(top), os.environ["PYPLAY_ORACLE"], servers, (hosts[0], hosts[1]), options.cache)
         cases = _cases(pair, names, options)
         if options.measure:
-            return _measure(pair, names, cases, lines=options.lines)
+            return _measure(pair, names, cases, lines=options.lines, kept=options.kept)
         if options.new:
             cases = [case for case in cases if not pair.path_of(case).with_suffix(".agreed").exists()]
         return _compare(pair, cases, show=options.show)

@@ -5,3 +5,24 @@ states:
 always: {src: [$F/parts, $F/parts, $F/parts/, $F/parts/sub, $F/missing], dest: [$D/t]}
 words: [after_header]  # in ansible-core, a temporary file
 options: {delimiter: ["# --", "#\n", '\t'], regexp: ['\.conf$', '^[12]', z], validate: ["true %s", "false %s"]}
+plain:
+  - ["", {src: $F/parts, dest: $D/t}, {where: local}]
+cases:
+  - ["echo old > t", {src: $F/parts, dest: $D/t, backup: true, validate: "true %s"}]
+  - ["", {src: $F/parts, dest: $D/t, remote_src: false, delimiter: "#\n", regexp: conf, ignore_hidden: true}]
+once:
+  - ["", {src: $F/parts/1.conf, dest: $D/t}]
+  - ["", {src: $F/parts/1.conf, dest: $D/t, remote_src: false}]
+  - ["", {src: $F/parts, dest: $D/t, regexp: "("}]
+  - ["", {src: $F/parts, dest: $D/t, validate: "true"}]
+  - ["", {src: $F/parts, dest: $D/t, validate: "false %s"}]
+  - ["", {src: $F/parts, dest: $D/n/t}]
+  - ["mkdir t", {src: $F/parts, dest: $D/t}]
+  - ["mkdir t", {src: $F/parts, dest: $D/t, remote_src: false}]
+  - ["", {src: $F/parts}]
+left_out:
+  dead: [action 91]
+  race: [187-188]
+documented:
+  - {row: "`assemble` with `backup`", case: '^assemble: .*"backup"', lines: '^check(\.backup_file| host)'}
+  - {row: "`assemble` from the controller", case: '^assemble: .*"remote_src": false.*mkdir t', lines: 'dest|diff\.before|host: '}

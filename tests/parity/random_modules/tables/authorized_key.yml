@@ -16,4 +16,25 @@ options:
   path: [$D/t, $D/n/t]
 observe: find /home/pk/.ssh -printf '%p %m %u:%g\n'; grep -n '' /home/pk/.ssh/authorized_keys
 documented:
+  - {row: "`authorized_key` with a `path`", case: '^authorized_key: .*(Failed to create directory|Too many levels)', lines: 'status: \w+ for failed|host: '}
   - {row: "`authorized_key` after a last line", case: '^authorized_key: .*broken line', lines: ' for .*broken line[a-z]|^again (status: ok for changed|host: .*broken line.* for )'}
+plain:
+  - [&two "install -d -o pk /home/pk/.ssh; printf 'no-pty ssh-rsa AAAAtwo second\\nssh-rsa AAAAone first\\n' > /home/pk/.ssh/authorized_keys", &key {user: pk, key: ssh-rsa AAAAtwo second}]
+cases:
+  - ["echo ssh-rsa AAAAthree > k", {user: pk, key: "file://$D/k"}]
+  - [*two, {<<: *key, exclusive: true, key_options: 'permitopen="a:1",permitopen="b:2"'}]
+  - ["echo ssh-rsa AAAAone > real; ln -s real t", {<<: *key, path: $D/t, follow: true, manage_dir: false}]
+  - ["", {<<: *key, path: $D/n/m/t, manage_dir: false}]
+  - ["", {<<: *key, user: nosuch}]
+once:
+  - ["", {user: pk, key: "file://$D/k"}]
+  - ["", {user: pk, key: "file://$D"}]
+  - ["", {user: pk, key: "http://127.0.0.1:9/key"}]
+  - ["", {<<: *key, path: $D/n/m/t}]
+  - ["mkdir t", {<<: *key, path: $D/t, manage_dir: false}]
+  - ["ln -s nowhere t", {<<: *key, path: $D/t, manage_dir: false}]
+  - ["echo a > t; chmod 600 t", {<<: *key, path: $D/t}, &plain {vars: {ansible_become: true, ansible_become_user: plain}}]
+  - ["echo a > k; chmod 600 k", {user: pk, key: "file://$D/k"}, *plain]
+left_out:
+  dead: [keydict.__iter__, keydict.keys, keydict.iteritems, keydict.itervalues, keydict.values, 558, 565]
+  race: [530-531]

@@ -21,4 +21,17 @@ forms:
   - always: {insertafter: [EOF, "^a", "^b", "^z", c, '(?m)^a\nb']}
   - always: {insertbefore: [BOF, "^a", "^b", "^z", '(?m)^b\nc']}
 documented:
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^blockinfile: .*invalid group reference', lines: 'status: (ok|changed) for failed|host: '}
   - {row: "`blockinfile` creates a file", case: '^blockinfile: .*\(\?m\).*bytes-like object, got .NoneType', lines: ''}
+plain:
+  - [&text "printf 'a\\n# BEGIN ANSIBLE MANAGED BLOCK\\nold\\n# END ANSIBLE MANAGED BLOCK\\nb\\n' > t", {path: $D/t, block: new}, {where: local}]
+cases:
+  - ["printf 'a\\nb\\nc' > t", {path: $D/t, block: x, insertafter: '(?m)^a\nb', prepend_newline: true, append_newline: true, backup: true, mode: "0600"}]
+  - ["printf 'a\\nb\\nc' > t", {path: $D/t, block: x, insertbefore: '(?m)^b\nc'}]
+  - ["", {path: $D/n/t, create: true, state: absent}]
+once:
+  - [*text, {path: $D/t, block: x, validate: "true"}]
+  - [*text, {path: $D/t, block: x, validate: "false %s"}]
+  - [*text, {path: $D/t/u/v, block: x, create: true}]
+  - [*text, {path: $D, block: x}]
+  - [*text, {path: $D/t, block: x, marker_begin: 'a\1'}]

@@ -19,6 +19,51 @@ forms:
     always: {src: [$F/tree, $F/tree/, $F/tree/, $F/tree/sub, $F/empty, $F/empty/], dest: [$D/t, $D/t/], remote_src: [false, false, true]}
     options: {validate: []}
 documented:
+  - {row: "`copy` with `remote_src`: times", case: '^copy: .*"remote_src": true.*(outer|"echo s > s")', lines: 'host: .*time=now|^again status: ok for changed'}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*(File exists|not enough values|"unsafe_writes": true.*Permission denied)', lines: 'status: (ok|changed) for failed|host: '}
+  - {row: "`copy` with an unknown `owner`", case: '^copy: .*"nosuch"', lines: '^first(\.| host: \[\])'}
+  - {row: "details of rare", case: '^copy: .*("relative"|s/a/b/up)', lines: '\.(dest|diff): '}
   - {row: "`copy` with `content`", case: '^copy: .*"content"', lines: '\.src: not there|after_header'}
   - {row: "`copy` with `remote_src` and `decrypt`", case: '^copy: .*Unsupported parameters.*module: decrypt', lines: ''}
   - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup").*/tree', lines: 'host: \[(''\./t/\w+MADE[^'']*''(, )?)+\] for \[\]$'}
+plain:
+  - ["echo old > t", {src: plain, dest: $D/t}]
+  - ["echo old > t", {content: new, dest: $D/t}]
+cases:
+  - - &both |
+      mkdir -p s/d/e s/n t/d/e outer; echo one > s/f; echo other > t/f; echo two > s/d/e/g; echo longer > t/d/e/g; echo n > s/n/n; echo o > outer/o
+      echo mine > s/only; ln -s f s/lf; ln -s ../outer s/ld; chmod 750 s/f s/only
+    - &remote {src: $D/s/, dest: $D/t, remote_src: true, owner: daemon}
+  - [*both, {<<: *remote, local_follow: true}]
+  - [*both, {<<: *remote, local_follow: false}]
+  - [*both, {src: $D/s/, dest: $D/t, mode: preserve, local_follow: false}, &twice {runs: [first, again]}]
+  - ["mkdir -p s/a/b outer; echo o > outer/o; ln -s .. s/a/b/up; ln -s . s/self; ln -s ../outer s/out; ln -s nowhere s/broken", {src: $D/s, dest: $D/t}, *twice]
+  - ["mkdir s t; echo one > s/f; ln -s f s/l; echo other > t/l", {<<: *remote, local_follow: false}]
+  - ["echo s > s", {src: $D/s, dest: $D/n/m/o/, remote_src: true, directory_mode: "0700", owner: daemon}]
+  - ["echo new > real; ln -s real t", {src: $F/new, dest: $D/t, follow: true, mode: "0600"}]
+  - ["echo old > real; ln -s real t", {src: $F/new, dest: $D/t, follow: true, remote_src: true, backup: true, validate: "true %s"}]
+once:
+  - ["", {dest: $D/t}]
+  - ["", {src: $F/new, content: a, dest: $D/t}]
+  - ["", {content: a, dest: $D/t/}]
+  - ["", {content: a, dest: $D/t, validate: "true"}]
+  - ["", {content: a, dest: $D/t, checksum: "0000"}]
+  - ["", {content: a, dest: $D/t, _original_basename: x}]
+  - ["", {content: a, dest: $D/t, owner: nosuch}]
+  - ["", {content: a, dest: relative}]
+  - ["", {content: a, dest: $D/t}, {vars: {ansible_inject_invocation: true}}]
+  - ["", {src: $F/missing, dest: $D/t}]
+  - ["mkfifo s", {src: $D/s, dest: $D/t, remote_src: true}]
+  - ["echo old > t", {src: $F/new, dest: $D/t, remote_src: true, force: false}]
+  - ["echo old > t; chattr +i t", {src: $F/new, dest: $D/t, backup: true}]
+  - ["mkdir -p s/d t; echo a > t/d", {src: $D/s/, dest: $D/t}]
+  - ["mkdir -p s t/l; ln -s a s/l; echo a > t/l/a", {src: $D/s/, dest: $D/t}]
+  - ["mkdir s; echo a > s/a; echo file > t", {src: $D/s, dest: $D/t, remote_src: true}]
+  - ["mkdir d; echo a > d/a; ln -s d s", {src: $D/s, dest: $D/t, local_follow: false}]
+  - ["echo s > s; chmod 600 s", &private {src: $D/s, dest: $D/d/e/t, remote_src: true}, &nobody {become: true, become_user: nobody}]
+  - ["echo s > s; mkdir -p d/e; chmod 700 d", *private, *nobody]
+  - ["echo s > s; mkdir -p d/e", *private, *nobody]
+  - ["echo s > s; mkdir -p d/e; echo old > d/e/t; chown nobody d/e/t", {<<: *private, unsafe_writes: true}, *nobody]
+left_out:
+  dead: [301, 311, 314, 553-554, action 173, action 178, action 423]
+  race: [526, 631-634, action 246-248, action 403-404, action 469]

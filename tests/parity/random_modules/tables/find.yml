@@ -18,3 +18,22 @@ forms:
   - options: {patterns: ["*.txt", ["*.log", "o*"], "*.txt,*.log", "?", ".*"], excludes: ["one*", [b, "*.log"]]}
   - always: {use_regex: [true], patterns: ['.*\.txt$', [o, '^t'], txt]}
     options: {excludes: ['^o', ['.*log']]}
+plain:
+  - ["", {paths: $D/a}, {where: local}]
+once:
+  - ["", {paths: $D, age: old}]
+  - ["", {paths: $D, size: big}]
+  - ["", {paths: $D, limit: 0}]
+  - ["", {paths: $D, mode: 420}]
+  - ["", {paths: $D/a, limit: 1}]
+  - ["", {paths: $D, contains: a, encoding: nosuch}]
+  - ["chown 4242:4242 one.txt", {paths: $D, file_type: any, get_checksum: true, size: "1", mode: "u=r", exact_mode: false}]
+  - ["", {paths: $D, file_type: link}]
+  - ["", {paths: $D, file_type: directory, use_regex: true, excludes: [o]}]
+  - ["", {paths: $D, contains: "e.*o", read_whole_file: true, use_regex: true, get_checksum: true}]
+  - ["chmod 700 a; chmod 744 other", {paths: $D, recurse: true, contains: hello}, {become: true, become_user: nobody}]
+left_out:
+  dead: [307]
+documented:
+  - {row: "options that ansible-core refuses", case: '^find: .*is not a string', lines: 'status: ok for failed'}
+  - {row: "messages", case: '^find: ', lines: '\.skipped_paths\..*Permission denied.* for .*Permission denied'}

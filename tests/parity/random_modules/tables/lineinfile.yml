@@ -27,3 +27,25 @@ forms:
   - always: {state: [absent], line: *lines}
     options: {search_string: ["b=", z]}
   - always: {state: [present], line: *lines, create: [true]}
+plain:
+  - [&text "printf 'a=1\\nb=2\\nc=3\\n' > t", {path: $D/t, line: b=9}, {where: local}]
+  - [*text, {path: $D/t, line: b=9, regexp: ^b}, {where: local}]
+cases:
+  - [*text, {path: $D/t, line: b=9, search_string: "=", firstmatch: true, backup: true, mode: "0600"}]
+  - [*text, {path: $D/t, line: x, insertafter: c}]
+  - [*text, {path: $D/t, line: x, insertafter: "=", firstmatch: true}]
+  - [*text, {path: $D/t, line: x, insertbefore: "=", firstmatch: true}]
+  - [*text, {path: $D/t, search_string: b, state: absent, backup: true}]
+once:
+  - [*text, {path: $D/t, line: x, regexp: ""}]
+  - [*text, {path: $D/t, line: x, validate: "true"}]
+  - [*text, {path: $D/t, line: x, validate: "false %s", backup: true}]
+  - [*text, {path: $D/t, line: x, backrefs: true}]
+  - [*text, {path: $D/t, line: x, regexp: "("}]
+  - [*text, {path: $D/t}]
+  - [*text, {path: $D/t, state: absent}]
+  - [*text, {path: $D/t/u/v, line: x, create: true}]
+  - [*text, {path: $D, line: x}]
+  - ["echo a > t; chattr +i t", {path: $D/t, line: x}]
+left_out:
+  dead: [405-437]

@@ -11,3 +11,12 @@ options:
   before: ['\[b\]', '\[c\]', z]
   validate: ["true %s", "grep -q x= %s"]
   encoding: [utf-8, latin-1]
+plain:
+  - [&text "printf 'a=1\\nb=2\\n' > t", {path: $D/t, regexp: b, replace: c}, {where: local}]
+cases:
+  - [*text, {path: $D/t, regexp: b, backup: true, mode: "0600"}]
+once:
+  - [*text, {path: $D/t, regexp: b, validate: "true"}]
+  - [*text, {path: $D/t, regexp: b, validate: "false %s"}]
+  - [*text, {path: $D, regexp: b}]
+  - ["echo b > t; chmod 600 t", {path: $D/t, regexp: b}, {become: true, become_user: nobody}]

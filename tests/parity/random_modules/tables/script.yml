@@ -4,3 +4,10 @@ prepare: |
 always: {cmd: [$F/good.sh, "$F/good.sh a 'b c'", $F/bad.sh, $F/missing.sh]}
 options: {chdir: [$D/sub, $D/missing], creates: [$D/made, $D/never], removes: [$D/made, $D/never], executable: [/bin/bash, sh]}
 forms: [{}]
+plain:
+  - ["", {cmd: $F/good.sh}, {where: local}]
+once:
+  - ["", {cmd: $F/good.sh, chdir: host}]
+left_out:
+  platform: [action 93, action 160-174]
+  dead: [action 43]

@@ -20,3 +20,15 @@ forms:
 documented:
   - {row: "`newline_sequence` for a template", case: '^template: .*undefined\.j2.*"variable_start_string".*"newline_sequence": "\\+r', lines: 'checksum|md5sum|size|diff|host: '}
   - {row: "`--diff` for content that is not UTF-8", case: '^template: .*latin-1', lines: '\.diff\[0\]\.\w+: .*\\xe9.* for .*\\udce9'}
+plain:
+  - ["echo old > t", {src: $F/plain.j2, dest: $D/t}, {where: local}]
+once:
+  - ["", {src: $F/plain.j2, dest: $D/t, state: present}]
+  - ["", {src: $F/plain.j2, dest: $D/t, newline_sequence: x}]
+  - ["", {src: $F/missing.j2, dest: $D/t}]
+  - ["", {src: $F/plain.j2}]
+  - ["mkdir s", {src: $D/s, dest: $D/t}]
+  - ["printf '{' > s; printf '{ none }}' >> s", {src: $D/s, dest: $D/t}]
+  - ["", {src: $F/plain.j2, dest: $D/t, output_encoding: ascii}]
+left_out:
+  dead: [action 40, action 52, action 61]

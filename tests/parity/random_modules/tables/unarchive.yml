@@ -25,5 +25,64 @@ forms:
   - always: {src: [$F/a.tar, $F/no.tar, $F/missing.tar, $HTTP/a.tar.gz], copy: [false], dest: [$D/t, $D/t, $D/missing]}
     options: {remote_src: []}
 documented:
+  - {row: "`unarchive` of a zip with backslashes", case: '^unarchive: .*(LC_ALL=C zip|chr\(92\))', lines: 'status: \w+ for failed'}
+  - {row: "a failure of `unarchive`", case: '^unarchive: .*failed to unpack', lines: '^\w+\.[\w-]+: not there for'}
+  - {row: "`unarchive` fails", case: '^unarchive: .*(failed to unpack|failed to look up|"nonsense")', lines: 'host: .*time=1000000000|\.(path|mode|size|state): '}
+  - {row: "`unarchive` of some zip files", case: '^unarchive: .*\.zip.*(4242|ZipInfo)', lines: '^again status: ok for changed'}
+  - {row: "a zip member from Unix", case: '^unarchive: .*bare', lines: 'host: .*t/bare: f 0 '}
+  - {row: "details of rare", case: '^unarchive: .*("nosuch"\]|"PATH")', lines: '\.(handler|extract_results\.err): '}
+  - {row: "an archive member would land outside", case: '^unarchive: .*tar cPf', lines: '^first (status: failed for changed|host: )'}
+  - {row: "options that ansible-core refuses", case: '^unarchive: .*mutually exclusive: .{2,3}copy', lines: 'status: (ok|changed) for failed|host: '}
   - {row: "`at`, or `unarchive` of a tar file, in check mode", case: '^unarchive: ', lines: '^check status: \w+ for skipped'}
   - {row: "`unarchive` of a zip with `extra_opts", case: '^unarchive: .*"-j".*accessing exploded file', lines: '^(first|again) (status: \w+ for failed|host: )'}
+plain:
+  - ["mkdir t", {src: packed.tar, dest: $D/t}]
+cases:
+  - ["mkdir t s; echo menu > s/café.txt; touch -d @1100000000 s/*; cd s; LC_ALL=C zip -q ../a.zip *", &zip {src: $D/a.zip, dest: $D/t, remote_src: true}]
+  - ["mkdir t; unzip -q $F/a.zip -d t; rm -r t/app/sub t/top.txt; echo x > t/app/sub; mkdir t/top.txt", &fixture {src: $F/a.zip, dest: $D/t, remote_src: true}]
+  - ["mkdir t; unzip -q $F/a.zip -d t; echo other > t/top.txt; chown 4242:4242 t/app/a; chown daemon:daemon t/top.txt; chmod 777 t/app", *fixture]
+  - ["mkdir t; unzip -q $F/a.zip -d t", {<<: *fixture, owner: "1", group: "2", mode: "u=rwX,go=", keep_newer: true}]
+  - ["mkdir t; unzip -q $F/a.zip -d t", {<<: *fixture, owner: "4242", group: "4242", mode: 0700, list_files: true}]
+  - ["mkdir t s; cd s; echo a > a; ln -s a l; touch -h -d @900000000 *; zip -qy ../a.zip *; echo mine > ../t/l; echo newer > ../t/a", {<<: *zip, keep_newer: true}]
+  - - |
+      mkdir t; python3 -c 'import zipfile as z
+      with z.ZipFile("a.zip", "w") as a:
+          for name, system, flags in ("d/", 0, 16), ("d/f", 0, 32), ("run.exe", 0, 32), ("locked", 0, 1), ("nt", 10, 32), ("bare", 3, 32), ("odd/", 3, 0o100755 << 16):
+              member = z.ZipInfo(name, (2004, 1, 2, 3, 4, 6)); member.create_system, member.external_attr = system, flags
+              a.writestr(member, "")'
+    - *zip
+  - ["mkdir t; tar --zstd -cf a.zst -C $F/packed app", {src: $D/a.zst, dest: $D/t, remote_src: true, list_files: true}]
+  - ["mkdir t; tar xf $F/a.tar -C t; chown -R 7:7 t/app", {src: $F/a.tar, dest: $D/t, keep_newer: true, exclude: [app/a]}]
+  - ["mkdir t; tar xf $F/a.tar -C t; chown -R 7:7 t/app", {src: $F/a.tar.gz, dest: $D/t, remote_src: true}]
+  - ["mkdir t", {src: $F/a.tar.gz, dest: $D/t, remote_src: true, include: [app/sub], owner: daemon, group: daemon, extra_opts: [--no-same-permissions]}]
+once:
+  - - |
+      mkdir t; python3 -c 'import zipfile as z
+      with z.ZipFile("a.zip", "w") as a:
+          member = z.ZipInfo("d" + chr(92) + "f", (2004, 1, 2, 3, 4, 6)); member.create_system, member.external_attr = 0, 32
+          a.writestr(member, "")'
+    - *zip
+  - ["mkdir t; unzip -q $F/a.zip -d t", {<<: *fixture, mode: nonsense}]
+  - ["mkdir t; unzip -q $F/a.zip -d t", {<<: *fixture, owner: nosuch, group: nosuch}]
+  - ["mkdir t", {<<: *fixture, include: [nosuch]}]
+  - ["mkdir t", {<<: *fixture, include: [top.txt], list_files: true}]
+  - ["mkdir t", {<<: *fixture, exclude: [top.txt, nosuch], list_files: true}]
+  - ["mkdir t", {src: $F/a.tar, dest: $D/t, include: [nosuch]}]
+  - ["mkdir t", {src: $F/a.tar, dest: $D/t, exclude: ["*"]}]
+  - ["mkdir t; : > a.zip", *zip]
+  - ["mkdir t; tar cf a.zip -T /dev/null", *zip]
+  - ["mkdir t; head -c 30 $F/a.zip > a.zip", *zip]
+  - ["mkdir t; chattr +i t", *fixture]
+  - ["mkdir t; tar cPf a.zip --transform 's|.*/|/|' $F/packed/top.txt", *zip]
+  - ["mkdir t", {src: $HTTP/a.tar.gz, dest: $D/t}]
+  - ["mkdir t", {src: $F/a.tar, dest: $D/t, copy: true, remote_src: false}]
+  - ["mkdir t", {src: $F/a.tar, dest: host/case/t}]
+  - ["mkdir t; echo a > a.zip; chmod 600 a.zip", *zip, &nobody {become: true, become_user: nobody}]
+  - ["mkdir t; unzip -q $F/a.zip -d t; chown -R nobody t", {<<: *fixture, owner: daemon}, *nobody]
+  - ["mkdir t; unzip -q $F/a.zip -d t; chown -R nobody t", {<<: *fixture, group: daemon}, *nobody]
+  - ["mkdir t bin; ln -s /usr/bin/unzip bin", *fixture, &path {environment: {PATH: $D/bin}}]
+  - ["mkdir t bin", {src: $F/a.tar, dest: $D/t, remote_src: true}, *path]
+left_out:
+  platform: [599, 828]
+  dead: [action 35, 293, 297, shell_escape, 435, 439, 443, 446, 506, 527, 562-563, 605, 1116]
+  race: [384-385, 421-422, 1095, 1112, 1139, 1172]

@@ -27,4 +27,27 @@ forms:
   - always: {url: [$HTTPS/echo], ca_path: [$PKI/server.crt]}
     options: {client_cert: [$PKI/client.pem], client_key: [$PKI/client.key], ciphers: [[ECDHE-RSA-AES128-GCM-SHA256]]}
 documented:
+  - {row: "a failure of `unarchive`", case: '^uri: .*(form_urlencoded|Unable to open source|failed to copy)', lines: '^\w+\.[\w-]+: not there for'}
+  - {row: "options that ansible-core refuses", case: '^uri: .*cannot be type int', lines: 'status: ok for failed'}
   - {row: "`uri` downloads the same content", case: '^uri: .*"dest"', lines: '^again status: ok for changed'}
+plain:
+  - ["", {url: $HTTP/echo}, {where: local}]
+once:
+  - ["", {url: $HTTP/echo, method: "GET IT"}]
+  - ["", {url: $HTTP/echo, method: POST, body_format: form-urlencoded, body: [a]}]
+  - ["", {url: $HTTP/echo, method: POST, body_format: form-urlencoded, body: {a: null, b: [1, null]}}]
+  - ["", {url: $HTTP/echo, method: POST, body_format: form-urlencoded}]
+  - ["", {url: $HTTP/list, method: POST, body_format: form-multipart, body: {a: b, f: {filename: plain}}}]
+  - ["", {url: $HTTP/list, method: POST, body_format: form-multipart, body: {a: 1}}]
+  - ["", {url: $HTTP/list, method: POST, body_format: form-multipart, body: text}]
+  - ["", {url: $HTTP/echo, method: POST, src: $D/missing, remote_src: true}]
+  - ["", {url: $HTTP/list, removes: $D/t}]
+  - ["", {url: $HTTP/list, dest: $D/n/t}]
+  - ["mkdir t", {url: $HTTP/attachment, dest: $D/t}]
+  - ["", {url: $HTTP/problem}]
+  - ["", {url: $HTTP/short, return_content: true}]
+  - ["", {url: $HTTP/missing, return_content: true}]
+  - ["", {url: "http://127.0.0.1:9/", dest: $D/t}]
+left_out:
+  dead: [action 26, 504, 512, 518]
+  race: [480-483, 570]

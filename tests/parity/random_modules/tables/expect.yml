@@ -1,0 +1,9 @@
+plain:
+  - ["", &asks {command: "sh -c 'printf Name:; read name; echo $name > $D/said'", responses: {Name: me}}, {where: local}]
+once:
+  - ["", {<<: *asks, removes: $D/missing}]
+  - ["", {<<: *asks, timeout: soon}]
+  - ["", {<<: *asks, chdir: $D/missing}]
+  - ["", {<<: *asks, echo: true}]
+left_out:
+  version: [233, 243]

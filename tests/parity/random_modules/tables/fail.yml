@@ -1,0 +1,4 @@
+plain:
+  - ["", {}, {where: local}]
+left_out:
+  dead: [action 32]
