@@ -7,6 +7,7 @@ from pyplay.remote.module_utils import phrases, process
 from pyplay.remote.module_utils.module import missing_path
 
 LIVE_OUTPUT = "pyplay.remote.module_utils.live_output"  # an import statement would ship it with every command
+MAX_OUTPUT = 1 << 28  # bytes; the controller accepts no larger result
 
 
 def run(module: object, cmd: object, command: object, executable: object = None) -> dict:
@@ -73,8 +74,12 @@ def _execute(module: object, result: dict, command: object, executable: object) 
     start, start_monotonic = time.time(), time.monotonic()
     try:
         rc, out, err = process.run(
-            command, stdin=stdin, executable=executable, plain=False, on_output=on_output, terminal=True
+            command, stdin, executable=executable, plain=False, on_output=on_output, terminal=True, max_kept=MAX_OUTPUT
         )
+    except process.OutputDropped as dropped:
+        del result["msg"]
+        text = "the command has finished, but wrote more than the %d MiB that a result can hold: redirect it to a file"
+        module.fail(text % (MAX_OUTPUT >> 20), **dict(result, changed=True, rc=dropped.args[0]))
     except OSError as error:
         name = command[0] if isinstance(command, list) else executable or "/bin/sh"
         result["cmd"] = command if isinstance(command, list) else [name, "-c", command]

@@ -54,6 +54,10 @@ special_file_systems = []
 """The types of file systems on which the running call sets no SELinux contexts, because their mount decides those."""
 # Imported through a string, so that the package is not sent to the host with ordinary calls.
 _EXAMINERS = "pyplay.remote.module_utils.examining."
+_OUT_OF_MEMORY = {
+    "failed": True,
+    "msg": "Task failed: Module failed: the host ran out of memory; keep large data in files, not in a task's result",
+}
 
 
 class ModuleFailed(Exception):
@@ -337,6 +341,8 @@ def call_catching(function: object, *args: object) -> object:
         return function(*args) or {}
     except (ModuleFailed, ModuleSkipped) as exit_request:
         return exit_request.result
+    except MemoryError:
+        return dict(_OUT_OF_MEMORY)
     except Exception as error:  # any error in a module becomes its result
         import traceback  # noqa: PLC0415  # only needed for errors
 
@@ -392,9 +398,11 @@ def _module_name(run: object) -> str:
 
 def _encode_result(result: dict) -> tuple:
     failed = result["failed"] if "failed" in result else result.get("rc") not in (None, 0, "0")
-    return json_text.write(result, _json_default).encode("ascii") + b"\n", HALT if CONTRADICTED in result else int(
-        bool(failed)
-    )
+    try:
+        text = json_text.write(result, _json_default).encode("ascii") + b"\n"
+    except MemoryError:
+        return _encode_result(dict(_OUT_OF_MEMORY, changed=result["changed"]))
+    return text, HALT if CONTRADICTED in result else int(bool(failed))
 
 
 def main(run: object, spec: dict, raw_args: object = None) -> None:

@@ -16,6 +16,10 @@ class TimedOut(OSError):
     """A program exceeded its timeout."""
 
 
+class OutputDropped(Exception):
+    """A program has run to its end, but wrote more than could be kept. The argument is its exit status."""
+
+
 class Prompted(Exception):
     """A program prompted for input that cannot be supplied. `output` is its output so far (bytes)."""
 
@@ -73,6 +77,7 @@ def run(
     prepare: object = None,
     on_output: object = None,
     terminal: bool = False,
+    max_kept: object = None,
 ) -> tuple:
     r"""Run a program and return (exit status, stdout, stderr). A program killed by signal N has the status -N.
 
@@ -96,6 +101,7 @@ def run(
         prepare: A function that is called with `cwd` in the new process, just before the program starts.
         on_output: A function that is called with 1 (stdout) or 2 (stderr) and the bytes, as the program writes them.
         terminal: Without `stdin`, let the program read the call's terminal, if there is one.
+        max_kept: If a stream has more bytes than this, let the program finish, and then raise OutputDropped.
 
     Raises OSError if the program cannot be started.
     """
@@ -113,15 +119,18 @@ def run(
     try:
         if started is not None:
             started(child.popen)
-        out, err = _communicate(child, stdin, timeout, prompt if stdin is None else None, max_output, on_output)
+        prompt = prompt if stdin is None else None
+        out, err = _communicate(child, stdin, timeout, prompt, max_output, on_output, max_kept)
     except BaseException:
         child.kill()
         child.wait()
         raise
     finally:
         child.close()
+    if max_kept is not None and max(len(out), len(err)) > max_kept:
+        raise OutputDropped(child.returncode)
     if binary:
-        return child.returncode, out, err
+        return child.returncode, bytes(out), bytes(err)
     return child.returncode, out.decode("utf-8", "backslashreplace"), err.decode("utf-8", "backslashreplace")
 
 
@@ -133,9 +142,9 @@ def _before_start(umask: object, prepare: object, cwd: object) -> None:
 
 
 def _communicate(
-    child: object, stdin: object, timeout: object, prompt: object, max_output: object, on_output: object
+    child: object, stdin: object, timeout: object, prompt: object, max_output: object, on_output: object, kept: object
 ) -> tuple:
-    """Write `stdin` to the child and read its output until it exits. Returns (stdout, stderr) as bytes."""
+    """Write `stdin` to the child and read its output until it exits. Returns (stdout, stderr) as bytearrays."""
     parts = {child.stdout: bytearray(), child.stderr: bytearray()}
     pending = memoryview(stdin or b"")
     deadline = None if timeout is None else time.monotonic() + timeout
@@ -152,7 +161,7 @@ def _communicate(
         ready = poll.poll(0 if ended else _POLL_MS)
         for fd, _ in ready:
             if fd in parts:
-                more = _read_available(fd, parts[fd], on_output, 1 if fd == child.stdout else 2)
+                more = _read_available(fd, parts[fd], on_output, 1 if fd == child.stdout else 2, kept)
             else:
                 pending = _feed(fd, pending)
                 more = bool(pending)
@@ -174,7 +183,7 @@ def _communicate(
         if time.monotonic() > deadline:
             raise TimedOut(110, "still running after %s seconds" % timeout)
         time.sleep(_WAIT_INTERVAL)
-    return bytes(parts[child.stdout]), bytes(parts[child.stderr])
+    return parts[child.stdout], parts[child.stderr]
 
 
 def _check_output(out: bytearray, err: bytearray, prompt: object, max_output: object) -> None:
@@ -195,13 +204,14 @@ def _feed(fd: int, pending: memoryview) -> memoryview:
         return pending
 
 
-def _read_available(fd: int, output: bytearray, on_output: object, stream: int) -> bool:
-    """Read the available data; return False at the end of the stream."""
+def _read_available(fd: int, output: bytearray, on_output: object, stream: int, kept: object) -> bool:
+    """Read the available data, and drop it if `output` has over `kept` bytes. Return False at the end of the stream."""
     try:
         data = os.read(fd, 65536)
     except BlockingIOError:
         return True
-    output.extend(data)
+    if kept is None or len(output) <= kept:
+        output.extend(data)
     if data and on_output is not None:
         on_output(stream, data)
     return bool(data)
