@@ -138,6 +138,10 @@ def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     values: list[Any] = []
     for term in as_terms(terms):
         key, term_options = _split_ini_term(text(term, "ini"))
+        if term_options and not key:
+            raise LookupFailed(
+                f"lookup 'ini': {short_repr(term)} has options, but no key", help="start it with the key"
+            )
         if "allow_none" in term_options:
             term_options["allow_no_value"] = term_options.pop("allow_none")
         base |= term_options
