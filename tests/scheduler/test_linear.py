@@ -121,6 +121,11 @@ class TestRunOnce:
         stage.run([stage.build.task("x", action=action)], "a b")
         assert stage.trace == ["x:a"]
 
+    @pytest.mark.parametrize(("template", "hosts"), [("{{ 'false' }}", "a"), ("{{ False }}", "ab")])
+    def test_any_text_in_run_once_counts_as_true(self, stage: Any, template: str, hosts: str) -> None:
+        stage.run([stage.build.task("x", run_once=stage_text(template)), "y"], "a b")
+        assert stage.trace == [f"x:{hosts}", "y:ab"]
+
     def test_a_run_once_that_cannot_be_evaluated_fails_the_task(self, stage: Any) -> None:
         stage.run([stage.build.task("x", run_once=stage_text("{{ undefined }}")), "y"], "a b")
         assert stage.trace == []

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.scheduler.interactive.debugger import DebuggerChoice
@@ -66,9 +67,18 @@ class Linear(BaseStrategy):
         self.dispatcher.run(task, hosts, limit, ordered=ordered)
 
     def _runs_once(self, task: Task, host: str) -> bool:
-        if traits_of(task.resolved_action).once_per_batch:
+        renderer = self.batch.renderer
+        if traits_of(task.resolved_action).once_per_batch or renderer.flag(task.run_once, "run_once", host, task):
             return True
-        return self.batch.renderer.flag(task.run_once, "run_once", host, task)
+        value = task.run_once and renderer.keyword(task.run_once, "run_once", host, task)
+        if not (value and isinstance(value, str)):
+            return False
+        message = f"run_once is the text '{value}', so the task runs on one host only, as in ansible-core"
+        hint = "to run it on every host, make the value a boolean with `| bool`"
+        self.context.reporter.warn(
+            Diagnostic("run-once-text", message, task.origin, help=hint, severity=Severity.WARNING)
+        )
+        return True
 
     def _hosts_sharing_result(self, task: Task, host: str) -> Sequence[str]:
         """Return the hosts that receive the result of `task`: all under run_once, otherwise only `host`."""
