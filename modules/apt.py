@@ -3,6 +3,7 @@
 import fnmatch
 import os
 import random
+import re
 import time
 
 from pyplay.remote.module_utils import files, phrases, process
@@ -30,7 +31,7 @@ OPTIONS = {
             "type": "str",
             "default": "present",
             "choices": ["absent", "build-dep", "latest", "present", "fixed"],
-            "doc": "The desired state. build-dep installs build dependencies; fixed repairs broken dependencies.",
+            "doc": "The desired state. build-dep installs build dependencies; fixed also repairs broken ones.",
         },
         "update_cache": {"type": "bool", "aliases": ["update-cache"], "doc": "Update the package lists first."},
         "cache_valid_time": {
@@ -46,7 +47,7 @@ OPTIONS = {
             "choices": ["dist", "full", "no", "safe", "yes"],
             "doc": "Upgrade all packages; only dist and full may remove packages to do so.",
         },
-        "deb": {"type": "path", "doc": "The package file to install: a path on the host, or a URL."},
+        "deb": {"type": "path", "doc": "Package files to install: a URL, or paths on the host with commas between."},
         "purge": {"type": "bool", "default": False, "doc": "Remove configuration files too."},
         "autoremove": {
             "type": "bool",
@@ -136,13 +137,16 @@ class Apt:
         self.check = module.check_mode
         self.cache = {}  # result keys about the package lists; see `record_cache_status`
 
+    def dpkg_options(self):
+        """Return the arguments that are passed to dpkg."""
+        return ["--" + option.strip().lstrip("-") for option in self.args["dpkg_options"].split(",") if option.strip()]
+
     def options(self):
         """Return the arguments that are passed to every apt-get call."""
         args = self.args
         arguments = ["-y", "-q", "-o", "DPkg::Lock::Timeout=%d" % args["lock_timeout"]]
-        for option in args["dpkg_options"].split(","):
-            if option.strip():
-                arguments += ["-o", "Dpkg::Options::=--%s" % option.strip().lstrip("-")]
+        for option in self.dpkg_options():
+            arguments += ["-o", "Dpkg::Options::=" + option]
         allowed = (
             ("allow_unauthenticated", "--allow-unauthenticated"),
             ("allow_downgrade", "--allow-downgrades"),
@@ -214,11 +218,14 @@ class RcPolicy:
 def update_cache(task):
     """Update the package lists if they are too old; return whether they changed."""
     args = task.args
-    if not (args["update_cache"] or (args["update_cache"] is None and args["cache_valid_time"])):
-        return False
-    before = apt.cache_time()
-    if args["cache_valid_time"] and before + args["cache_valid_time"] >= time.time():
-        return False
+    if args["cache_valid_time"]:
+        return apt.cache_time() + args["cache_valid_time"] < time.time() and fetch_lists(task)
+    return bool(args["update_cache"]) and fetch_lists(task)
+
+
+def fetch_lists(task):
+    """Update the package lists; return whether they changed."""
+    args, before = task.args, apt.cache_time()
     if task.check:
         task.module.notes["refreshes"] = True  # lets a plan know that the package lists would be updated
         return True
@@ -305,21 +312,20 @@ def _install_argument(task, spec, version, available):
     if not _candidate(available) and not (available and available.versions):
         if version is not None and spec.version is None:
             return ""  # it is installed, and the package lists have no other version
-        if spec.version is None and apt.virtual(spec.name):
-            return spec.name
+        if not spec.version_at_least and apt.virtual(spec.name):
+            return spec.text
         task.module.fail(phrases.NO_PACKAGE % spec.name, lacks=("package", spec.name))
-    if spec.version is None:
-        return "" if version == available.candidate else spec.name
-    if spec.version_at_least and available.candidate and spec.accepts(available.candidate):
-        wanted_version = available.candidate
-    else:
-        matching_versions = [item for item in available.versions if spec.accepts(item)]
-        if not matching_versions:
-            versions = ", ".join(available.versions)
-            text = phrases.NO_CANDIDATE % spec.text + "; available versions: %s" % versions
-            task.module.fail(text, lacks=("package", spec.text), **task.cache)
-        wanted_version = matching_versions[0]  # apt lists the newest first
-    return "" if version == wanted_version else "%s=%s" % (spec.name, wanted_version)
+    # Only an exact version overrides the host's preferences. apt lists the newest first.
+    allowed = available.versions if spec.version and not spec.version_at_least else [available.candidate]
+    wanted_version = next((item for item in allowed if item and spec.accepts(item)), None)
+    if wanted_version is None and version is not None and spec.accepts(version):
+        return ""
+    if wanted_version is None:
+        text = phrases.NO_CANDIDATE % spec.text + "; known versions: %s" % ", ".join(available.versions)
+        task.module.fail(text, lacks=("package", spec.text), **task.cache)
+    if version == wanted_version:
+        return ""
+    return "%s=%s" % (spec.name, wanted_version) if spec.version else spec.name
 
 
 def mark_manual(task, specs):
@@ -327,7 +333,7 @@ def mark_manual(task, specs):
     automatic = apt.automatic()
     names = [spec.name for spec in specs if spec.name.split(":")[0] in automatic]
     if names and not task.check:
-        task.module.run_command(["apt-mark", "manual"] + names)
+        task.module.run_command(["apt-mark", "manual"] + names, check=True)
 
 
 def install(task, names):
@@ -335,13 +341,13 @@ def install(task, names):
     specs = expand_globs(task, names)
     arguments = install_arguments(task, specs)
     extra = ["--auto-remove"] if task.args["autoremove"] else []
-    is_repair = task.args["state"] == "fixed"
+    extra += ["--fix-broken"] if task.args["state"] == "fixed" else []
     result = {"changed": False}
     if arguments:
-        result = task.run_apt_get(*extra + (["--fix-broken"] if is_repair else []) + ["install"] + arguments)
+        result = task.run_apt_get(*extra + ["install"] + arguments)
         result["changed"] = True
-    elif is_repair:
-        result = repair(task)
+    elif task.args["state"] == "fixed":
+        task.module.warn("state=fixed repairs dependencies only while it installs a package, and none is missing")
     mark_manual(task, specs)
     return result
 
@@ -361,37 +367,110 @@ def remove(task, names):
     return result
 
 
-def install_file(task, path):
-    """Install a package file with its dependencies."""
-    if "://" in path:
-        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most package files are local
-
-        try:
-            with urls.Download(path, suffix=".deb") as download:
-                return install_file(task, download.path)
-        except (urls.RequestFailed, OSError) as error:
-            task.module.fail("cannot fetch %s: %s" % (path, error))
+def read_package_file(task, path):
+    """Return the control fields of a package file, or None if its version is installed."""
     if not os.path.isfile(path):
         task.module.fail("the package file %s does not exist" % path, lacks=("path", path))
-    rc, out, err = process.run(["dpkg-deb", "-W", "--showformat=${Package}\\t${Architecture}\\t${Version}", path])
+    keys = ("Package", "Architecture", "Version", "Recommends", "Replaces")
+    rc, out, err = process.run(["dpkg-deb", "-W", "--showformat=" + "\\t".join("${%s}" % key for key in keys), path])
     if rc != 0:
         task.module.fail("%s is not a package file: %s" % (path, err.strip()))
-    name, architecture, version = out.split("\t")
-    task.module.notes["package"] = "%s:%s" % (name, architecture)
-    installed, status = apt.installed([name]).get(
-        name if architecture == "all" else "%s:%s" % (name, architecture), ("", "")
-    )
-    if status == "installed":
-        if apt.compare(installed, "eq", version):
-            return {"changed": False, "stdout": "", "stderr": ""}
-        if apt.compare(version, "lt", installed) and not (task.args["allow_downgrade"] or task.args["force"]):
-            task.module.fail(
-                "%s %s is older than the installed version %s: set allow_downgrade to install it"
-                % (name, version, installed)
-            )
-    result = task.run_apt_get("install", os.path.abspath(path))
-    result["changed"] = True
+    fields = dict(zip(keys, out.split("\t")), path=os.path.abspath(path))
+    name, version = fields["Package"], fields["Version"]
+    full_name = task.module.notes["package"] = "%s:%s" % (name, fields["Architecture"])
+    installed, status = apt.installed([name]).get(name if fields["Architecture"] == "all" else full_name, ("", ""))
+    if status == "installed" and apt.compare(installed, "eq", version):
+        return None
+    may_downgrade = task.args["allow_downgrade"] or task.args["force"]
+    if status == "installed" and not may_downgrade and apt.compare(version, "lt", installed):
+        text = "A later version is already installed: %s %s is older than %s. Set allow_downgrade to install it"
+        task.module.fail(text % (name, version, installed))
+    return fields
+
+
+def recommended(field):
+    """Return the packages to install for a `Recommends` field: of each choice, the first real one that will do."""
+    names = []
+    for choice in filter(str.strip, field.split(",")):
+        for name, operator, version in re.findall(r"([^\s|(]+)\s*(?:\(\s*([<=>]+)\s*([^\s)]+)\s*\))?", choice):
+            installed, status = apt.installed([name]).get(name, ("", ""))
+            if status == "installed" and (not operator or apt.compare(installed, operator, version)):
+                break
+            candidate = _candidate(apt.available([name]).get(name))
+            if candidate and (not operator or apt.compare(candidate, operator, version)):
+                names.append(name)
+                break
+    return names
+
+
+def simulate_install(task, *arguments):
+    """Return apt-get's status and output for an installation, with the packages that it would install and remove."""
+    options = ["--simulate", "--no-install-recommends", "--allow-downgrades", "--allow-change-held-packages"]
+    rc, out, err = process.run(["apt-get"] + task.options() + options + ["install"] + list(arguments))
+    return rc, out + err, re.findall(r"^Inst (\S+)", out, re.MULTILINE), re.findall(r"^Remv (\S+)", out, re.MULTILINE)
+
+
+def missing_dependencies(task, packages):
+    """Return the packages that the files need, and apt-get's prediction.
+
+    Without `force`, this fails if they cannot be had, or if a file would push out a package that it does not replace.
+    """
+    rc, out, added, removed = simulate_install(task, *[fields["path"] for fields in packages])
+    own = {fields["Package"] for fields in packages}
+    needed = [name for name in added if name.partition(":")[0] not in own]
+    replaced = re.split(r"[\s,(]+", ",".join(fields["Replaces"] for fields in packages))
+    lost = {name for name in removed if name.partition(":")[0] not in replaced}
+    if lost and needed:
+        lost.difference_update(simulate_install(task, *needed)[3])
+    if rc != 0 and not task.args["force"]:
+        task.module.fail("Dependency is not satisfiable: %s" % apt.summary(out).strip(), stdout=out)
+    if lost and not task.args["force"]:
+        task.module.fail("Conflicts with the installed package '%s': remove it first" % "', '".join(sorted(lost)))
+    return needed, "" if lost else out
+
+
+def install_files(task, paths):
+    """Install package files with dpkg, after apt-get has installed what they need."""
+    args = task.args
+    packages = [fields for fields in (read_package_file(task, path) for path in paths) if fields]
+    result = {"changed": bool(packages), "stdout": "", "stderr": ""}
+    if not packages:
+        return result
+    needed, out = missing_dependencies(task, packages)
+    if args["install_recommends"]:
+        needed += [name for fields in packages for name in recommended(fields["Recommends"])]
+    if needed:
+        new = set(needed).difference(name for name, row in apt.installed(needed).items() if row[1] == "installed")
+        result.update(task.run_apt_get("install", *needed), changed=True)
+        if new and not task.check:
+            task.module.run_command(["apt-mark", "auto"] + sorted(new), check=True)
+    if not task.check:
+        argv = ["dpkg"] + task.dpkg_options() + (["--force-all"] if args["force"] else []) + ["-i"]
+        argv += [fields["path"] for fields in packages]
+        with RcPolicy(args["policy_rc_d"]):
+            rc, out, err = apt.run_when_unlocked(argv, args["lock_timeout"])
+        result["stderr"] += err
+        if rc != 0:
+            text = "%s failed: %s" % (" ".join(argv), err.strip())
+            task.module.fail(text, stdout=result["stdout"] + out, stderr=result["stderr"])
+    result["stdout"] += out
+    result["diff"] = {"prepared": result["stdout"]} if task.module.diff else {}
     return result
+
+
+def install_deb(task, deb):
+    """Install the package file at a URL, or those at paths that are separated by commas."""
+    if task.args["state"] != "present":
+        task.module.fail("deb only supports state=present: use name for state=%s" % task.args["state"])
+    if "://" not in deb:
+        return install_files(task, [deb] if os.path.exists(deb) else deb.split(","))
+    from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most package files are local
+
+    try:
+        with urls.Download(deb, suffix=".deb") as download:
+            return install_files(task, [download.path])
+    except (urls.RequestFailed, OSError) as error:
+        return task.module.fail("cannot fetch %s: %s" % (deb, error))
 
 
 def upgrade(task, kind):
@@ -402,12 +481,6 @@ def upgrade(task, kind):
     if not result["changed"]:
         del result["diff"]
     return result
-
-
-def repair(task):
-    """Install the missing dependencies of broken packages."""
-    result = task.run_apt_get("--fix-broken", "install")
-    return result if result["changed"] else {"changed": False}
 
 
 def check_release(task):
@@ -425,38 +498,47 @@ def run_action(task, updated):
     if args["upgrade"] != "no":
         return upgrade(task, args["upgrade"])
     if args["deb"]:
-        return install_file(task, args["deb"])
-    if args["state"] == "fixed" and not args["name"]:
-        task.record_cache_status(updated)
-        return dict(repair(task), **task.cache)
-    names = args["name"] or []
-    if names == ["*"] and args["state"] == "latest":
-        return upgrade(task, "safe")
-    if names:
-        if args["state"] == "absent":
-            return remove(task, names)
-        task.record_cache_status(updated)
-        if args["state"] == "build-dep":
-            result = task.run_apt_get(*["build-dep"] + [name.strip() for name in names])
+        return install_deb(task, args["deb"])
+    names = [name for name in args["name"] or () if name != "*"]
+    if "*" in (args["name"] or ()):
+        if args["state"] != "latest":
+            task.module.warn("the name * has no effect, except with state=latest")
+        elif names:
+            task.module.fail("the name * upgrades all packages: install others in a task of their own")
         else:
-            result = install(task, names)
-        return dict(result, **task.cache)
-    if args["autoremove"]:
+            return upgrade(task, "safe")
+    if not names and args["autoclean"]:
+        return clean(task, "autoclean")
+    if not names and args["autoremove"]:
         return task.run_apt_get(*(["--purge"] if args["purge"] else []) + ["autoremove"])
-    return {"changed": False}
+    if args["state"] == "absent":
+        return remove(task, names)
+    task.record_cache_status(updated)
+    if names and args["state"] == "build-dep":
+        return dict(task.run_apt_get(*["build-dep"] + [name.strip() for name in names]), **task.cache)
+    return dict(install(task, names), **task.cache)
 
 
-def clean(task):
-    """Delete fetched package files; return apt-get's output."""
-    if task.args["clean"] and task.check:
+def clean(task, command):
+    """Delete fetched package files with apt-get's `command`, which is clean or autoclean. Return the result."""
+    if command == "clean" and task.check:
         return {"stdout": "", "stderr": "", "msg": "", "changed": True, "diff": {}}
-    argv = ["apt-get"] + (["--simulate"] if task.check else []) + ["clean" if task.args["clean"] else "autoclean"]
+    argv = ["apt-get"] + (["--simulate"] if task.check else []) + [command]
     rc, out, err = apt.run_when_unlocked(argv, task.args["lock_timeout"])
     if rc != 0:
-        task.module.fail("cannot delete cached package files: %s" % err.strip(), stdout=out, stderr=err)
-    if task.args["clean"]:
-        return {"stdout": out, "stderr": err, "msg": out, "changed": True, "diff": {}}
-    return {"stdout": out, "stderr": err, "changed": "Del " in out, "diff": {}}
+        task.module.fail("cannot delete cached package files: %s" % err.strip(), rc=rc, stdout=out, stderr=err)
+    result = {"stdout": out, "stderr": err, "diff": {"prepared": apt.summary(out)} if task.module.diff else {}}
+    return dict(result, msg=out, changed=True) if command == "clean" else dict(result, changed="Del " in out)
+
+
+def warn_of_idle_options(module, has_packages):
+    """Warn about what the task asks for in vain. As in ansible-core, one without packages ends after its first job."""
+    args = dict(module.args, update_cache=module.args["update_cache"] or module.args["cache_valid_time"])
+    jobs = [name for name in ("clean", "update_cache", "autoclean", "autoremove") if args[name]]
+    for name in [name for name in jobs if name == "autoclean"] if has_packages else jobs[1:]:
+        module.warn("%s has no effect in this task: give it a task of its own" % name)
+    if not (has_packages or jobs or args["name"] is not None):
+        module.warn("nothing to do: set name, deb, upgrade, update_cache, autoremove, clean or autoclean")
 
 
 def run(module):
@@ -464,29 +546,29 @@ def run(module):
     args = module.args
     if module.find_program("apt-get") is None:
         module.fail("this host has no apt-get", lacks=("program", "apt-get"))
-    requests = [args["name"] is not None, args["deb"], args["upgrade"] != "no", args["autoremove"], args["clean"]]
-    requests += [args["autoclean"], args["update_cache"], args["cache_valid_time"], args["state"] == "fixed"]
-    if not any(requests):
-        module.warn("nothing to do: set name, deb, upgrade, update_cache, autoremove, clean or autoclean")
     if args["upgrade"] != "no" and (args["name"] or args["deb"]):
         module.fail("parameters are mutually exclusive: upgrade, %s" % ("name" if args["name"] else "deb"))
-    if (args["update_cache"] or args["cache_valid_time"]) and not (
-        args["name"] or args["deb"] or args["upgrade"] != "no"
-    ):  # as in ansible-core, such a task ends after the update
-        for option in ("autoremove", "autoclean"):
-            if args[option]:
-                module.warn("%s has no effect in a task that only updates the cache: give it its own task" % option)
-                args[option] = False
+    has_packages = bool(args["name"] or args["deb"] or args["upgrade"] != "no")
+    warn_of_idle_options(module, has_packages)
     task = Apt(module)
-    cleaned = clean(task) if args["clean"] or args["autoclean"] else {}
+    if args["clean"]:
+        cleaned = clean(task, "clean")
+        if not has_packages:
+            return cleaned
     updated = update_cache(task)
     check_release(task)
-    if args["name"] or args["deb"] or args["upgrade"] != "no" or args["autoremove"] or args["state"] == "fixed":
+    if not has_packages and (args["update_cache"] or args["cache_valid_time"]):
+        task.record_cache_status(updated)
+        return dict(task.cache, changed=updated)
+    try:
         return run_action(task, updated)
-    if cleaned:
-        return dict(cleaned, changed=updated or cleaned["changed"])
-    task.record_cache_status(updated)
-    return dict(task.cache, changed=updated)
+    except apt.BrokenLists as error:
+        if task.check:
+            module.fail(
+                "the package lists cannot be read: %s" % error, lacks=("package", ", ".join(args["name"] or ()))
+            )
+    fetch_lists(task)
+    return run_action(task, updated)
 
 
 if __name__ == "__main__":

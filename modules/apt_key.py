@@ -102,8 +102,11 @@ def add(module, program, data, wanted):
         program.call(["add", "-"], stdin=data)
         return
     server = module.args["keyserver"]
+    proxies = [os.environ.get(name) for name in ("HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy")]
+    options = ["adv", "--no-tty", "--keyserver", server]
+    options += ["--keyserver-options", "http-proxy=" + next(filter(None, proxies))] if any(proxies) else []
     for _ in range(KEY_SERVER_ATTEMPTS):
-        rc, out, err = program.call(["adv", "--no-tty", "--keyserver", server, "--recv", wanted], check=False)
+        rc, out, err = program.call(options + ["--recv", wanted], check=False)
         if rc == 0:
             return
     text = (err or out).strip()

@@ -63,6 +63,12 @@ def normalize_line(line):
     return " ".join(words + [url, suite] + components.split("#")[0].split())
 
 
+def is_complete(line):
+    """Whether a normalized line has either components or a path as its suite. Source: sources.list(5)."""
+    _, _, url, suite, components = _LINE.match(line).groups()
+    return not url.startswith("[") and suite.endswith("/") != bool(components)
+
+
 def read_source_files():
     """Return {path: `files.Original`} for sources.list and for every .list file in sources.list.d."""
     by_file = {}
@@ -75,11 +81,10 @@ def read_source_files():
 def file_name(line, filename):
     """Return the path of the file that a new source goes into."""
     if filename:
-        name = filename if filename.endswith(".list") else filename + ".list"
-        return name if os.path.isabs(name) else os.path.join(DIRECTORY, name)
+        return os.path.join(DIRECTORY, filename + ".list")
     url = _LINE.match(line).group(3)
     location = re.sub(r"^[\w+.-]+://", "", url).rpartition("@")[2]
-    return os.path.join(DIRECTORY, re.sub(r"[^\w.-]+", "_", location).strip("_") + ".list")
+    return os.path.join(DIRECTORY, re.sub(r"[^a-zA-Z0-9]+", "_", location).strip("_") + ".list")
 
 
 def ppa_line(module):
@@ -89,7 +94,11 @@ def ppa_line(module):
     name = name or "ppa"
     release = distribution.collect(Root())
     codename = args["codename"] or release["distribution_release"]
-    line = "deb http://ppa.launchpad.net/%s/%s/ubuntu %s main" % (owner, name, codename)
+    place = "%s/%s/ubuntu %s main" % (owner, name, codename)
+    line, old_line = "deb https://ppa.launchpadcontent.net/" + place, "deb http://ppa.launchpad.net/" + place
+    listed = {normalize_line(text) for file in read_source_files().values() for text in file.text().splitlines()}
+    if line in listed or old_line in listed:
+        return line if line in listed else old_line
     if args["state"] == "present" and not module.check_mode:
         fetch_key(module, owner, name)
     return line
@@ -177,7 +186,7 @@ def run(module):
     line = args["repo"].strip()
     if line.startswith("ppa:"):
         line = ppa_line(module)
-    if normalize_line(line) is None:
+    if normalize_line(line) is None or not is_complete(normalize_line(line)):
         module.fail("%r is not a package source: expected deb [options] URL suite components" % args["repo"])
     module.lock(DIRECTORY)
     originals = read_source_files()

@@ -89,6 +89,8 @@ def run(module):
             for job in jobs:
                 module.run_command([at, "-r", job], check=True)
         return dict(result, changed=bool(jobs))
+    if not args["count"]:
+        module.fail("present state requires count and units, and count cannot be 0")
     if args["unique"] and find_jobs(module, atq, at, read_script(module)):
         return result
     add(module, at)

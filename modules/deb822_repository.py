@@ -98,7 +98,10 @@ def source_text(args, signed_by):
 
 
 def slug(name):
-    """Return the name of the source's files, without their suffix."""
+    """Return the name of the source's files, without their suffix. Those from an older ansible-core keep theirs."""
+    old = re.sub(r"[^a-z0-9-]", "", re.sub(r"[_\s]+", "-", name.lower()))
+    if os.path.exists(os.path.join(SOURCES, old + ".sources")):
+        return old
     return re.sub(r"[\s/]", "-", name.strip())
 
 

@@ -82,6 +82,7 @@ OPTIONS = {
         "git_dir_before": "Where the git directory was, if the task moved it.",
         "git_dir_now": "Where the git directory is, if the task moved it.",
         "remote_url_changed": "Whether the remote's URL was changed.",
+        "submodules_changed": "True if a submodule has changed.",
     },
 }
 
@@ -265,7 +266,7 @@ class Repository:
                 arguments = ["rev-parse", "--verify", args["version"] + "^{commit}"]
                 rc, out, err = self.run_git(*arguments)
                 result = dict(result, rc=rc, stdout=out, stderr=err, cmd=" ".join([self.git] + arguments))
-            self.module.fail(text, **result)
+            self.module.fail(text, **dict(result, changed=False))
 
 
 def branch_of(revision):
@@ -277,7 +278,8 @@ def branch_of(revision):
 
 def ssh_command(args):
     """Return the ssh command for git."""
-    arguments = shlex.split(os.environ.get("GIT_SSH_COMMAND", "")) or ["ssh"]
+    arguments = shlex.split(os.environ.get("GIT_SSH") or os.environ.get("GIT_SSH_COMMAND") or "ssh")
+    arguments += shlex.split(os.environ.get("GIT_SSH_OPTS", ""))
     arguments += ["-o", "BatchMode=yes"]
     if args["accept_hostkey"]:
         arguments += ["-o", "StrictHostKeyChecking=no"]
@@ -420,8 +422,13 @@ def check_out(repository, revision, result, dirty=False):
     if is_there and not dirty:
         return
     name = branch[len("refs/heads/") :]
-    arguments = ["checkout", "--force"] + (["-B", name] if branch else ["--detach"]) + [revision.commit, "--"]
-    repository.run_or_fail(*arguments, failure=phrases.CHECKOUT_FAILED % repository.args["version"])
+    args = repository.args
+    spares_untracked = (
+        result["before"] and revision.kind == "branch" and args["version"] != "HEAD" and not args["force"]
+    )
+    arguments = ["checkout"] + ([] if spares_untracked else ["--force"]) + (["-B", name] if branch else ["--detach"])
+    repository.run_git("update-index", "-q", "--refresh")  # or files that were only touched are written again
+    repository.run_or_fail(*arguments + [revision.commit, "--"], failure=phrases.CHECKOUT_FAILED % args["version"])
     if revision.kind == "branch":  # git refuses this for a branch that a single-branch clone does not follow
         repository.run_git("branch", "--set-upstream-to", revision.local, name)
 
@@ -433,38 +440,42 @@ def protect_local_commits(repository, revision, result):
     for reference in filter(None, references):
         if repository.has_local_commits(reference, revision.commit):
             text = "local commits will be lost from %s in %s: push them, put them on another branch, or set force"
-            repository.module.fail(text % (reference, repository.dest), **result)
+            text %= (reference, repository.dest)
+            if not foresight.only_warns(repository.module, "fail: " + text):
+                repository.module.fail(text, **result)
 
 
-def update_submodules(repository):
-    """Update the submodules; return whether any changed."""
+def update_submodules(repository, result):
+    """Update the submodules, and note in `result` if any changed."""
     args = repository.args
     if args["bare"] or not args["recursive"] or not os.path.exists(os.path.join(repository.dest, ".gitmodules")):
-        return False
+        return
     before = repository.run_or_fail("submodule", "status", "--recursive")
     repository.run_or_fail("submodule", "sync", "--recursive")
     arguments = ["submodule", "update", "--init", "--recursive"] + (["--force"] if args["force"] else [])
     repository.run_or_fail(*arguments + (["--remote"] if args["track_submodules"] else []))
-    return repository.run_or_fail("submodule", "status", "--recursive") != before
+    if repository.run_or_fail("submodule", "status", "--recursive") != before:
+        result["submodules_changed"] = True
 
 
 def verify_signature(repository):
     """Check the signature of the version; fail if it is missing or its key is not allowed."""
     args = repository.args
-    tag = repository.run_git("rev-parse", "--verify", "--quiet", "refs/tags/%s" % args["version"])[0] == 0
+    tag = repository.ask("cat-file", "-t", "refs/tags/%s" % args["version"]) == "tag"  # only annotated ones are signed
     arguments = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
     rc, out, err = repository.run_git(*arguments)
+    details = {"rc": rc, "stdout": out, "stderr": err}
     if rc != 0:
         reason = (err or out).strip() or "it is not signed"
-        repository.module.fail("the signature of %s is not valid: %s" % (args["version"], reason), rc=rc)
+        repository.module.fail("the signature of %s is not valid: %s" % (args["version"], reason), **details)
     fingerprints = re.findall(r"VALIDSIG (\S+)(?:.* (\S+))?$", err, re.MULTILINE)
     allowed = {fingerprint.upper() for fingerprint in args["gpg_allowlist"]}
     if allowed and not any(allowed & {fingerprint.upper() for fingerprint in pair} for pair in fingerprints):
-        repository.module.fail("%s is signed with a key that is not allowed" % args["version"])
+        repository.module.fail("%s is signed with a key that is not allowed" % args["version"], **details)
 
 
 def write_archive(repository, result):
-    """Write an archive of HEAD to the path in the `archive` option, unless that file is already identical."""
+    """Write an archive of the version to the path in the `archive` option, unless that file is already identical."""
     args = repository.args
     path = args["archive"]
     ending = next((end for end in _ARCHIVE_SUFFIXES if path.endswith(end)), None)
@@ -479,7 +490,7 @@ def write_archive(repository, result):
     scratch_file = os.path.join(scratch.directory(), "archive" + ending)
     arguments = ["archive", "--format=" + ending[1:], "--output=" + scratch_file]
     arguments += ["--prefix=" + args["archive_prefix"]] if args["archive_prefix"] else []
-    repository.run_or_fail(*arguments + ["HEAD"])
+    repository.run_or_fail(*arguments + ["HEAD" if args["update"] else args["version"]])
     if os.path.exists(path) and files.checksum(path) == files.checksum(scratch_file):
         return
     result["changed"] = True
@@ -499,7 +510,8 @@ def move_git_dir(repository, result):
     pins = [repository.pin, pinning.Pin(old), pinning.Pin(repository.args["separate_git_dir"])]
     if pins[1].is_shared_below() or any(pin.shared or pin.swappable for pin in pins):
         module.fail("cannot move %s to %s safely, as another user can redirect them: run as that user" % (old, new))
-    result["changed"] = True
+    is_hidden = repository.args["update"] and foresight.only_warns(module, "move the git directory to " + new)
+    result["changed"] = not is_hidden
     if module.check_mode:
         return
     try:
@@ -523,7 +535,8 @@ def update(repository, result):
         text = phrases.LOCAL_MODIFICATIONS % repository.dest
         if not args["force"]:
             module.fail(text + " (force=no). Commit or stash them, or set force to discard them", **result)
-        result["msg"] = text
+        dirty = not foresight.only_warns(module, "discard the local modifications in " + repository.dest)
+        result.update({"msg": text} if dirty else {})
     url = repository.ask("config", "--get", "remote.%s.url" % args["remote"])
     if not url:
         text = "Failed to set a new url %s for %s: %s has no such remote. Add it, or set `remote` to one that it has"
@@ -546,7 +559,8 @@ def update(repository, result):
             repository.run_or_fail("remote", "set-url", args["remote"], args["repo"])
         fetch(repository, revision)
         check_out(repository, revision, result, dirty or target != result["before"])
-        changed = update_submodules(repository) or changed
+        update_submodules(repository, result)
+        changed = changed or "submodules_changed" in result
         target = repository.head()
     result.update(after=target, changed=changed or target != result["before"])
 
@@ -555,7 +569,9 @@ def create(repository, result):
     """Clone the repository and check out the version."""
     args = repository.args
     if repository.is_directory() and os.listdir(repository.pin.name):
-        repository.module.fail("%s already exists and is not an empty directory" % repository.dest, **result)
+        text = "%s already exists and is not an empty directory" % repository.dest
+        if not foresight.only_warns(repository.module, "fail: " + text):
+            repository.module.fail(text, rc=128, stdout="", stderr=text, **result)  # as if git had refused
     revision = repository.choose_revision()
     repository.require(revision, result)
     is_default = repository.bare and not (args["depth"] or args["single_branch"])
@@ -568,7 +584,7 @@ def create(repository, result):
     if revision.kind == "reference" or args["refspec"]:
         fetch(repository, revision)
     check_out(repository, revision, result, repository.remote_has_moved or bool(args["refspec"]))
-    update_submodules(repository)
+    update_submodules(repository, result)
     result["after"] = repository.head()
 
 
@@ -611,7 +627,7 @@ def _with_diff(repository, result):
         return result
     rc, out, _ = repository.run_git("diff", "%s..%s" % (before, after))
     if rc == 0:
-        result["diff"] = {"prepared": out}
+        result["diff"] = {"prepared": out or ">> No visual differences between %s and %s" % (before, after)}
     else:
         result["diff"] = {"before": before + "\n", "after": after + "\n"}
     return result

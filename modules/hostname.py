@@ -85,16 +85,15 @@ class Systemd(HostnameFile):
 
     def write(self, name):
         """Set the static and the pretty name."""
-        self._set("--static", name)
-        self._set("--pretty", name)
+        self._set("--static", "--pretty", name)  # given both, hostnamectl derives a valid static name
 
     def set_current(self, name):
         """Set the current host name."""
         self._set("--transient", name)
 
-    def _set(self, kind, name):
+    def _set(self, *arguments):
         program = self.module.find_program("hostnamectl", required=True)
-        self.module.run_command([program, kind, "set-hostname", name], check=True)
+        self.module.run_command([program, *arguments[:-1], "set-hostname", arguments[-1]], check=True)
 
 
 class SettingInFile(HostnameFile):
@@ -204,15 +203,18 @@ def run(module):
     changed = name != persistent or name != current
     if changed and not module.check_mode:
         try:
-            if current != name:
-                backend.set_current(name)
             if persistent != name:
                 backend.write(name)
+            if current != name:
+                backend.set_current(name)
         except OSError as error:
             module.fail("cannot set the host name: %s" % (error.strerror or error))
     result = {"changed": changed, "name": name}
     if changed:
-        result["diff"] = {"before": "hostname = %s\n" % (persistent or current), "after": "hostname = %s\n" % name}
+        result["diff"] = {
+            "before": "hostname = %s\n" % (persistent if current == name else current),
+            "after": "hostname = %s\n" % name,
+        }
     fqdn = socket.getfqdn()
     result["ansible_facts"] = {
         "ansible_hostname": name.split(".")[0],

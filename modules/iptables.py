@@ -243,7 +243,7 @@ def rule_arguments(args, version):
     add_target(rule, args)
     add_packet_conditions(rule, args)
     add_extension_conditions(rule, args)
-    rule.add_verbatim("--icmpv6-type" if version == "ipv6" else "--icmp-type", args["icmp_type"])
+    rule.add("--icmpv6-type" if version == "ipv6" else "--icmp-type", args["icmp_type"])
     if args["comment"] is not None:
         rule.load_extension("comment", "comment" not in args["match"])
         rule.arguments += ["--comment", args["comment"]]

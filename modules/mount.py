@@ -1,9 +1,10 @@
 """Manage mounts and their fstab entries."""
 
+import contextlib
 import os
 import re
 
-from pyplay.remote.module_utils import files, foresight, phrases
+from pyplay.remote.module_utils import files, foresight, phrases, pinning
 
 TRAITS = {
     "collection": "ansible.posix",
@@ -67,7 +68,7 @@ FIELDS = ("src", "name", "fstype", "opts", "dump", "passno")
 
 def escape(text):
     r"""Return a field escaped for fstab, with spaces as \040. Source: fstab(5)."""
-    return text.replace("\\", "\\134").replace(" ", "\\040").replace("\t", "\\011") if text else text
+    return re.sub(r"[\\ \t&]", lambda match: "\\%03o" % ord(match.group()), text)
 
 
 def unescape(text):
@@ -78,7 +79,7 @@ def unescape(text):
 def wanted_fields(args):
     """Return the fields of the fstab line that the task asks for."""
     opts = args["opts"] or "defaults"
-    if not args["boot"] and "noauto" not in opts.split(","):
+    if not args["boot"]:
         opts += ",noauto"
     fields = {"src": args["src"], "name": args["path"], "fstype": args["fstype"], "opts": opts}
     return dict(fields, dump=args["dump"] or "0", passno=args["passno"] or "0")
@@ -86,11 +87,8 @@ def wanted_fields(args):
 
 def parse(line):
     """Return the fields of a line of fstab, or None if it is not an entry."""
-    words = line.split()
-    if len(words) not in (4, 5, 6) or line.lstrip().startswith("#"):
-        return None
-    words += ["0"] * (6 - len(words))
-    return dict(zip(FIELDS, [unescape(word) for word in words]))
+    words = re.split(r"(?:^|\s)#", line)[0].split()
+    return dict(zip(FIELDS, map(unescape, words))) if len(words) in (4, 5, 6) else None
 
 
 def is_same_mount(fields, wanted):
@@ -148,8 +146,7 @@ def is_bind(args):
 def has_same_source(args, mounted):
     """Whether the mounted source is the one that the task names."""
     if is_bind(args):
-        source, mount_point = os.stat(args["src"]), os.stat(args["path"])
-        return (source.st_dev, source.st_ino) == (mount_point.st_dev, mount_point.st_ino)
+        return os.path.exists(args["src"]) and os.path.samefile(args["src"], args["path"])
     src = args["src"]
     match = re.match(r"(UUID|LABEL|PARTUUID|PARTLABEL)=\"?([^\"]*)", src)
     if match:
@@ -203,16 +200,17 @@ def mount(module, without_fstab):
 
 
 def remount(module):
-    """Mount again with new options, or unmount and mount if that is not possible."""
+    """Mount again with new options. If that is not possible, unmount and mount, unless the options would be lost."""
     args = module.args
     opts = "remount" + ("," + args["opts"] if args["opts"] else "")
     argv = ["mount", "-o", opts, args["path"]]
     if args["fstab"] not in (None, "/etc/fstab") and not args["opts"]:
         argv[1:1] = ["-T", args["fstab"]]
-    program = module.find_program("mount", required=True)
-    if module.run_command([program] + argv[1:])[0] != 0:
+    if args["state"] == "remounted" and args["opts"] not in (None, "", "defaults"):
+        run_or_fail(module, argv)
+    elif module.run_command([module.find_program("mount", required=True)] + argv[1:])[0] != 0:
         run_or_fail(module, ["umount", args["path"]])
-        mount(module, args["src"] is not None and args["fstype"] is not None)
+        mount(module, args["state"] == "ephemeral")
 
 
 class MountTask:
@@ -224,7 +222,7 @@ class MountTask:
         self.fstab = self.args["fstab"] or "/etc/fstab"
         self.mounted = Mounts().at(self.args["path"])
         self.result = {"changed": False, "name": self.args["path"], "fstab": self.fstab, "backup_file": ""}
-        self.line_changed = False
+        self.rollback = contextlib.ExitStack()  # takes back the line and the mount point, if the mount fails
 
     def write_fstab(self, present):
         """Set the fstab line, or remove it if `present` is false. Return whether that changes the file."""
@@ -245,47 +243,46 @@ class MountTask:
                 self.result["backup_file"] = files.backup(path)
             files.make_directories(os.path.dirname(path))
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+            self.rollback.callback(files.replace_content, path, original.data or b"")
         self.module.notes["content"] = after
-        self.line_changed = self.result["changed"] = True
+        self.result["changed"] = True
         return True
 
     def make_mount_point(self):
-        """Make the mount point; return whether it was missing."""
-        if os.path.isdir(self.args["path"]):
-            return False
-        self.result["changed"] = True
-        if not self.module.check_mode:
-            try:
+        """Make the mount point and its parents, if they are missing."""
+        path, missing = os.path.abspath(self.args["path"]), []
+        while not os.path.lexists(path):
+            missing.insert(0, path)
+            path = os.path.dirname(path)
+        for directory in missing:
+            self.rollback.callback(pinning.remove_if_empty, directory)
+        try:
+            if missing:
                 files.make_directories(self.args["path"])
-            except OSError as error:
-                self.module.fail("cannot create %s: %s" % (self.args["path"], error.strerror or error))
-        return True
+        except OSError as error:
+            self.module.fail("cannot create %s: %s" % (self.args["path"], error.strerror or error))
 
     def ensure_mounted(self, without_fstab):
-        """Mount the file system if it is not mounted. Remount it if its source or options have changed."""
-        created = self.make_mount_point()
-        source_matches = self.mounted is not None and (created or has_same_source(self.args, self.mounted))
+        """Mount the file system if it is not mounted. Remount it if its fstab line or its options have changed."""
+        module, path = self.module, self.args["path"]
+        if self.mounted is not None and not has_same_source(self.args, self.mounted):
+            text = "%s is already mounted from %s" % (path, self.mounted["src"])
+            if without_fstab:
+                module.fail(text)
+            module.warn(text + ", and stays so until it is unmounted")
+        if not module.check_mode:
+            self.make_mount_point()
         # As in ansible.posix, an ephemeral mount is always remounted. A plan compares the options instead.
-        remounts = without_fstab and (self.module.terms is None or self.options_differ())
-        if source_matches and not remounts and not self.line_changed:
+        remounts = (module.terms is None or self.options_differ()) if without_fstab else self.write_fstab(True)
+        if self.mounted is not None and not remounts:
             return
         self.result["changed"] = True
-        if self.module.check_mode:
+        if module.check_mode:
             return
-        try:
-            if self.mounted is None:
-                mount(self.module, without_fstab)
-            elif source_matches:
-                remount(self.module)
-            elif without_fstab:
-                self.module.fail("%s is already mounted from %s" % (self.args["path"], self.mounted["src"]))
-            else:
-                run_or_fail(self.module, ["umount", self.args["path"]])
-                mount(self.module, without_fstab)
-        except BaseException:
-            if created and not os.path.ismount(self.args["path"]):
-                os.rmdir(self.args["path"])
-            raise
+        if self.mounted is None:
+            mount(module, without_fstab)
+        else:
+            remount(module)
 
     def options_differ(self):
         """Whether the current mount lacks a wanted option. Only options that the kernel lists are compared."""
@@ -301,17 +298,18 @@ class MountTask:
                 run_or_fail(self.module, ["umount", self.args["path"]])
 
     def ensure_absent(self):
-        """Remove the fstab line, unmount, and remove the mount point."""
-        self.write_fstab(False)
-        self.ensure_unmounted()
+        """Remove the fstab line. If there was one, also unmount and remove the mount point."""
         path = self.args["path"]
-        if os.path.isdir(path) and not os.path.islink(path):
-            self.result["changed"] = True
-            if not self.module.check_mode:
-                try:
-                    os.rmdir(path)
-                except OSError as error:
-                    self.module.fail("cannot remove %s: %s" % (path, error.strerror or error))
+        if not self.write_fstab(False):
+            if self.mounted is not None:
+                self.module.warn("%s stays mounted, since fstab has no entry for it: use state=unmounted" % path)
+            return
+        self.ensure_unmounted()
+        if os.path.isdir(path) and not os.path.islink(path) and not self.module.check_mode:
+            try:
+                os.rmdir(path)
+            except OSError as error:
+                self.module.fail("cannot remove %s: %s" % (path, error.strerror or error))
 
 
 def run(module):
@@ -322,10 +320,12 @@ def run(module):
         for option in args["opts"].split(","):
             module.hide(option.partition("=")[2])
     task = MountTask(module)
-    if state in ("mounted", "present"):
+    if state == "present":
         task.write_fstab(True)
-    if state in ("mounted", "ephemeral"):
-        task.ensure_mounted(state == "ephemeral")
+    elif state in ("mounted", "ephemeral"):
+        with task.rollback:
+            task.ensure_mounted(state == "ephemeral")
+            task.rollback.pop_all()
     elif state == "absent":
         task.ensure_absent()
     elif state == "absent_from_fstab":

@@ -79,7 +79,7 @@ def split_names(names):
     For example, `["a>=1", "<2", "b[x", "y]"]` becomes `["a>=1,<2", "b[x,y]"]`.
     """
     requirements = []
-    for text in names:
+    for text in (part for name in names for part in name.split(",")):
         if (requirements and re.match(r"\s*([<>=!~]=?|===)\s*[\w.*+!-]+\s*$", text)) or (
             requirements and requirements[-1].count("[") > requirements[-1].count("]")
         ):
@@ -172,6 +172,9 @@ class Pip:
         self.output = []
         # An old pip ignores a variable that it does not know, but refuses such an option.
         self.environment = {"PIP_DISABLE_PIP_VERSION_CHECK": "1"}
+        if self.args["virtualenv"]:  # a build may need the environment's programs
+            directory = os.path.join(os.path.abspath(self.args["virtualenv"]), "bin")
+            self.environment["PATH"] = directory + os.pathsep + os.environ.get("PATH", os.defpath)
         if self.args["break_system_packages"]:
             self.environment["PIP_BREAK_SYSTEM_PACKAGES"] = "1"
         self.listing_result = {}  # the command that listed the installed packages, and its output
@@ -212,7 +215,7 @@ class Pip:
             )
         argv = [program] + argv[1:]
         argv += ["--system-site-packages"] if args["virtualenv_site_packages"] else []
-        argv += ["-p" + args["virtualenv_python"]] if args["virtualenv_python"] and not venv else []
+        argv += [] if venv else ["-p" + (args["virtualenv_python"] or sys.executable)]
         self.run(argv + [args["virtualenv"]])
 
     def call(self, argv):
@@ -324,10 +327,14 @@ def run(module):
     if args["version"]:
         if len(names) != 1:
             module.fail("version applies to a single package, not to %d" % len(names))
+        if re.match(r"[\w.-]+(\[[^\]]*\])?\s*[<>=!~]", names[0]):
+            module.fail("version conflicts with the version in the name %s: keep one of them" % names[0])
         version = args["version"].strip()
         names = [names[0] + ("" if version.startswith(tuple("<>=!~")) else "==") + version]
     if args["state"] == "latest" and args["version"]:
         module.fail("state=latest cannot be combined with version")
+    if args["virtualenv"] and args["chdir"]:
+        args["virtualenv"] = os.path.join(args["chdir"], args["virtualenv"])
     pip = Pip(module)
     created = pip.find()
     if not names and not args["requirements"]:

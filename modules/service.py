@@ -1,7 +1,6 @@
 """Start, stop and enable services under systemd, OpenRC, rc.d, or init scripts."""
 
 import os
-import time
 
 from pyplay.remote.module_utils import initscripts, systemd
 
@@ -69,14 +68,11 @@ def run(module):
         return result
     result["changed"] = True
     if module.check_mode:
-        return result
-    if state == "restarted" and args["sleep"]:
-        service.act("stop")
-        time.sleep(args["sleep"])
-        service.act("start")
+        return dict(result, msg="service state changed")
+    if state == "restarted":
+        service.restart(args["sleep"] or 0)
     else:
-        verb = {"started": "start", "stopped": "stop", "reloaded": "reload", "restarted": "restart"}[state]
-        service.act("start" if verb in ("reload", "restart") and not running else verb)
+        service.act({"stopped": "stop", "reloaded": "reload"}[state] if running else "start")
     return result
 
 

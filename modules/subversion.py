@@ -210,7 +210,7 @@ def refresh(svn, module):
         files_changed = svn.switch() or files_changed
     files_changed = svn.update() or files_changed
     after = svn.revision_and_url()
-    return {"changed": files_changed or before != after, "before": before, "after": after}
+    return {"changed": files_changed, "before": before, "after": after}
 
 
 def run(module):
@@ -220,7 +220,7 @@ def run(module):
     if not dest and (args["checkout"] or args["update"] or args["export"]):
         module.fail("dest is required unless checkout, update and export are all off")
     svn = Svn(module)
-    if not dest:
+    if not (args["checkout"] or args["update"] or args["export"]):
         return {"changed": False, "after": svn.remote_revision()}
     if args["export"] or not os.path.exists(dest):
         if not args["export"] and not args["checkout"] and module.check_mode:

@@ -52,7 +52,9 @@ _REFUSED = re.compile(r'^sysctl: setting key "[^"]+": (Invalid argument|Read-onl
 def normalize_value(text):
     """Normalize a value: strip white space, and write booleans as 1 and 0."""
     text = text.strip()
-    return {"yes": "1", "true": "1", "on": "1", "no": "0", "false": "0", "off": "0"}.get(text.lower(), text)
+    if text.lower() in ("yes", "y", "true", "t", "on"):
+        return "1"
+    return "0" if text.lower() in ("no", "n", "false", "f", "off") else text
 
 
 def proc_path(name):
@@ -67,11 +69,6 @@ def proc_path(name):
     return os.path.join("/proc/sys", name)
 
 
-def is_same_name(one, other):
-    """Whether two names refer to the same parameter."""
-    return proc_path(one) == proc_path(other)
-
-
 def edit(text, name, value):
     """Return the file's text with the parameter set to the normalized `value`, or removed if `value` is None.
 
@@ -83,7 +80,7 @@ def edit(text, name, value):
         key, equals, old = map(str.strip, line.partition("="))
         if not equals or line.startswith(("#", ";")):
             new_lines.append(line)
-        elif not is_same_name(key.lstrip("-"), name):
+        elif key != name:
             new_lines += [] if key in others else ["%s=%s" % (key, old)]
             others.add(key)
         else:
@@ -126,8 +123,8 @@ def run_sysctl(module, failure, *arguments):
 def run(module):
     """Set the parameter."""
     args = module.args
-    name, path = args["name"], args["sysctl_file"]
-    if not name.strip():
+    name, path = args["name"].strip(), args["sysctl_file"]
+    if not name:
         module.fail("name is empty")
     value = None if args["state"] == "absent" else normalize_value(args["value"])
     if value == "":
@@ -143,14 +140,14 @@ def run(module):
     module.notes["content"] = after
     old_values = values_in(before)
     for key, kept in values_in(after).items():
-        if old_values.get(key, kept) != kept and not is_same_name(key.lstrip("-"), name):
+        if old_values.get(key, kept) != kept and key != name:
             module.warn("%s sets %s twice: only its first value, %s, is kept" % (path, key, kept))
     kernel_changed = False
     current = None
     if value is not None and (args["sysctl_set"] or args["reload"]):
         current = read_kernel_value(module, name)
-        if current is None:  # a reload fails for it, unless such parameters are ignored
-            kernel_changed = args["reload"] and not args["ignoreerrors"]
+        if current is None:  # ansible.posix reports a change even if such parameters are ignored; a plan does not
+            kernel_changed = args["reload"] and (module.terms is None or not args["ignoreerrors"])
         else:  # ignore white space, because the kernel writes tabs between numbers
             kernel_changed = current.split() != value.split()
     if not module.check_mode:

@@ -58,12 +58,13 @@ class Script(initscripts.InitScript):
         self.module.run_command([tool, "--level", "".join(levels), self.name, word], check=True)
 
     def enabled(self):
-        """Whether the service starts in all of `runlevels`. If that option is unset, any runlevel is enough."""
+        """Whether the service starts in `runlevels`: in all if it is to be enabled, otherwise in any."""
         levels = set(self.module.args["runlevels"] or ())
-        return levels <= self.runlevels() if levels else bool(self.runlevels())
+        active = self.runlevels() & levels if levels else self.runlevels()
+        return active == levels if levels and self.module.args["enabled"] else bool(active)
 
     def _call(self, verb):
-        detach_prefix = ["setsid", "-f"] if self.module.args["daemonize"] and verb in ("start", "restart") else []
+        detach_prefix = ["setsid"] if self.module.args["daemonize"] and verb in ("start", "restart") else []
         return self.module.run_command(detach_prefix + [self.script, verb] + self._extra_arguments())
 
 
@@ -86,7 +87,7 @@ def run(module):
         running = service.running()
         report["changed"] = not ((state == "started" and running) or (state == "stopped" and not running))
         if report["changed"] and not module.check_mode:
-            report["rc"], report["stdout"], report["stderr"] = change(service, state, running, args["sleep"])
+            report["rc"], report["stdout"], report["stderr"] = change(service, state, args["sleep"])
     return {"name": args["name"], "changed": any(report["changed"] for report in status.values()), "status": status}
 
 
@@ -94,14 +95,12 @@ def _empty_result():
     return {"changed": False, "rc": None, "stdout": None, "stderr": None}
 
 
-def change(service, state, running, pause):
+def change(service, state, pause):
     """Run the script to reach `state`, and return its last output."""
-    if state == "restarted" and running:
+    if state == "restarted":
         service.act("stop")
         time.sleep(pause)
-        return service.act("start")
-    verb = {"started": "start", "stopped": "stop", "reloaded": "reload", "restarted": "start"}[state]
-    return service.act("start" if verb == "reload" and not running else verb)
+    return service.act({"stopped": "stop", "reloaded": "reload"}.get(state, "start"))
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 import os
 import re
 import shutil
+import stat
 import tempfile
 
 from pyplay.remote.module_utils import account_programs, accounts, directories, files, foresight, phrases, pinning
@@ -136,6 +137,7 @@ _PASSWORD_AGE_OPTIONS = (
     ("password_expire_warn", "-W", "warn"),
     ("password_expire_account_disable", "-I", "inactive"),
 )
+_NO_HOME = ("/nonexistent", "/dev/null", "/var/empty")  # what accounts without a home conventionally name
 
 
 class Account:
@@ -204,6 +206,11 @@ def create(account):
         return
     change = {key: args[key] for key in ("comment", "home", "shell", "seuser", "login_class", "expires")}
     change = {key: value for key, value in change.items() if value is not None}
+    if args["password_expire_account_disable"] is not None:
+        change["inactive"] = str(args["password_expire_account_disable"])
+    if not account.module.check_mode:  # these would fail only once the user exists
+        check_password(account)
+        check_home(account)
     if args["group"] is not None:
         change["group"] = account.primary_group().gr_name
     groups = account.wanted_groups()
@@ -215,24 +222,44 @@ def create(account):
         set_password(account)
     elif args["password_lock"]:
         account.apply_change(account.programs.change_user, account.name, {"lock": True})
-    set_ages(account)
+    set_ages(account, _PASSWORD_AGE_OPTIONS[:-1])
+
+
+def check_password(account):
+    """Fail if the password cannot be a field of /etc/shadow."""
+    if re.search(r"[:\n]", account.args["password"] or ""):
+        text = "the password has a colon or a line break, so it is not a hash: use the filters password_hash and trim"
+        account.module.fail(text, name=account.name, rc=3)
+
+
+def check_home(account):
+    """Fail if a file is in the way of the home directory that is to be made."""
+    parent = os.path.dirname(account.args["home"] or "")
+    while parent and not os.path.lexists(parent):
+        parent = os.path.dirname(parent)
+    if parent and account.args["create_home"] and os.path.isfile(parent):
+        account.module.fail("cannot create the home directory %s: %s is a file" % (account.args["home"], parent))
 
 
 def set_password(account):
     """Store the password's hash, locked if the task asks for that."""
+    if not account.module.check_mode:
+        check_password(account)
     prefix = account.programs.lock_prefix if account.args["password_lock"] else ""
     account.apply_change(account.programs.set_password, account.name, prefix + account.args["password"])
 
 
-def set_ages(account):
+def set_ages(account, options=_PASSWORD_AGE_OPTIONS):
     """Set the password aging fields (see chage(1)) that differ."""
     arguments = []
-    for option, letter, field in _PASSWORD_AGE_OPTIONS:
+    for option, letter, field in options:
         value = account.args[option]
         current = getattr(account.shadow, field, None)
         if value is not None and (account.entry is None or value != (-1 if current is None else current)):
             arguments += [letter, str(value)]
-    if arguments:
+    if arguments and account.entry is not None and account.shadow is None:
+        account.module.warn("the password's ages are not set: %s has no readable line in /etc/shadow" % account.name)
+    elif arguments:
         account.apply_change(account.programs.set_ages, account.name, arguments)
 
 
@@ -324,7 +351,7 @@ def ensure_home(account):
     if not args["create_home"]:
         return
     home = args["home"] or (account.entry.pw_dir if account.entry is not None else None)
-    if home is None or os.path.exists(home):
+    if home is None or home in _NO_HOME or os.path.exists(home):
         return
     account.changed = True
     if account.module.check_mode:
@@ -374,11 +401,12 @@ def copy_skeleton(home, skeleton):
 def chown_tree(directory, uid, gid):
     """Change the owner of a directory's contents recursively, and then of the directory itself.
 
-    `directory` is a file descriptor.
+    `directory` is a file descriptor. As in ansible-core, links keep their owner.
     """
     for _, subdirectories, names, directory_fd in os.fwalk(".", topdown=False, dir_fd=directory):
         for name in subdirectories + names:
-            os.chown(name, uid, gid, dir_fd=directory_fd, follow_symlinks=False)
+            if not stat.S_ISLNK(os.lstat(name, dir_fd=directory_fd).st_mode):
+                os.chown(name, uid, gid, dir_fd=directory_fd, follow_symlinks=False)
     os.fchown(directory, uid, gid)
 
 
@@ -387,8 +415,9 @@ def ensure_ssh_key(account, result):
     args = account.args
     home = account.entry.pw_dir if account.entry is not None else args["home"] or "/home/" + account.name
     path = os.path.join(home, args["ssh_key_file"] or ".ssh/id_" + args["ssh_key_type"])
-    if os.path.exists(path) and not args["force"]:
-        pass
+    if (os.path.lexists(path) or os.path.lexists(path + ".pub")) and not args["force"]:
+        if not os.path.exists(path):
+            account.module.warn("%s is missing, but a link or its public key is in the way: set force" % path)
     elif account.module.check_mode:
         account.changed = True
     else:

@@ -180,15 +180,10 @@ def sorted_text(parser):
 def edit(parser, args):
     """Add or remove the section."""
     name = args["name"]
-    if parser.has_section(name) and args["state"] == "absent":
-        parser.remove_section(name)
+    parser.remove_section(name)
     if args["state"] == "absent":
         return
-    if parser.has_section(name):  # empty the section in place, to keep the order of sections
-        for key in parser.options(name):
-            parser.remove_option(name, key)
-    else:
-        parser.add_section(name)
+    parser.add_section(name)
     for key, value in sorted(section_values(args).items()):
         parser.set(name, key, value)
 
@@ -203,10 +198,10 @@ def run(module):
         if args[name] is not None:
             module.deprecate("option %r has no effect with dnf" % name, version="2.22")
     original, parser = read(path, module)
-    before, shown_before = dump(parser), sorted_text(parser)
+    shown_before = sorted_text(parser)
     edit(parser, args)
     after = dump(parser)
-    changed = before != after
+    changed = shown_before != sorted_text(parser)
     module.notes["content"] = after if changed else original.data
     result = {"repo": args["name"], "state": args["state"]}
     if module.diff:

@@ -80,3 +80,24 @@ def test_a_task_without_packages_ends_after_the_update(module: RunModule, progra
     result = module("apt", update_cache=True, **{option: True})
     assert [call.split()[-1] for call in (programs / "calls").read_text().splitlines()] == ["update"]
     assert f"{option} has no effect" in result["warnings"][0]
+
+
+@pytest.mark.parametrize("state", ["present", "absent"])
+def test_a_star_names_no_package_unless_all_are_upgraded(module: RunModule, programs: Path, state: str) -> None:
+    program(programs, "apt-get", "exit 1")
+    result = module("apt", name="*", state=state)
+    assert (result["changed"], "no effect" in result["warnings"][0]) == (False, True)
+
+
+@pytest.mark.parametrize(("replaces", "fails"), [("", True), ("old (<< 2)", False)])
+def test_a_package_file_removes_only_what_it_replaces(
+    module: RunModule, programs: Path, replaces: str, *, fails: bool
+) -> None:
+    program(programs, "dpkg-deb", rf"printf 'new\tall\t1\thello\t{replaces}'")
+    program(programs, "dpkg-query", "")
+    program(
+        programs, "apt-get", 'case "$*" in *--simulate*) echo "Remv old [1]"; echo "Inst new (1)";; *) exit 1;; esac'
+    )
+    program(programs, "dpkg", "echo unpacked")
+    result = module("apt", deb=programs / "dpkg")
+    assert (result.get("failed", False), result.get("stdout") == "unpacked\n") == (fails, not fails)

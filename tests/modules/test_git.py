@@ -123,12 +123,21 @@ def test_a_new_url_is_a_change(site):
     assert site.sh("git -C c config remote.origin.url") == f"file://{site.path}/moved"
 
 
+def test_a_branch_does_not_overwrite_an_untracked_file(site):
+    site.git("main")
+    site.sh("git -C r branch wider main && git -C c checkout -qb made && echo theirs > c/new && git -C c add new")
+    site.sh("cd c && git -c user.name=a -c user.email=a@b commit -qm new && git push -q origin made:wider")
+    site.sh("git -C c checkout -q main && echo mine > c/new")
+    assert site.git("wider")["msg"].startswith("Failed to checkout wider")
+    assert site.sh("cat c/new") == "mine"
+
+
 @pytest.mark.parametrize("version", ["main", "v1"])
 def test_local_commits_survive_without_force(site, version):
     site.git(version)
     site.sh(LOCAL_COMMIT)
-    for check in True, False:
-        assert "local commits will be lost" in site.git(version, check=check)["msg"]
+    assert "local commits will be lost" in site.git(version, check=True)["warnings"][0]
+    assert "local commits will be lost" in site.git(version)["msg"]
     assert site.content() == "mine"
     assert site.git(version, force=True)["changed"]
     assert site.content() != "mine"

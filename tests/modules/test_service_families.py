@@ -202,7 +202,7 @@ def test_where_a_host_keeps_its_name(
 def test_a_host_with_systemd_asks_hostnamectl(module: RunModule, host: Callable[..., Path]) -> None:
     top = host(["run/systemd/system/"], {"hostnamectl": ""})
     assert module("hostname", name="new")["changed"] is True
-    wanted = [f"hostnamectl --{kind} set-hostname new" for kind in ("transient", "static", "pretty")]
+    wanted = [f"hostnamectl --{kind} set-hostname new" for kind in ("static --pretty", "transient")]
     assert (top / "log").read_text().splitlines() == wanted
 
 
@@ -259,13 +259,13 @@ def test_a_restart_sleeps_between_stop_and_start(
 def test_arguments_for_a_script(module: RunModule, scripted: Callable[..., Path]) -> None:
     top = scripted()
     assert module("sysvinit", name="web", state="started", arguments="-a 'b'")["changed"] is True
-    assert lines_of(top) == ["service web start -a 'b'"]
+    assert lines_of(top) == ["service web start -a b"]
 
 
 def test_a_script_may_get_a_session_of_its_own(module: RunModule, scripted: Callable[..., Path]) -> None:
     top = scripted(setsid="")
     assert module("sysvinit", name="web", state="started", daemonize=True)["changed"] is True
-    assert lines_of(top) == ["setsid -f /etc/init.d/web start"]
+    assert lines_of(top) == ["setsid /etc/init.d/web start"]
 
 
 @pytest.mark.parametrize(("given", "level"), [({}, "default"), ({"runlevel": "boot"}, "boot")])

@@ -124,7 +124,7 @@ class ShadowUtils:
             argv.append("-N")  # otherwise useradd would try to create a group named after the user, and fail
         if change.get("groups"):
             argv += ["-G", ",".join(sorted(change["groups"]))]
-        for key, letter in (("comment", "-c"), ("home", "-d"), ("shell", "-s"), ("seuser", "-Z")):
+        for key, letter in (("comment", "-c"), ("home", "-d"), ("shell", "-s"), ("seuser", "-Z"), ("inactive", "-f")):
             if key in change:
                 argv += [letter, change[key]]
         if "expires" in change:
@@ -210,7 +210,7 @@ class LibUser(ShadowUtils):
         elif args["skeleton"] is not None:
             argv += ["-k", args["skeleton"]]
         self.run("luseradd", *argv + [name])
-        rest = {key: change[key] for key in ("groups", "seuser", "expires") if key in change}
+        rest = {key: change[key] for key in ("groups", "seuser", "expires", "inactive") if key in change}
         if rest:
             self.change_user(name, dict(rest, append=False))
 

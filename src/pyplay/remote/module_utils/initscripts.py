@@ -3,6 +3,8 @@
 import glob
 import os
 import re
+import shlex
+import time
 
 from pyplay.remote.module_utils import phrases
 
@@ -14,13 +16,13 @@ class InitScript:
         """Find the script; fails if there is none."""
         self.module = module
         self.name = module.args["name"]
-        self.script = "/etc/init.d/" + self.name
+        self.script = os.path.join("/etc/init.d", self.name)
         if not os.path.exists(self.script):
             text = phrases.NO_SERVICE % self.name + " %s does not exist" % self.script
             module.fail(text, lacks=("unit", self.name))
 
     def _extra_arguments(self) -> list:
-        return (self.module.args.get("arguments") or "").split()
+        return shlex.split(self.module.args.get("arguments") or "")
 
     def enabled(self) -> bool:
         """Whether any runlevel starts the service."""
@@ -38,6 +40,10 @@ class InitScript:
             self.module.run_command([tool, self.name, "defaults"], check=True)
             self.module.run_command([tool, self.name, "enable" if wanted else "disable"], check=True)
             return
+        tool = self.module.find_program("insserv")
+        if tool:
+            self.module.run_command([tool] + ([] if wanted else ["-r"]) + [self.name], check=True)
+            return
         tool = self.module.find_program("chkconfig", required=True)
         self.module.run_command([tool, "--add", self.name])
         self.module.run_command([tool, self.name, "on" if wanted else "off"], check=True)
@@ -51,7 +57,7 @@ class InitScript:
         if rc in (1, 2, 3):
             return False
         text = (out + err).lower()
-        if re.search(r"not running|is stopped|is dead|inactive|unrecognized", text):
+        if re.search(r"not running|is stopped|stop/|is dead|dead but|not access pid|inactive|unrecognized", text):
             return False
         if rc == 4 or "usage" in text:
             return any(self.name in line for line in process_lines())
@@ -73,6 +79,12 @@ class InitScript:
             self.module.fail(phrases.SERVICE_FAILED % (verb, self.name) + " " + text, rc=rc, stdout=out, stderr=err)
         return rc, out, err
 
+    def restart(self, pause: int) -> None:
+        """Stop the service, which may fail, and start it after `pause` seconds. Not every script knows `restart`."""
+        self._call("stop")
+        time.sleep(pause)
+        self.act("start")
+
 
 class OpenRc(InitScript):
     """A service of OpenRC."""
@@ -86,6 +98,10 @@ class OpenRc(InitScript):
         tool = self.module.find_program("rc-update", required=True)
         level = self.module.args.get("runlevel") or "default"
         self.module.run_command([tool, "add" if wanted else "delete", self.name, level], check=True)
+
+    def restart(self, _pause: int) -> None:
+        """Restart the service, and with it those that depend on it."""
+        self.act("restart")
 
     def _call(self, verb: str) -> tuple:
         tool = self.module.find_program("rc-service", required=True)

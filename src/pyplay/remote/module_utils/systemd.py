@@ -27,6 +27,14 @@ def parse_properties(text):
     return properties
 
 
+def is_offline():
+    """Whether systemctl works on files only, as it does in a chroot. Source: SYSTEMD_OFFLINE in systemd(1)."""
+    try:
+        return os.environ.get("SYSTEMD_OFFLINE") == "1" or not os.path.samefile("/", "/proc/1/root/.")
+    except OSError:
+        return False
+
+
 class Systemd:
     """Runs systemctl with the options of one module call."""
 
@@ -62,25 +70,35 @@ class Systemd:
         if self.module.check_mode:
             return
         rc, out, err = self.query(verb, *names)
+        what = phrases.SERVICE_FAILED % (verb, self.module.args["name"]) if names else "systemctl %s failed:" % verb
         if rc != 0:
-            what = phrases.SERVICE_FAILED % (verb, self.module.args["name"]) if names else "systemctl %s failed:" % verb
-            self.module.fail("%s %s" % (what, (err or out).strip()))
+            report = self.module.warn if not names and is_offline() else self.module.fail
+            report("%s %s" % (what, (err or out).strip()))
 
     def show(self):
         """Return the unit's properties, or fail the module if systemd cannot be queried.
 
-        If the option `scope` is `global`, there may be no systemd instance to ask. The result is then {}.
+        The result is {} if there is no systemd instance to ask: in a chroot, or if the option `scope` is `global`.
         """
         if "@." in self.unit:
             return self._show_template()
         rc, out, err = self.query("show", self.unit)
-        if rc != 0 and self.module.args["scope"] == "global":
-            return {}
-        if rc != 0:
-            if "System has not been booted with systemd" in err or "Failed to connect to bus" in err:
-                self.module.fail("systemd is not running here: %s" % err.strip())
-            self.module.fail("cannot ask systemd about %s: %s" % (self.unit, err.strip()))
+        if rc != 0 and "Failed to parse bus message" in err:  # an old systemctl stops at a property that is new to it
+            return dict(parse_properties(out), ActiveState=self.query("is-active", self.unit)[1].strip())
+        if rc != 0 and self.module.args["scope"] != "global":
+            is_down = "System has not been booted with systemd" in err or "Failed to connect to bus" in err
+            text = "systemd is not running here" if is_down else "cannot ask systemd about " + self.unit
+            command = " ".join(self.base)
+            self.module.fail("%s: %s" % (text, err.strip()), cmd=command, rc=rc, stdout=out, stderr=err)
         return parse_properties(out)
+
+    def exists(self, properties):
+        """Whether the unit has a file, or is an init script that systemd may not have read yet."""
+        if os.path.exists("/etc/init.d/" + self.module.args["name"]) or properties.get("UnitFileState"):
+            return True
+        if "LoadState" in properties:
+            return properties["LoadState"] != "not-found"
+        return self.query("is-enabled", self.unit)[1].strip() not in ("", "not-found")
 
     def _show_template(self):
         """Return the few known properties of a template unit such as `getty@.service`, which `show` rejects."""
@@ -92,11 +110,12 @@ class Systemd:
 _TEMPLATE = re.compile(r"^(\S+@\.\w+)\s+(\S+)", re.MULTILINE)
 
 
-def is_enabled(systemd):
+def is_enabled(systemd, follows_links=True):
     """Whether the unit starts at every boot, through links in /etc or an enabled init script.
 
     Links in /run do not count, because they are gone after a reboot. A unit may have no links of its own, but refer to
-    other units with `Also=` or `Alias=`. systemctl then lists the links of those units below the state.
+    other units with `Also=` or `Alias=`. systemctl then lists the links of those units below the state. They count
+    if `follows_links` is true.
     """
     rc, out, _ = systemd.query("is-enabled", "-l", systemd.unit)
     lines = out.splitlines()
@@ -104,16 +123,17 @@ def is_enabled(systemd):
     states = [line.strip() for line in lines if line.strip() and not line.startswith(" ")]
     state = states[-1] if states else ""
     if state in ("indirect", "alias"):
-        return any(not link.strip().startswith("/run/") for link in links)
+        return follows_links and any(not link.strip().startswith("/run/") for link in links)
+    if rc == 1 and not state and systemd.module.args["scope"] == "system":
+        import glob  # noqa: PLC0415  # only for an init script that systemd does not know
+
+        return bool(glob.glob("/etc/rc?.d/S??" + systemd.module.args["name"]))
     return rc == 0 and state != "enabled-runtime"
 
 
-def mask(systemd, properties, wanted):
+def mask(systemd, wanted):
     """Mask the unit if `wanted` is true, or unmask it. Returns whether that changes something."""
-    masked = properties.get("LoadState") == "masked" or properties.get("UnitFileState") == "masked"
-    if systemd.module.args["scope"] == "global":
-        masked = systemd.query("is-enabled", systemd.unit)[1].strip() == "masked"
-    if masked == wanted:
+    if (systemd.query("is-enabled", systemd.unit)[1].strip() == "masked") == wanted:  # not masked-runtime
         return False
     systemd.act("mask" if wanted else "unmask", systemd.unit)
     return True
@@ -121,7 +141,8 @@ def mask(systemd, properties, wanted):
 
 def enable(systemd, wanted):
     """Enable the unit if `wanted` is true, or disable it. Returns whether that changes something."""
-    if is_enabled(systemd) == wanted:
+    # ansible-core enables an alias on every run. A plan looks at the real unit instead.
+    if is_enabled(systemd, follows_links=not wanted or systemd.module.terms is not None) == wanted:
         return False
     systemd.act("enable" if wanted else "disable", systemd.unit)
     return True
@@ -138,11 +159,18 @@ def is_running(properties):
 def set_state(systemd, properties, state):
     """Start, stop, reload or restart the unit as `state` requires, and return whether that changes something."""
     active = properties.get("ActiveState")
-    running = is_running(properties)
+    if active is None and is_offline():
+        systemd.module.warn("systemd is offline, as in a chroot, so %s is not %s" % (systemd.unit, state))
+        return False
+    if active is None:
+        systemd.module.fail("Service is in unknown state: systemd cannot run " + systemd.unit, status=properties)
+    running = is_running(properties) or active == "activating"
+    if state == "started" and running and not is_running(properties):
+        systemd.module.warn("%s has exited, and systemd is waiting to restart it" % systemd.unit)
     if state == "started":
         verb = "" if running else "start"
     elif state == "stopped":
-        verb = "stop" if running or active == "deactivating" or active == "activating" else ""
+        verb = "stop" if running or active == "deactivating" else ""
     elif state == "reloaded":
         verb = "reload" if running else "start"
     else:
@@ -167,21 +195,20 @@ def run(module):
         module.fail("%s is a pattern, but this module manages a single unit" % systemd.unit)
     properties = module.notes.get("status") or systemd.show()
     result["status"] = properties
-    exists = properties.get("LoadState") != "not-found" or bool(properties.get("UnitFileState"))
+    exists = systemd.exists(properties)
+    if properties.get("LoadState") in ("error", "bad-setting") and (args["enabled"] or args["state"] == "started"):
+        module.fail("Error loading unit file '%s': %s" % (args["name"], properties.get("LoadError")))
     if args["state"] == "stopped" and not args["enabled"] and properties.get("ActiveState") == "active":
         exists = True  # it outlived its unit file
-    if args["masked"] is not None and mask(systemd, properties, args["masked"]):
+    if args["masked"] is not None and mask(systemd, args["masked"]):
         result["changed"] = True  # as in ansible-core, a missing unit is masked before the task fails for it
-    if (args["state"] or args["enabled"] is not None) and not exists and args["scope"] != "global":
+    if (args["state"] or args["enabled"] is not None) and not exists:
         text = phrases.NO_SERVICE % args["name"] + " host has no unit %s" % systemd.unit
         module.fail(text, lacks=("unit", systemd.unit))
     if args["enabled"] is not None:
         result["changed"] = enable(systemd, args["enabled"]) or result["changed"]
         result["enabled"] = args["enabled"]
     if args["state"] is not None:
-        is_masked = properties.get("LoadState") == "masked" and args["masked"] is not False
-        if is_masked and args["state"] != "stopped" and not module.check_mode:  # an earlier task may unmask it
-            module.fail(phrases.SERVICE_FAILED % ("start", args["name"]) + " Unit %s is masked." % systemd.unit)
         result["changed"] = set_state(systemd, properties, args["state"]) or result["changed"]
         result["state"] = "started" if args["state"] in ("restarted", "reloaded") else args["state"]
     return result

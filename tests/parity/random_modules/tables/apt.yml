@@ -118,3 +118,7 @@ cases:
   - ["offer a1; fake aptitude 'apt-get -y dist-upgrade'", {upgrade: full}, *fakes]
 documented:
   - {row: "`apt`", case: '^apt: .*"deb"', lines: '\.diff\.prepared: '}
+  - {row: '`apt` with a glob and a version', case: '^apt: .*(\]=1")', lines: 'host|diff'}
+  - {row: '`apt` with a half-configured package', case: '^apt: .*(p-failing1.deb)', lines: '^again status'}
+  - {row: '`apt` with a half-configured package', case: '^apt: .*(have failing1)', lines: ''}
+  - {row: '`apt` with a virtual package that has several providers, one of them installed', case: '^apt: .*(p-many)', lines: 'status'}

@@ -55,3 +55,7 @@ cases:
   - ["", {name: job}, *once]
   - ["fake crontab 'exit 2'", *job, &fakes {runs: [first], environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
   - ["fake crontab '[ $1 = -l ] && printf \"# (/tmp/a installed on b)\\n# (Cron version 1)\\n# mine\\n\" || cat $1 > $D/new'", *job, *fakes]
+documented:
+  - {row: 'a module fails before it runs a program, or runs another one', case: '^cron: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
+  - {row: '`cron` finds `NAME = value` with spaces, or a name without a job in the last line', case: '^cron: .*(A = 1|job\\+n'' > t)', lines: ''}
+  - {row: 'the `job` of `cron` has several lines', case: '^cron: .*("a\\nb")', lines: ''}

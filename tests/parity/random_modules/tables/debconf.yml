@@ -27,3 +27,7 @@ cases:
   - ["fake debconf-set-selections 'exit 1'", *string, *fakes]
   - ["answer password a long secret; fake debconf-get-selections 'printf \"other\\npd\\tpd/q\\tpassword\\ta long secret\\n\"'", &secret {<<: *string, vtype: password, value: a long secret}, *fakes]
   - ["answer password a long secret; fake debconf-get-selections 'exit 1'", *secret, *fakes]
+documented:
+  - {row: 'a module fails before it runs a program, or runs another one', case: '^debconf: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
+  - {row: '`debconf` with `yes` for a boolean, or a `multiselect` in another order', case: '^debconf: .*("value": ("yes"|\["b", "a"\]|"b, a"))', lines: ''}
+  - {row: '`debconf` with a number in `value`', case: '^debconf: .*("value": (5|\[1))', lines: ''}

@@ -98,3 +98,11 @@ documented:
   - {row: "`git` with `depth`, `refspec` and a tag", case: '^git: (?=.*"depth")(?=.*"refspec").*Failed to checkout v\d', lines: '^(first|again) (status: \w+ for failed|host: )'}
   - {row: "`git` in check mode, with a changed `repo`", case: '^git: .*git clone -q file://\$F/mirror', lines: '^check host: \[.origin\\t\S+mirror|^first(\.remote_url_changed: True for False| status: changed for ok)'}
   - {row: "`git` with `depth` and a tag", case: '^git: (?=.*"depth")(?=.*"version": "v\d").*NoneType. object has no attribute .startswith', lines: '^again status: ok for failed'}
+  - {row: 'a module fails before it runs a program, or runs another one', case: '^git: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
+  - {row: '`git` with a branch that `refspec` creates', case: '^git: .*("version": "pull")', lines: 'status'}
+  - {row: '`git` moves the checkout, and its `archive` is already up to date', case: '^git: .*(archive -o)', lines: 'status'}
+  - {row: '`git` cannot reach a changed `repo`', case: '^git: .*(missing".* after \["clone")', lines: 'host'}
+  - {row: '`verify_commit` of `git` refuses a new clone', case: '^git: .*(OTHER)', lines: 'host'}
+  - {row: '`--diff` of `git` in check mode, for a commit that is not yet fetched', case: '^git: .*(clone --depth)', lines: '^check\.diff'}
+  - {row: '`git` with a `version` that the remote does not have', case: '^git: .*("version": "missing")', lines: 'host'}
+  - {row: '`git` with a tag that the remote has moved', case: '^git: .*(would clobber)', lines: ''}

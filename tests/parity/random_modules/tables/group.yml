@@ -22,3 +22,5 @@ cases:
   - [libuser, {name: pg, local: true, gid: 4700}, &fakes {environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
   - [libuser, {name: pg, local: true, gid: 1, non_unique: true}, *fakes]
   - ["libuser; groupadd pg", {name: pg, local: true, state: absent}, *fakes]
+documented:
+  - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^group: .*(can not be used with|already exists with)', lines: ''}

@@ -45,3 +45,8 @@ cases:
   - ["listed; echo /a none swap sw 0 0 >> fstab", {<<: *tmpfs, src: /b, path: none, fstype: swap, state: present}, *once]
   - ["listed; echo /a none swap sw 0 0 >> fstab", {<<: *tmpfs, src: /a, path: none, state: absent, backup: true}, *once]
   - ["echo /a swap swap sw 0 0 > fstab", {<<: *tmpfs, src: /b, path: swap, fstype: swap, state: present}, *once]
+documented:
+  - {row: '`mount` removes an entry that has a comment or only four fields', case: '^mount: .*(absent_from_fstab.*printf)', lines: ''}
+  - {row: '`mount` when the fstab file is missing', case: '^mount: .*(after \[\])', lines: 'host: \[\] for \[.\./(new/)?fstab: f'}
+  - {row: '`mount` repeats an ephemeral bind mount from another file system', case: '^mount: .*(bind,ro.*already mounted)', lines: '^again status'}
+  - {row: 'two swap entries in `mount`', case: '^mount: .*("path": "swap")', lines: 'host'}

@@ -46,3 +46,6 @@ cases:
   - [*recording, {name: little, virtualenv: $D/v, virtualenv_command: /bin/false, virtualenv_site_packages: true}, *fakes]
   - [*recording, {name: [pip, "git+file:///a#egg=a"], executable: pip9, editable: true, break_system_packages: true}, {<<: *fakes, runs: [first]}]
   - [*recording, {name: setuptools, executable: pip9}, *fakes]
+documented:
+  - {row: 'a module fails before it runs a program, or runs another one', case: '^pip: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
+  - {row: '`pip` without `chdir`', case: '^pip: .*(pip9)', lines: 'host: .*/project'}

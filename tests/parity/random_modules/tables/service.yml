@@ -43,3 +43,5 @@ cases:
   - ["", {name: cron, state: restarted, use: service}, *once]
   - ["", {name: missing, state: stopped, use: service}, *once]
   - ["", {name: cron, state: started, sleep: 1, pattern: cron, arguments: --now, runlevel: default}, *once]
+documented:
+  - {row: 'an init script''s status is an unknown number, or contradicts its words', case: '^service: .*(exit 9)', lines: ''}

@@ -22,3 +22,5 @@ cases:
   - ["mkdir $F/t; echo mine > $F/t/f", *trunk, *once]
   - ["mkdir $F/t; echo mine > $F/t/f", {<<: *trunk, in_place: true, force: true}]
   - ["mkdir $F/t", {<<: *trunk, export: true}, *once]
+documented:
+  - {row: '`subversion` finds local changes without `force`, or has `in_place` in check mode', case: '^subversion: .*("\$F/t"\} after \["old; echo mine|in_place)', lines: ''}

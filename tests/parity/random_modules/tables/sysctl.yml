@@ -31,5 +31,3 @@ cases:
   - ["", {<<: *time, sysctl_file: $D/no/t}, *once]
   - ["", {<<: *time, name: ""}, *once]
   - ["", {<<: *time, value: ""}, *once]
-documented:
-  - {row: "`sysctl` with `ignoreerrors`", case: '^sysctl: (?=.*unknown)(?=.*"ignoreerrors": (true|"yes"))', lines: 'status: ok for changed'}

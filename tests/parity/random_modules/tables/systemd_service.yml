@@ -48,3 +48,5 @@ cases:
   - ["", {name: ps, state: started, enabled: true, daemon_reload: true}, &offline {environment: {SYSTEMD_OFFLINE: "1"}}]
   - ["systemctl mask ps", {name: ps, masked: false}, *offline]
   - ["", {name: missing, state: stopped}, *offline]
+documented:
+  - {row: '`systemd_service` stops a unit whose file is invalid', case: '^systemd_service: .*(Error loading unit file)', lines: 'status'}

@@ -102,3 +102,9 @@ cases:
   - ["libuser; useradd -M -G audio pu", {name: pu, local: true, groups: [games], expires: 1893456000, home: /home/pu2, move_home: true}, *fakes]
   - ["libuser; useradd -m -G audio -e 2031-01-01 pu", {name: pu, local: true, groups: [games], append: true, expires: -1}, *fakes]
   - ["libuser; useradd -m pu", {name: pu, local: true, state: absent, force: true}, *fakes]
+documented:
+  - {row: '`user` fails to make an account or its SSH key', case: '^user: .*(a/b", "uid": 1|"ssh_key_bits": 5)', lines: 'host'}
+  - {row: 'the parent of the `home` of a new `user` is missing', case: '^user: .*(/home/pu2/a/b)', lines: 'stderr|/link l'}
+  - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^user: .*(can not be used with|Failed to create ssh directory)', lines: ''}
+  - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser)', lines: '\.std(out|err)'}
+  - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser.*-a flag)', lines: ''}

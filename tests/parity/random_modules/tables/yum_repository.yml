@@ -37,3 +37,5 @@ cases:
   - ["mkdir epel.repo", *epel, *once]
   - ["echo nonsense > epel.repo", *epel, *once]
   - ["", {<<: *epel, reposdir: $D/missing}, *once]
+documented:
+  - {row: 'a module fails before it runs a program, or runs another one', case: '^yum_repository: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}

@@ -103,6 +103,10 @@ def provided(names: list) -> set:
     return {name for name in names if name in virtual}
 
 
+class BrokenLists(Exception):
+    """The package lists are missing or cannot be read, so they must be fetched again."""
+
+
 class Available:
     """The available versions of one package."""
 
@@ -115,9 +119,14 @@ class Available:
 
 
 def available(names: list, release: object = None) -> dict:
-    """Return {name: Available} for the packages in `names` that are not virtual. `release` acts like `apt-get -t`."""
+    """Return {name: Available} for the packages in `names` that are not virtual. `release` acts like `apt-get -t`.
+
+    Raises BrokenLists.
+    """
     options = ["-o", "APT::Default-Release=%s" % release] if release else []
-    _, out, _ = process.run(["apt-cache"] + options + ["policy"] + list(names))
+    rc, out, err = process.run(["apt-cache"] + options + ["policy"] + list(names))
+    if (rc != 0 and LISTS in err) or not (out or os.path.isdir(LISTS)):
+        raise BrokenLists(err.strip() or LISTS + " is missing")
     by_name = {}
     current = None
     for line in out.splitlines():
@@ -191,7 +200,7 @@ def run_when_unlocked(argv: list, timeout: float) -> tuple:
 def summary(out: str) -> str:
     """Return the part of apt-get's output that lists its planned actions, for the diff."""
     lines = []
-    for line in out.partition("Reading state information...\n")[2].splitlines():
+    for line in out.rpartition("Reading state information...\n")[2].splitlines():
         lines.append(line)
         if re.match(r"\d+ upgraded", line):
             break
