@@ -17,11 +17,8 @@ _PROMPT = re.compile(r"^\S+@\S+ \(\d+\)\[f:\d+\][$#] (.*\n)", re.MULTILINE)
 
 
 def differences():
-    """Return the text of the pages that list the differences from ansible-core."""
-    docs = Path(__file__).parents[2] / "docs"
-    return "".join(
-        (docs / name).read_text("utf-8") for name in ("guides/coming-from-ansible.md", "reference/differences.md")
-    )
+    """Return the text of the page that lists the differences from ansible-core."""
+    return (Path(__file__).parents[2] / "docs/reference/differences.md").read_text("utf-8")
 
 
 def run_examples(page, directory, environ):

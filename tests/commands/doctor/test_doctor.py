@@ -103,9 +103,9 @@ def test_each_difference_is_found(pyplay):
     assert "site.yml:7" not in found
 
 
-def test_the_guide_has_no_difference_that_the_doctor_forgets():
-    guide = (Path(__file__).parents[3] / "docs/guides/coming-from-ansible.md").read_text()
-    table = guide.partition("## Differences that can change a host")[2].partition("\n##")[0]
+def test_the_reference_has_no_difference_that_the_doctor_forgets():
+    page = (Path(__file__).parents[3] / "docs/reference/differences.md").read_text()
+    table = page.partition("## Differences that can change a host")[2].partition("\n##")[0]
     unseen = (
         "the network fails",
         "a role's templated",
