@@ -5,6 +5,7 @@ from __future__ import annotations
 import tempfile
 from contextlib import closing
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import pytest
@@ -38,6 +39,10 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 MACHINES, NAMES, IDS = ("x", "y", "local"), ("web", "www"), ("", "x", "y")
+ITEM: Any = SimpleNamespace(  # all that `SeenMachines` reads of a task: no secrets, and no cluster
+    base=SimpleNamespace(environment=SimpleNamespace(secrets=SecretTexts())),
+    context=SimpleNamespace(settings=SimpleNamespace(executor="local")),
+)
 
 
 class Contact(NamedTuple):
@@ -78,7 +83,7 @@ class Site:
 
     def answer(self, contact: Contact) -> None:
         worker, seen, by = self.workers[contact.worker], contact.seen, {"by": contact.machine}
-        worker.machines.note(contact.name, seen, contact.peer.options, SecretTexts())
+        worker.machines.note(contact.name, seen, contact.peer.options, ITEM)
         # Machines share the entries of an endpoint, so each gets its own there.
         path = ResourceId("path", f"/{contact.endpoint and contact.machine}")
         resource = Resource(id=path, change=Change.UPDATE, before=by, after={**by, "a": 1}, endpoint=contact.endpoint)

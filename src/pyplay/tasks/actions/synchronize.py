@@ -66,7 +66,7 @@ async def run(call: ActionCall) -> Result:
     connection, become = await call.remote.route()
     if program := await call.render(read_option, call.templar, "ansible_rsync_path"):
         call.args["_local_rsync_path"] = program
-    login = await call.render(_login_from_variables, call) if call.delegate else {}
+    login: dict[str, Any] = await call.render(_login_from_variables, call) if call.delegate else {}
     if call.delegate in (call.host, login["host"]) if login else connection.kind == "local":
         return await call.remote.module(module_name(call.task), _with_local_paths(call, both=True))
     args = _with_local_paths(call)
