@@ -82,6 +82,10 @@ nav:
       - reference/history.md
       - reference/status.md
       - reference/playset-file.md
+      - reference/rollouts.md
+      - reference/graph.md
+      - reference/install.md
+      - reference/mirror.md
       - reference/mirror-protocol.md
       - reference/limits.md
       - reference/security.md

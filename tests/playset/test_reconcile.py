@@ -62,9 +62,8 @@ def test_a_step_may_be_empty_if_it_says_so(site):
 
 
 def test_the_documented_example_fits_the_schema():
-    text = re.search(
-        r"```yaml\n(.*?)```", (Path(__file__).parents[2] / "docs/guides/playsets.md").read_text(), re.DOTALL
-    )[1]
+    page = (Path(__file__).parents[2] / "docs/reference/playset-file.md").read_text()
+    text = re.search(r"```yaml\n(.*?)```", page, re.DOTALL)[1]
     assert parse_playsets(load_text(text, "example"), "example")[0].steps[0].soak == 300
     validator = pytest.importorskip("jsonschema").Draft202012Validator(json_schema())
     validator.validate(yaml.safe_load(text))
