@@ -145,9 +145,9 @@ def compute_changes(lines_by_path, line, path, state):
 
 
 def write_changes(module, changes, originals):
-    """Write the files; remove those in sources.list.d that have no sources left."""
+    """Write the files; remove those in sources.list.d that have no lines left."""
     for path, lines in changes.items():
-        if not any(line.strip() for line in lines) and path.startswith(DIRECTORY):
+        if not lines and path.startswith(DIRECTORY):
             os.unlink(path)
         else:
             data = "".join(line + "\n" for line in lines).encode("utf-8", "surrogateescape")
@@ -193,7 +193,7 @@ def run(module):
     lines_by_path = {path: original.text().splitlines() for path, original in originals.items()}
     changes = compute_changes(lines_by_path, line, file_name(line, args["filename"]), args["state"])
     added = [path for path in changes if path not in lines_by_path]
-    removed = [path for path, lines in changes.items() if not any(text.strip() for text in lines)]
+    removed = [path for path, lines in changes.items() if not lines]
     result = {"changed": bool(changes), "repo": args["repo"], "state": args["state"]}
     result.update(sources_added=added, sources_removed=removed)
     if module.diff:

@@ -73,12 +73,14 @@ OPTIONS = {
 class ContentSource:
     """The content to write. `pieces()` yields it. `checksum` and `size` are None if they are unknown."""
 
-    def __init__(self, args, descriptor_path=None):
+    def __init__(self, args, descriptor_path=None, keeps_times=False):
         """Take the content from the `content` option, from a file on this host, or from the controller.
 
         If the caller has already opened the source file, `descriptor_path` is the /proc path of its file descriptor.
         That path is read instead of `src`, because another user might have replaced `src` in the meantime.
+        With `keeps_times`, the copy gets the times of the source file.
         """
+        self.times = None
         self.text = args["content"]
         if isinstance(self.text, str):
             self.text = self.text.encode("utf-8", "surrogateescape")
@@ -92,7 +94,9 @@ class ContentSource:
             self.checksum, self.size = files.digest_of(self.text), len(self.text)
         elif self.path is not None:
             self.read_path = descriptor_path or self.path
-            self.checksum, self.size = files.checksum(self.read_path), os.path.getsize(self.read_path)
+            file_stat = os.stat(self.read_path)
+            self.checksum, self.size = files.checksum(self.read_path), file_stat.st_size
+            self.times = (file_stat.st_atime_ns, file_stat.st_mtime_ns) if keeps_times else None
 
     def pieces(self):
         """Return an iterable of byte strings. Raises OSError, or KeyError if the controller has no content."""
@@ -294,6 +298,8 @@ def _write(module, source, path, wanted, directory):
                 checksum=new.checksum,
             )
         new.validate(module.args["validate"])
+        if source.times:
+            os.utime(new.fd, ns=source.times)
         return new.commit()
 
 
@@ -369,7 +375,7 @@ def copy_tree(module, source, target):
         if is_new_dest:
             files.apply(args["dest"], wanted, False, args["dest"])
     with trees.Tree(target) as tree:
-        changed = TreeCopier(module, source, tree).copy() or changed
+        changed = TreeCopier(module, source, tree, changed).copy() or changed
         if wanted.owner or wanted.group:
             ownership = files.WantedAttributes(wanted.owner, wanted.group)
             top = files.descriptor_path(tree.fd, target) + "/."
@@ -386,8 +392,9 @@ class TreeCopier:
     the copy by swapping a directory for a link.
     """
 
-    def __init__(self, module, source, tree):
-        """Initialize with the path of the source and the target as `trees.Tree`."""
+    def __init__(self, module, source, tree, is_new):
+        """Initialize with the path of the source, the target as `trees.Tree`, and whether that was just made."""
+        self.new_directories = {os.path.normpath(tree.path)} if is_new else set()  # files keep their times in these
         self.module = module
         self.source = source
         self.tree = tree
@@ -412,6 +419,7 @@ class TreeCopier:
                     directories[:] = []
                     continue
                 target_fd = self.make_directory(relative_path, target_path, stat.S_IMODE(os.fstat(source_fd).st_mode))
+                self.new_directories.add(target_path)
             else:
                 changed = (relative_path != "." and self.set_directory_attributes(target_fd, target_path)) or changed
             try:
@@ -492,7 +500,8 @@ class TreeCopier:
             return False
         try:
             args = dict(self.module.args, content=None, remote_src=True, src=entry.path, checksum=None)
-            source = ContentSource(args, files.descriptor_path(source_fd, entry.path))
+            keeps_times = os.path.dirname(target) in self.new_directories
+            source = ContentSource(args, files.descriptor_path(source_fd, entry.path), keeps_times)
             mode = stat.S_IMODE(os.fstat(source_fd).st_mode)
             return put_file(self.module, source, target, self.wanted, target_fd, {"mode": mode})["changed"]
         finally:
@@ -586,7 +595,7 @@ def copy_on_host(module):
     wanted = files.WantedAttributes.from_args(args)
     if wanted.mode == "preserve":
         wanted = wanted.copy_with(mode=stat.S_IMODE(os.stat(src).st_mode))
-    source = ContentSource(args)
+    source = ContentSource(args, keeps_times=True)
     if source.expected_checksum and source.checksum != args["checksum"]:
         module.fail(
             "%s has the checksum %s, not %s" % (src, source.checksum, args["checksum"]),

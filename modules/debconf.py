@@ -1,7 +1,5 @@
 """Preseed the answer to a Debian package's configuration question."""
 
-import re
-
 TRAITS = {"makes": (), "touches": {"database": "packages"}, "confidential": ("value",)}
 OPTIONS = {
     "options": {
@@ -72,19 +70,16 @@ def format_answer(module):
     """Return the answer as debconf stores it."""
     value, kind = module.args["value"], module.args["vtype"]
     if kind == "boolean":
-        text = str(value).lower()
-        return {"yes": "true", "on": "true", "1": "true", "no": "false", "off": "false", "0": "false"}.get(text, text)
+        return str(value).lower()
     if kind == "multiselect" and isinstance(value, (list, tuple)):
-        return ", ".join(sorted(str(item) for item in value))
+        return ", ".join(str(item) for item in value)
     if isinstance(value, (list, tuple, dict)):
         module.fail("value must be a string when vtype is %s" % kind)
     return str(value)
 
 
 def is_same_answer(module, wanted, stored):
-    """Whether the stored answer is the wanted one; the order of a multiselect's items does not count."""
-    if module.args["vtype"] == "multiselect":
-        return sorted(re.split(r",\s*", wanted)) == sorted(re.split(r",\s*", stored or ""))
+    """Whether the stored answer is the wanted one."""
     if module.args["vtype"] == "boolean":
         return wanted == (stored or "").lower()
     return wanted == stored

@@ -458,11 +458,11 @@ def update_submodules(repository, result):
         result["submodules_changed"] = True
 
 
-def verify_signature(repository):
+def verify_signature(repository, commit="HEAD"):
     """Check the signature of the version; fail if it is missing or its key is not allowed."""
     args = repository.args
     tag = repository.ask("cat-file", "-t", "refs/tags/%s" % args["version"]) == "tag"  # only annotated ones are signed
-    arguments = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
+    arguments = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", commit]
     rc, out, err = repository.run_git(*arguments)
     details = {"rc": rc, "stdout": out, "stderr": err}
     if rc != 0:
@@ -583,6 +583,8 @@ def create(repository, result):
         revision = repository.default_branch(revision)
     if revision.kind == "reference" or args["refspec"]:
         fetch(repository, revision)
+    if args["verify_commit"] and not repository.bare:  # a refused version is not checked out
+        verify_signature(repository, fetch_commit(repository, revision).commit or "HEAD")
     check_out(repository, revision, result, repository.remote_has_moved or bool(args["refspec"]))
     update_submodules(repository, result)
     result["after"] = repository.head()

@@ -1,4 +1,4 @@
-"""Set the host's name, now and for the next boot."""
+"""Set the host's name."""
 
 import os
 import socket
@@ -50,8 +50,9 @@ class HostnameFile:
     path = "/etc/hostname"
 
     def __init__(self, module):
-        """Store the module."""
+        """Store the module. As in ansible-core, a Linux without systemd gets its new name at the next boot."""
         self.module = module
+        self.only_stores = os.uname().sysname == "Linux" and not isinstance(self, (Systemd, Scutil))
 
     def read(self):
         """Return the persistent name, or "" if there is none."""
@@ -72,8 +73,8 @@ class HostnameFile:
             return self.module.fail("cannot read %s: %s" % (self.path, error.strerror or error))
 
     def current(self):
-        """Return the name that the host has now."""
-        return os.uname().nodename
+        """Return the name that the host has now, as far as the task is about it."""
+        return self.read() if self.only_stores else os.uname().nodename
 
     def set_current(self, name):
         """Set the current host name."""
@@ -158,12 +159,12 @@ class Scutil(HostnameFile):
 def choose_backend(module):
     """Return the backend that reads and sets this host's name. The `use` option overrides the detection."""
     use = module.args["use"]
-    if use is None:
+    if use in (None, "debian") and os.path.isdir("/run/systemd/system") and module.find_program("hostnamectl"):
+        use = "systemd"
+    elif use is None:
         system = os.uname().sysname
         family = distribution.collect(Root())["os_family"]
-        if system == "Linux" and os.path.isdir("/run/systemd/system") and module.find_program("hostnamectl"):
-            use = "systemd"
-        elif system != "Linux":
+        if system != "Linux":
             use = {"FreeBSD": "freebsd", "OpenBSD": "openbsd", "Darwin": "macos", "SunOS": "solaris"}.get(
                 system, "generic"
             )
@@ -205,7 +206,7 @@ def run(module):
         try:
             if persistent != name:
                 backend.write(name)
-            if current != name:
+            if current != name and not backend.only_stores:
                 backend.set_current(name)
         except OSError as error:
             module.fail("cannot set the host name: %s" % (error.strerror or error))

@@ -84,7 +84,7 @@ def run(module):
             service.enable(args["enabled"])
     if state is not None:
         report = status[state]
-        running = service.running()
+        running = service.running(trusts_words=True)
         report["changed"] = not ((state == "started" and running) or (state == "stopped" and not running))
         if report["changed"] and not module.check_mode:
             report["rc"], report["stdout"], report["stderr"] = change(service, state, args["sleep"])

@@ -266,7 +266,8 @@ class Zip:
                 if not unix and kind == "file" and info.external_attr & 1:  # read-only, on Windows
                     unix = 0o444 & ~current_umask()
                 # Like unzip, drop the setuid, setgid and sticky bits.
-                member = Member(name, kind, unix & 0o777 or None, info.file_size, zip_time(info))
+                mode = unix & 0o777 or (0 if info.create_system == 3 else None)  # 3 is Unix
+                member = Member(name, kind, mode, info.file_size, zip_time(info))
                 member.checksum = info.CRC
                 if kind == "link":
                     member.link = archive.read(info).decode("utf-8", "surrogateescape")

@@ -164,9 +164,10 @@ def read_source(module):
 
 
 def store(module, data, rest, response, status):
-    """Store the content if it differs from the file; return the path and whether it changed.
+    """Store the content if it differs from the file; return the path and whether to report a change.
 
-    The content is `data`, followed by the blocks of `rest` if it is too large to hold in memory.
+    As in ansible-core, each download counts as one. The content is `data`, followed by the blocks of `rest` if it is
+    too large to hold in memory.
     """
     args = module.args
     path = args["dest"]
@@ -178,7 +179,7 @@ def store(module, data, rest, response, status):
             return path, True
     elif not os.path.exists(path) or (status != NOT_MODIFIED and files.checksum(path) != files.digest_of(data)):
         return path, store_blocks(path, [data], wanted)
-    return path, bool(files.apply(path, wanted, False))
+    return path, bool(files.apply(path, wanted, False)) or status != NOT_MODIFIED
 
 
 def store_blocks(path, blocks, wanted):

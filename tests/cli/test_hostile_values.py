@@ -101,7 +101,7 @@ def test_secrets_in_keys_are_masked_like_others() -> None:
 
 @pytest.mark.long
 def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLine) -> None:
-    answers(pyplay, ansible_facts={"home": "/$TOKEN", "url": "rsync://wombat"})
+    answers(pyplay, ansible_facts={"home": "/$TOKEN", "url": "rsync://wombat", "other": "wombat:"})
     rsync = '#!/bin/sh\necho "$*" >> sent\ncase "$*" in *:/hang) sleep 600;; *:/flood) exec cat /dev/zero >&2;; esac\n'
     pyplay.write({"bin/rsync": rsync})
     tasks = """
@@ -113,6 +113,8 @@ def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLi
       - synchronize: {src: /a, dest: "/$MEANT/{{ home | length }}"}
       - synchronize: {src: /a, dest: "{{ url }}/app"}
       - synchronize: {src: /a, dest: "rsync://meant/{{ home | length }}"}
+      - synchronize: {src: /a, dest: "{{ other }}/app"}
+      - synchronize: {src: /a, dest: "meant:/{{ home | length }}"}
       - {synchronize: {src: /a, dest: /hang}, timeout: 1}
       - synchronize: {src: /a, dest: /flood}
     """
@@ -121,6 +123,7 @@ def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLi
     assert "wombat" not in sent
     assert ":/bilby/7" in sent
     assert " rsync://meant/7" in sent
+    assert "meant:/7" in sent
     assert "Timed out after 1" in done.out
     assert "it wrote more than" in done.out
 

@@ -196,7 +196,8 @@ def test_where_a_host_keeps_its_name(
         return result["changed"], (top / kept).read_text(), socket.gethostname()
 
     runs = in_private_system(top, ["/etc", "/run"], lambda: [run(check=check) for check in (True, False, False)])
-    assert runs == [(True, given[kept], "old"), (True, text, "new"), (False, text, "new")], family
+    now = "old" if system == "Linux" else "new"
+    assert runs == [(True, given[kept], "old"), (True, text, now), (False, text, now)], family
 
 
 def test_a_host_with_systemd_asks_hostnamectl(module: RunModule, host: Callable[..., Path]) -> None:

@@ -48,8 +48,10 @@ def test_rsync_may_find_the_user_by_itself(bench: Bench) -> None:
     [
         ("src: d/, dest: /there", {}, "", "", "@/files/d/ joe@10.0.0.5:/there"),
         ("src: /far, dest: got, mode: pull", {}, "", "", "joe@10.0.0.5:/far @/got"),
-        ("src: 'db:/etc', dest: got, mode: pull", {}, "", "", "joe@10.0.0.5:db:/etc @/got"),
-        ("src: d, dest: 'db:/etc'", {}, "", "", "@/files/d joe@10.0.0.5:db:/etc"),
+        ("src: 'db:/etc', dest: got, mode: pull", {}, "", "", "joe@db:/etc @/got"),
+        ("src: d, dest: 'db:/etc'", {}, "", "", "@/files/d joe@db:/etc"),
+        ("src: d, dest: 'me@db:/etc'", {}, "", "", "@/files/d me@db:/etc"),
+        ("src: d, dest: '/at/10:00'", {}, "", "", "@/files/d joe@10.0.0.5:/at/10:00"),
         ("src: /far, dest: '--rsh=x:', mode: pull", {}, "", "", "joe@10.0.0.5:/far ./--rsh=x:"),
         ("src: \"'/a b'\", dest: '\"/c d\"'", {}, "", "", "/a b joe@10.0.0.5:/c d"),
         ("src: \"/it's\", dest: \"'a' 'b'\"", {}, "", "", "/it's joe@10.0.0.5:'a' 'b'"),

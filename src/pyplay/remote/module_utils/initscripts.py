@@ -48,12 +48,17 @@ class InitScript:
         self.module.run_command([tool, "--add", self.name])
         self.module.run_command([tool, self.name, "on" if wanted else "off"], check=True)
 
-    def running(self) -> bool:
-        """Whether the service is running, judging by the option `pattern` or else by the script's status."""
+    def running(self, trusts_words: bool = False) -> bool:
+        """Whether the service is running, judging by the option `pattern` or else by the script's status.
+
+        With `trusts_words`, a script that says "is running" is believed, whatever it exits with.
+        """
         pattern = self.module.args.get("pattern")
         if pattern:
             return any(pattern in line for line in process_lines())
         rc, out, err = self._call("status")
+        if trusts_words and "is running" in out and out.count("\n") <= 1:
+            return True
         if rc in (1, 2, 3):
             return False
         text = (out + err).lower()

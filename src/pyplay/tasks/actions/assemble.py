@@ -42,7 +42,7 @@ async def run(call: ActionCall) -> Result:
     data = await call.render(_join_fragments, call, folder)
     content = Content.of(data)
     module_args = {name: value for name, value in args.items() if name not in _CONTROLLER_OPTIONS}
-    result = await put_content(call, module_args, content, name="", source=folder)
+    result = await put_content(call, module_args, content, name="src", source=folder)
     if result.get("failed"):
         return result
     return _as_assemble_result(result, data, src, folder)

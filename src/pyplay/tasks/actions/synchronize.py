@@ -47,6 +47,7 @@ TRAITS = {
 _SUPPORTED_BECOME_METHODS = ("sudo", "doas")
 _PULL = "pull"
 _DAEMON = "rsync://"
+_MACHINE = re.compile(r"rsync://|[^/]*:")
 _ENVIRONMENT_VARIABLE = re.compile(r"\$\{?([A-Za-z0-9_]+)")
 
 
@@ -69,6 +70,7 @@ async def run(call: ActionCall) -> Result:
     login: dict[str, Any] = await call.render(_login_from_variables, call) if call.delegate else {}
     if call.delegate in (call.host, login["host"]) if login else connection.kind == "local":
         return await call.remote.module(module_name(call.task), _with_local_paths(call, both=True))
+    await call.render(_check_machine, call, "src" if call.args.get("mode") == _PULL else "dest")
     args = _with_local_paths(call)
     if login:
         return await call.remote.module(module_name(call.task), _ssh_args(args, connection, become, login))
@@ -147,6 +149,17 @@ def _unquoted(path: Any) -> Any:
     return path
 
 
+def _check_machine(call: ActionCall, option: str) -> None:
+    """Raise ActionFailed if a leading `rsync://` or `host:` may have come from a result or a fact."""
+    path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
+    start = _MACHINE.match(path)
+    is_written = not start or (isinstance(raw, Trusted) and raw.startswith(start[0]))
+    if start and not is_written and resolve_tracking_data(raw, call.templar)[1]:
+        raise ActionFailed(
+            f"{option} names another machine but comes from a result or a fact: {path}. Write {start[0]} yourself"
+        )
+
+
 def _check_paths(call: ActionCall) -> None:
     """Raise ActionFailed if a `$NAME` or `rsync://` in `src` or `dest` may have come from a task result or a fact.
 
@@ -155,9 +168,8 @@ def _check_paths(call: ActionCall) -> None:
     """
     for option in ("src", "dest"):
         path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
-        is_written_url = isinstance(raw, Trusted) and raw.startswith(_DAEMON)
-        if path.startswith(_DAEMON) and not is_written_url and resolve_tracking_data(raw, call.templar)[1]:
-            raise ActionFailed(f"{option} is a URL but comes from a result or a fact: {path}. Write {_DAEMON} yourself")
+        if path.startswith(_DAEMON):
+            _check_machine(call, option)
         names = [name for name in _ENVIRONMENT_VARIABLE.findall(path) if call.delegate or name in os.environ]
         trusted_names: list[str] = _ENVIRONMENT_VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
         if names and not set(names) <= set(trusted_names) and resolve_tracking_data(raw, call.templar)[1]:
@@ -239,18 +251,16 @@ def _remote_args(args: ModuleOptions, login: Mapping[str, Any]) -> dict[str, Any
 
 
 def _remote_path(path: str, login: Mapping[str, Any], *, with_user: bool) -> str:
-    """Return `path` in rsync's form `[user@]host:path`.
-
-    The host is added even if `path` already contains a colon, so that an untrusted path cannot select another host.
-    """
-    if path.startswith(_DAEMON):
+    """Return `path` in rsync's form `[user@]host:path`. A path that names a user or a machine keeps them."""
+    named = _MACHINE.match(path)
+    if path.startswith(_DAEMON) or (named and "@" in named[0]):
         return path
     host = str(login["host"])
     host = f"[{host}]" if ":" in host else host
     user = f"{login['user']}@" if with_user and login.get("user") else ""
     if ":" in user or "/" in user + host:  # rsync would see another host, or a local path
         raise ActionFailed(f"rsync cannot log in as {user}{host}: a user cannot contain ':' or '/', nor an address '/'")
-    return f"{user}{host}:{path}"
+    return f"{user}{path}" if named else f"{user}{host}:{path}"
 
 
 def _login_from_variables(call: ActionCall) -> dict[str, Any]:

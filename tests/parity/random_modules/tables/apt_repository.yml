@@ -32,4 +32,4 @@ cases:
   - ["have 'deb https://ppa.launchpadcontent.net/a/ppa/ubuntu jammy main\\n'", {<<: *line, repo: "ppa:a", codename: jammy}, {runs: [check]}]
 documented:
   - {row: '`apt_repository` finds the source with other spaces, or its options in another order', case: '^apt_repository: .*(b=2 a=1|have .deb  file)', lines: ''}
-  - {row: '`apt_repository` edits a file', case: '^apt_repository: .*(main#note|main\\+n\\+n)', lines: ''}
+  - {row: '`apt_repository` edits a file', case: '^apt_repository: .*main#note', lines: ''}

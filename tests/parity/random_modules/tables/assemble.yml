@@ -25,4 +25,4 @@ left_out:
   race: [187-188]
 documented:
   - {row: "`assemble` with `backup`", case: '^assemble: .*"backup"', lines: '^check(\.backup_file| host)'}
-  - {row: "`assemble` from the controller", case: '^assemble: .*"remote_src": false.*mkdir t', lines: 'dest|diff\.before|host: '}
+  - {row: "details of rare", case: '^assemble: .*"remote_src": false.*mkdir t', lines: 'diff\.before'}

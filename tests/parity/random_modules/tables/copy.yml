@@ -19,7 +19,7 @@ forms:
     always: {src: [$F/tree, $F/tree/, $F/tree/, $F/tree/sub, $F/empty, $F/empty/], dest: [$D/t, $D/t/], remote_src: [false, false, true]}
     options: {validate: []}
 documented:
-  - {row: "`copy` with `remote_src`: times", case: '^copy: .*"remote_src": true.*(outer|"echo s > s")', lines: 'host: .*time=now|^again status: ok for changed'}
+  - {row: "links in a `copy` of a remote directory", case: '^copy: .*"remote_src": true.*outer', lines: 'host: .*t/l[df]|^again status: ok for changed'}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*(File exists|not enough values|"unsafe_writes": true.*Permission denied)', lines: 'status: (ok|changed) for failed|host: '}
   - {row: "`copy` with an unknown `owner`", case: '^copy: .*"nosuch"', lines: '^first(\.| host: \[\])'}
   - {row: "details of rare", case: '^copy: .*("relative"|s/a/b/up)', lines: '\.(dest|diff): '}
@@ -64,6 +64,12 @@ once:
   - ["echo s > s; mkdir -p d/e; chmod 700 d", *private, *nobody]
   - ["echo s > s; mkdir -p d/e", *private, *nobody]
   - ["echo s > s; mkdir -p d/e; echo old > d/e/t; chown nobody d/e/t", {<<: *private, unsafe_writes: true}, *nobody]
+  - [&tree "mkdir -p s/d; echo a > s/a; echo b > s/d/b", {src: $D/s, dest: $D/t, remote_src: true}]
+  - [*tree, {src: $D/s/, dest: $D/t, remote_src: true}]
+  - [*tree, {src: $D/s/, dest: $D/t/, remote_src: true}]
+  - ["mkdir -p s/d t; echo a > s/a; echo b > s/d/b", {src: $D/s, dest: $D/t, remote_src: true}]
+  - ["mkdir -p s/d t/e s/e; echo a > s/a; echo b > s/d/b; echo c > s/e/c", {src: $D/s/, dest: $D/t, remote_src: true}]
+  - ["echo s > s; echo old > t", {src: $D/s, dest: $D/t, remote_src: true}]
 left_out:
   dead: [301, 311, 314, 553-554, action 173, action 178, action 423]
   race: [526, 631-634, action 246-248, action 403-404, action 469]

@@ -29,5 +29,8 @@ cases:
   - ["answer password a long secret; fake debconf-get-selections 'exit 1'", *secret, *fakes]
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^debconf: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
-  - {row: '`debconf` with `yes` for a boolean, or a `multiselect` in another order', case: '^debconf: .*("value": ("yes"|\["b", "a"\]|"b, a"))', lines: ''}
   - {row: '`debconf` with a number in `value`', case: '^debconf: .*("value": (5|\[1))', lines: ''}
+once:
+  - ["answer multiselect a, b", {name: pd, question: pd/q, vtype: multiselect, value: [b, a]}]
+  - ["answer multiselect b, a", {name: pd, question: pd/q, vtype: multiselect, value: "a, b"}]
+  - ["answer multiselect b, a", {name: pd, question: pd/q, vtype: multiselect, value: [a, b]}]

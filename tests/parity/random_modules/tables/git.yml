@@ -102,7 +102,6 @@ documented:
   - {row: '`git` with a branch that `refspec` creates', case: '^git: .*("version": "pull")', lines: 'status'}
   - {row: '`git` moves the checkout, and its `archive` is already up to date', case: '^git: .*(archive -o)', lines: 'status'}
   - {row: '`git` cannot reach a changed `repo`', case: '^git: .*(missing".* after \["clone")', lines: 'host'}
-  - {row: '`verify_commit` of `git` refuses a new clone', case: '^git: .*(OTHER)', lines: 'host'}
   - {row: '`--diff` of `git` in check mode, for a commit that is not yet fetched', case: '^git: .*(clone --depth)', lines: '^check\.diff'}
   - {row: '`git` with a `version` that the remote does not have', case: '^git: .*("version": "missing")', lines: 'host'}
   - {row: '`git` with a tag that the remote has moved', case: '^git: .*(would clobber)', lines: ''}

@@ -24,4 +24,4 @@ cases:
   - ["fake hostnamectl 'exit 1'", {name: new}, &fakes {runs: [first], environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
   - ["fake hostnamectl 'case $* in *--static\\ set*) exit 1;; esac; exec /usr/bin/hostnamectl \"$@\"'", {name: new}, *fakes]
 documented:
-  - {row: '`hostname` without systemd, or with `use: debian`', case: '^hostname: .*("use": "(debian|alpine|sles|redhat|openrc|generic)")', lines: ''}
+  - {row: '`hostname` with `use: generic`', case: '^hostname: .*("generic"|Unable to locate HOSTNAME|No such file)', lines: 'status: changed for failed|host: '}

@@ -23,7 +23,7 @@ forms:
   - always: {name: [little, little==1.0], executable: [$F/venv/bin/pip], virtualenv: []}
 observe: stat -c '%n %a' $F/venv/lib/python3*/site-packages/little*
 plain:
-  - ["", &little {name: little, virtualenv: $F/venv}]
+  - ["", &little {name: little, virtualenv: $F/venv}, {where: local, environment: {PIP_NO_INDEX: "1", PIP_REQUIRE_VIRTUALENV: "1"}}]
 cases:
   - ["", {<<: *little, virtualenv: venv, chdir: $F}, &once {runs: [first]}]
   - ["", {<<: *little, name: ["little>0.5,<3,little[a,b]"]}, *once]

@@ -5,6 +5,8 @@ reset: |  # each case has a database of its own
   rm -rf $F/rpm; mkdir $F/rpm; echo %_dbpath $F/rpm/db > $F/rpm/.rpmmacros
   have() { HOME=$F/rpm rpm --import $F/key.asc; }
 observe: HOME=$F/rpm rpm -qa
+plain:
+  - ["", {key: $F/key.asc}, {where: local, environment: {HOME: $F/rpm}}]
 cases:
   - ["", {key: "file://$F/key.asc", fingerprint: [B8B8 0B5B 623E AB6A D877 5C45 B7C5 D7D6 3509 47F8]}, &own {environment: {HOME: $F/rpm}}]
   - ["", {key: $F/key.asc, fingerprint: ABCD}, &once {<<: *own, runs: [first]}]

@@ -44,4 +44,4 @@ cases:
   - ["", {name: missing, state: stopped, use: service}, *once]
   - ["", {name: cron, state: started, sleep: 1, pattern: cron, arguments: --now, runlevel: default}, *once]
 documented:
-  - {row: 'an init script''s status is an unknown number, or contradicts its words', case: '^service: .*(exit 9)', lines: ''}
+  - {row: 'an init script''s status is an unknown number', case: '^service: .*(exit 9)', lines: ''}

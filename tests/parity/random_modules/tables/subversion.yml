@@ -6,7 +6,7 @@ reset: |
   rm -rf $F/t
 observe: cd $F/t 2>/dev/null && { grep '' *; svn info | grep -E '^(URL|Revision)'; }
 plain:
-  - ["", &trunk {repo: "file://$F/repo/trunk", dest: $F/t}]
+  - ["", &trunk {repo: "file://$F/repo/trunk", dest: $F/t}, {where: local}]
 cases:
   - [old, {<<: *trunk, username: me, password: a long secret, validate_certs: true}]
   - [old 2, *trunk]

@@ -18,6 +18,7 @@ options:
   private_key: [$D/key]
   link_dest: [[$F/tree]]
 ignored: [cmd]  # the arguments have another order
+untried: {_local_rsync_password: &internal only the action sets it, _local_rsync_path: *internal, _ssh_args: *internal}
 plain:
   - ["", &push {src: /from/, dest: /to/}, {where: local, vars: &noting {ansible_rsync_path: $F/rsync}}]
 cases:
@@ -53,4 +54,3 @@ left_out:
 documented:
   - {row: "`synchronize` with `delay_updates", case: '^synchronize: .*"delay_updates": (false|"no")', lines: 'skip|size'}
   - {row: "`synchronize` pulls", case: '^synchronize: .*"pull"', lines: '--no-D'}
-  - {row: "`synchronize` with `other:", case: '^synchronize: .*other:/to', lines: 'host: .*other:/to'}

@@ -46,4 +46,3 @@ cases:
 documented:
   - {row: '`sysvinit` with `runlevels`, but without `enabled`', case: '^sysvinit: .*("started", "runlevels")', lines: ''}
   - {row: '`sysvinit` enables a script without links, or in an unknown runlevel', case: '^sysvinit: .*("runlevels": \[(9\]|2\]\} after \["sysv"\]))', lines: ''}
-  - {row: 'an init script''s status is an unknown number, or contradicts its words', case: '^sysvinit: .*(is running; exit 1)', lines: ''}

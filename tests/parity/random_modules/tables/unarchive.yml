@@ -29,7 +29,6 @@ documented:
   - {row: "a failure of `unarchive`", case: '^unarchive: .*failed to unpack', lines: '^\w+\.[\w-]+: not there for'}
   - {row: "`unarchive` fails", case: '^unarchive: .*(failed to unpack|failed to look up|"nonsense")', lines: 'host: .*time=1000000000|\.(path|mode|size|state): '}
   - {row: "`unarchive` of some zip files", case: '^unarchive: .*\.zip.*(4242|ZipInfo)', lines: '^again status: ok for changed'}
-  - {row: "a zip member from Unix", case: '^unarchive: .*bare', lines: 'host: .*t/bare: f 0 '}
   - {row: "details of rare", case: '^unarchive: .*("nosuch"\]|"PATH")', lines: '\.(handler|extract_results\.err): '}
   - {row: "an archive member would land outside", case: '^unarchive: .*tar cPf', lines: '^first (status: failed for changed|host: )'}
   - {row: "options that ansible-core refuses", case: '^unarchive: .*mutually exclusive: .{2,3}copy', lines: 'status: (ok|changed) for failed|host: '}
@@ -82,6 +81,7 @@ once:
   - ["mkdir t; unzip -q $F/a.zip -d t; chown -R nobody t", {<<: *fixture, group: daemon}, *nobody]
   - ["mkdir t bin; ln -s /usr/bin/unzip bin", *fixture, &path {environment: {PATH: $D/bin}}]
   - ["mkdir t bin", {src: $F/a.tar, dest: $D/t, remote_src: true}, *path]
+  - ["mkdir t; python3 -c 'import zipfile as z\nwith z.ZipFile(\"$F/bare.zip\", \"w\") as a:\n    for name, flags in (\"d/\", 16), (\"d/f\", 0o100000 << 16):\n        member = z.ZipInfo(name, (2004, 1, 2, 3, 4, 6)); member.external_attr = flags\n        a.writestr(member, \"\")'", {src: $F/bare.zip, dest: $D/t, remote_src: true}]
 left_out:
   platform: [599, 828]
   dead: [action 35, 293, 297, shell_escape, 435, 439, 443, 446, 506, 527, 562-563, 605, 1116]

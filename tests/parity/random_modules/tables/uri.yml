@@ -29,7 +29,6 @@ forms:
 documented:
   - {row: "a failure of `unarchive`", case: '^uri: .*(form_urlencoded|Unable to open source|failed to copy)', lines: '^\w+\.[\w-]+: not there for'}
   - {row: "options that ansible-core refuses", case: '^uri: .*cannot be type int', lines: 'status: ok for failed'}
-  - {row: "`uri` downloads the same content", case: '^uri: .*"dest"', lines: '^again status: ok for changed'}
 plain:
   - ["", {url: $HTTP/echo}, {where: local}]
 once:
