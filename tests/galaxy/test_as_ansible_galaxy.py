@@ -8,6 +8,8 @@ import shutil
 import subprocess
 import tarfile
 from contextlib import ExitStack, closing
+from functools import partial
+from http.server import SimpleHTTPRequestHandler
 from pathlib import Path
 
 import pytest
@@ -15,6 +17,7 @@ import real_servers
 import yaml
 from galaxy_site import Galaxy, make_collection
 from starts import PYPLAY, run_command
+from web import Server, serving
 
 from pyplay.galaxy.metadata import list_files
 from pyplay.galaxy.pack import pack_collection
@@ -59,7 +62,10 @@ def files(tmp_path_factory):
     for name in ("acme.util-1.0.0", "base-1.0.0"):
         for words in ("init -qb main", "add .", "-c user.name=me -c user.email=me@example.org commit -qm first"):
             subprocess.run(["git", *words.split()], cwd=top / name, check=True)
-    return top
+    server = Server(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=top))
+    (top / "url").write_text(f"http://127.0.0.1:{server.server_port}")
+    with serving(server):
+        yield top
 
 
 @pytest.fixture(scope="module")
@@ -119,12 +125,10 @@ def install(program, scenario, top, urls, files):
     run = runner(top, urls, scenario.get("servers", "main"))
     (top / "files").symlink_to(files)
     (top / "sub").mkdir()
-    (top / "sub/r.yml").write_text(json.dumps(scenario.get("file")).replace("FILES", str(files)))
+    text = json.dumps(scenario).replace("FILES", str(files)).replace("WEB", (files / "url").read_text())
+    (top / "sub/r.yml").write_text(json.dumps((scenario := json.loads(text)).get("file")))
     for step in scenario["run"]:
-        is_shell = step.startswith("$")
-        done = run(
-            ["sh", "-c", EDIT + step[1:]] if is_shell else [*program, *step.replace("FILES", str(files)).split()]
-        )
+        done = run(["sh", "-c", EDIT + step[1:]] if step.startswith("$") else [*program, *step.split()])
     leaves = []
     for directory in (readme.parent for place in ("C", "R", "here") for readme in (top / place).rglob("README.md")):
         name = str(directory.relative_to(top)).replace("ansible_collections/acme/", "").lstrip("CR/")

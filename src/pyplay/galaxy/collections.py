@@ -19,7 +19,7 @@ from pyplay.galaxy.lock_update import lock_mismatch_error
 from pyplay.galaxy.metadata import read_collection, tree_hash
 from pyplay.galaxy.names import ContentKind, Requirement, SourceType
 from pyplay.galaxy.requirements import collection_at
-from pyplay.galaxy.resolve import VersionRequirement, resolve
+from pyplay.galaxy.resolve import Candidate, VersionRequirement, resolve
 from pyplay.galaxy.versions import ANY, Range
 
 if TYPE_CHECKING:
@@ -188,13 +188,18 @@ class CollectionSelector:
             VersionRequirement(name, staged.locked.version, staged.locked.location) for name, staged in located.items()
         ]
         installed = {name: copy.version for name, copy in self._installed.items() if not options.upgrades(name)}
-        prefer, with_dependencies = installed | locked, options.dependencies and not takes_all
+        is_met = all(staged.archive is None for staged in located.values()) and all(
+            need.name in installed and installed[need.name] in Range(need.range) for need in needs
+        )
+        # If all that is named is installed, ansible-galaxy looks no further.
+        with_dependencies = options.dependencies and not takes_all and not (options.as_galaxy and is_met)
+        prefer, copies = installed | locked, [Candidate(name, copy.version) for name, copy in self._installed.items()]
 
         index = _Index(located, self._installed, self._context.sources)
         at_hand = {name for name, version in installed.items() if prefer[name] == version and name not in located}
         versions = resolve(
             needs, index, prefer=prefer, at_hand=at_hand, first=options.upgrade_only, pre=options.pre,
-            dependencies=with_dependencies,
+            dependencies=with_dependencies, tolerated=copies if options.as_galaxy else None,
         )  # fmt: skip
         self._check_withdrawn(versions, needs, index, with_dependencies=with_dependencies)
         return versions

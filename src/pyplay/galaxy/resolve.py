@@ -60,6 +60,7 @@ def resolve(
     first: Collection[str] = (),
     pre: bool = False,
     dependencies: bool = True,
+    tolerated: Collection[Candidate] | None = None,
 ) -> dict[str, str]:
     """Return a version for each collection in `needs` and for all their dependencies.
 
@@ -68,9 +69,12 @@ def resolve(
     `first` are decided before the others, whose preferred versions therefore give way to them. For those in
     `at_hand`, the index is asked for versions only if the preferred one does not do.
 
+    With `tolerated`, pre-releases are chosen as by ansible-galaxy: without `pre`, only those count like stable
+    versions, and any other is a last resort.
+
     Raises ContentError with a list of the conflicting requirements.
     """
-    provider = _Provider(index, prefer or {}, at_hand, first, pre=pre, dependencies=dependencies)
+    provider = _Provider(index, prefer or {}, at_hand, first, pre=pre, dependencies=dependencies, tolerated=tolerated)
     resolver: Any = resolvelib.Resolver(provider, resolvelib.BaseReporter())
     try:
         result: Any = resolver.resolve(list(needs), max_rounds=10_000)
@@ -106,8 +110,9 @@ class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str])
         *,
         pre: bool,
         dependencies: bool,
+        tolerated: Collection[Candidate] | None,
     ) -> None:
-        self._at_hand, self._first = at_hand, first
+        self._at_hand, self._first, self._tolerated = at_hand, first, tolerated
         self._index, self._prefer, self._pre, self._with_dependencies = index, prefer, pre, dependencies
 
     def identify(self, requirement_or_candidate: VersionRequirement | Candidate) -> str:
@@ -131,24 +136,29 @@ class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str])
         ranges = [Range(need.range) for need in requirements[identifier]]
         excluded = {candidate.version for candidate in incompatibilities[identifier]}
         preferred = self._prefer.get(identifier, "")
+        names_pre_release = any(version_range.names_pre_release for version_range in ranges)
+
+        def is_welcome(version: str) -> bool:
+            is_tolerated = (
+                names_pre_release if self._tolerated is None else Candidate(identifier, version) in self._tolerated
+            )
+            return version == preferred or self._pre or is_tolerated or not Version(version).is_pre_release
 
         def best_first() -> Iterator[str]:
             if identifier in self._at_hand:
                 yield preferred
             listed = set(filter(is_version, self._index.versions(identifier)))
             listed -= {preferred} if identifier in self._at_hand else set()
-            yield from sorted(listed, key=lambda text: (text == preferred, Version(text).key, text), reverse=True)
+            yield from sorted(
+                listed, key=lambda text: (text == preferred, is_welcome(text), Version(text).key, text), reverse=True
+            )
 
         return lambda: (
             Candidate(identifier, version)
             for version in best_first()
-            if version not in excluded and self._is_acceptable(version, ranges, preferred=version == preferred)
-        )
-
-    def _is_acceptable(self, version: str, ranges: list[Range], *, preferred: bool) -> bool:
-        allows_pre_release = preferred or self._pre or any(version_range.names_pre_release for version_range in ranges)
-        return all(version in version_range for version_range in ranges) and (
-            allows_pre_release or not Version(version).is_pre_release
+            if version not in excluded
+            and all(version in each for each in ranges)
+            and (names_pre_release or is_welcome(version))
         )
 
     def is_satisfied_by(self, requirement: VersionRequirement, candidate: Candidate) -> bool:
