@@ -68,6 +68,26 @@ def test_an_odd_request_stops_no_other_and_keeps_its_application(site, fields, r
     assert reason in changes["app-1"].held
 
 
+@pytest.mark.parametrize(("fields", "status"), [
+    ({"default_branch": None}, 403), ({"repository_access_level": "disabled"}, 404), ({"disabled": True}, 403),
+])  # fmt: skip
+def test_a_repository_whose_code_is_off_stops_no_other(site, fields, status):
+    def answer(request):
+        if "/orgs/" in request.path:
+            return one_page(REPOSITORY | {"full_name": "o/off", **fields}, REPOSITORY)(request)
+        return (status, {}, {}) if "/off/" in request.path else (200, {"name": "main", "commit": {"sha": "a" * 40}}, {})
+
+    with answering(answer) as (url, _):
+        assert [each["repository"] for each in site.generate(forge(url, "scm"))] == ["r"]
+
+
+def test_only_gitea_writes_an_empty_list_as_null(site):
+    with answering(lambda request: (200, [PULL] if request.path.endswith("&page=1") else None, {})) as (url, _):
+        assert [each["number"] for each in site.generate(forge(url, provider="gitea"))] == [1]
+        with pytest.raises(PlaysetError, match="other than a list"):
+            site.generate(forge(url))
+
+
 def test_a_request_that_is_closed_between_two_pages_hides_no_other(site):
     def answer(request):
         numbers, page = [1, 2, 3, 4][len(requests) > 1 :], int(request.path[-1])

@@ -9,7 +9,7 @@ from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list
-from pyplay.galaxy.errors import NotFoundError
+from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
@@ -30,6 +30,7 @@ class Dialect:
     Attributes:
         page_size: The name of the query parameter that sets the page size.
         unescaped: The special characters that are not percent-encoded in names.
+        has_null_lists: Whether it may write an empty list as null.
         renamed: Maps GitHub's name for a field to this forge's name.
     """
 
@@ -41,12 +42,15 @@ class Dialect:
     paths: tuple[str, ...] = ("/contents/{path}?ref={ref}",)
     page_size: str = "per_page"
     unescaped: str = "/"
+    has_null_lists: bool = False
     renamed: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
 DIALECTS = {
     "github": Dialect(),
-    "gitea": Dialect(api="https://gitea.com/api/v1", page_size="limit", renamed={"commit.sha": "commit.id"}),
+    "gitea": Dialect(
+        api="https://gitea.com/api/v1", page_size="limit", has_null_lists=True, renamed={"commit.sha": "commit.id"}
+    ),
     "gitlab": Dialect(
         api="https://gitlab.com/api/v4",
         repositories="/groups/{owner}/projects?with_shared=false&",
@@ -82,8 +86,18 @@ class Forge:
         """Return the repositories of an organization or group."""
         return self._listing(self._dialect.repositories.format(owner=self._escape(owner)), "full_name")
 
-    def branches(self, repository: str, only: str | None) -> list[Any]:
-        """Return the branches of a repository. If `only` is given, return at most the branch with that name."""
+    def branches(self, item: Any, *, only_default: bool) -> list[Any]:
+        """Return the branches of an item of `repositories`."""
+        default = self.field(item, "default_branch", str, "")
+        try:
+            return self._branches(self.field(item, "full_name", str), default if only_default else None)
+        except ContentError as error:
+            # GitLab names no default branch to one who may not read the code. Other failures are the forge's.
+            if default and not (item.get("disabled") or item.get("repository_access_level") == "disabled"):
+                raise
+            raise self.odd(f"a repository whose code is switched off or hidden ({error})") from error
+
+    def _branches(self, repository: str, only: str | None) -> list[Any]:
         route = self._route(repository) + self._dialect.branches
         if only and (branch := self._get_or_none(f"{route}/{self._escape(only)}")):
             return [branch]
@@ -157,6 +171,8 @@ class Forge:
         previous = None
         for number in range(_MAX_PAGES):
             page = self._get(f"{route}{self._dialect.page_size}=100&page={number + 1}")
+            if page is None and self._dialect.has_null_lists:
+                page = list[Any]()
             if not is_list(page) or page == previous:
                 raise self._unexpected("the same page twice" if is_list(page) else "something other than a list")
             if not page:

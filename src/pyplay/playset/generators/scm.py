@@ -40,8 +40,7 @@ def from_scm(options: Mapping[str, Any], context: Context) -> list[Parameters]:
         url = forge.field(item, "clone_url" if options.get("clone_protocol") == "https" else "ssh_url", str)
         if not REMOTE_REPOSITORY.fullmatch(url):
             raise forge.odd(f"the clone URL {url!r:.100}")
-        only = None if options.get("all_branches") else forge.field(item, "default_branch", str, "")
-        for head in forge.branches(full_name, only):
+        for head in forge.branches(item, only_default=not options.get("all_branches")):
             branch = forge.field(head, "name", str)
             if not (matching := [rule for rule in filters if _matches_patterns(rule, branch=[branch])]):
                 continue
