@@ -22,12 +22,12 @@ def _has_namespaces() -> bool:
     return bool(shutil.which("unshare")) and not subprocess.run([*_NAMESPACE, "true"], check=False).returncode
 
 
-def start_worker(cluster, name, hidden, *options, prefix=(), **environment):
+def start_worker(cluster, name, hidden, *options, prefix=(), inside=(), **environment):
     """Start a worker that cannot see the directory `hidden`, if this system can arrange that."""
     script = 'mount -t tmpfs none "$0" && exec "$@"'
     hiding = (*_NAMESPACE, "sh", "-c", script, str(hidden)) if _has_namespaces() else ()
     own = {"HOME": str(cluster.directory), "TZ": "XXX-7", "SIDE": name, "SSH_AUTH_SOCK": ""}
-    cluster.start_worker(name, *options, prefix=(*prefix, *hiding), **own | environment)
+    cluster.start_worker(name, *options, prefix=(*prefix, *hiding, *inside), **own | environment)
 
 
 @contextmanager
@@ -53,6 +53,27 @@ def ssh_hosts(directory, count):
     with subprocess.Popen([sys.executable, *words], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as hosts:
         assert hosts.stdout.readline().strip() == "ready"
         yield directory / "inventory.ini"
+
+
+@contextmanager
+def far_zone(cluster, hidden):
+    """Yield the inventory of the host demo1, in the zone `far`. It is alone with its worker, in a network of their own.
+
+    Neither sees the directory `hidden`. The inventory's directory has the host's home, `hosts/demo1`.
+    """
+    if not _has_namespaces():
+        pytest.skip("this system has no user namespaces")
+    directory = Path(tempfile.mkdtemp(dir=cluster.directory))
+    gate = [sys.executable, Path(__file__).with_name("zone_gate.py"), directory, str(cluster.port)]
+    try:
+        start_worker(cluster, "far", hidden, "--queues", "far", inside=("unshare", "--net", *gate, "inside"))
+        with subprocess.Popen([*gate, "outside"], stdin=subprocess.PIPE):
+            cluster.wait_for_workers()
+            with (directory / "inventory.ini").open("a") as inventory:
+                inventory.write("\n[all:vars]\npyplay_zone=far\n")
+            yield directory / "inventory.ini"
+    finally:
+        cluster.kill_worker("far")
 
 
 def redis_client(cluster):

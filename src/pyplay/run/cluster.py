@@ -12,10 +12,11 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_clu
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.inputs import view
-from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, is_planned, needs_rsync, zone_of
+from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, zone_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.templating.syntax import has_template
 from pyplay.report.shown import join_names
+from pyplay.run.checks.cluster import HandOvers
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.render import Renderer
 from pyplay.tasks.loops import evaluate_loop, has_loop
@@ -66,16 +67,11 @@ def open_cluster(
         zygote.close()
         raise
 
-    def stays_here(task: Task) -> bool:
-        return needs_rsync(task) and not is_planned(project.options)
-
     has_choice = len({node.zones for node in nodes}) > 1 and any(len(node.zones) > 1 for node in nodes)
     delegate_zones = zones.of_delegates(inputs.tasks.values()) if has_choice else {}
     placing: dict[str, Any] = {"zone_of": zones.of, "delegate_zones": delegate_zones}
-    pool = ClusterPool(
-        shared_tasks, project.secrets, server=server, nodes=nodes, stays_here=stays_here, **placing, **options
-    )
-    return pool, zygote
+    placing["stays_here"] = zones.handed_over.__contains__
+    return ClusterPool(shared_tasks, project.secrets, server=server, nodes=nodes, **placing, **options), zygote
 
 
 def refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
@@ -89,18 +85,31 @@ def refusals(project: Project, plays: Sequence[Play]) -> Iterator[Diagnostic]:
 
 
 class Zones:
-    """The zones of the hosts of `plays`. `hosts` are, by zone, the hosts that are known before the run."""
+    """The zones of the hosts of `plays`.
+
+    Attributes:
+        hosts: By zone, the hosts that are known before the run, and need a worker.
+        handed_over: The hosts of the default zone that have tasks for ansible-core, which is on the controller.
+    """
 
     def __init__(self, project: Project, plays: Sequence[Play]) -> None:
         self._project, self._variables = project, LazyVariables(project, plays)
         inventory, limit = project.inventory, project.options.limit
         self._known = {play: Renderer(self._variables, play).known_hosts(inventory, limit) for play in plays}
         self.hosts: dict[str, list[str]] = {}
+        self.handed_over = self._handed_over()
         first_plays = {host: play for play in reversed(plays) for host in self._known[play]}
         for host, play in first_plays.items():
             with suppress(AuthorError):  # only this host fails, at its first task
-                if zone := self.of(host, play):
+                if (zone := self.of(host, play)) and (zone != DEFAULT_ZONE or host not in self.handed_over):
                     self.hosts.setdefault(zone, []).append(host)
+
+    def _handed_over(self) -> set[str]:
+        find, hosts = HandOvers(self._project, self._variables).find, set[str]()
+        for play, known in self._known.items():
+            for task in (task for task in self._project.loader.tasks.values() if task.play_id == play.id):
+                hosts.update(find(play, task, known))
+        return hosts
 
     def of(self, host: str, play: Play) -> str | None:
         """Return the zone of `host`, or None for `localhost`, which needs no worker. Raises AuthorError."""

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.base.fork_safety import cached_property
+from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, HANDED_OVER_PREFIX, short_name
 from pyplay.base.source.text import origin_of
@@ -23,7 +24,7 @@ from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, CORE_SHE
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.base.diagnostics.model import Origin
+    from pyplay.base.diagnostics.model import Diagnostic, Origin
     from pyplay.language.playbook.model import Task
     from pyplay.tasks.actions.tables import OptionTables
     from pyplay.tasks.hosts.option_sources import OptionSources
@@ -36,7 +37,7 @@ OLD_PYTHON = "Python 2"
 _INTERPRETER = "ansible_python_interpreter"
 _PYTHON_2 = re.compile(r"\bpython(2[.\d]*|3\.[0-5])(\s|$)")
 _LIBRARIES = {"winrm": "winrm", "psrp": "pypsrp"}
-_WITHOUT_PYTHON = ("raw", "script")
+WITHOUT_PYTHON = ("raw", "script")
 _PORTABLE = frozenset((
     *("assemble", "async_status", "blockinfile", "command", "copy", "expect", "fetch", "file", "find", "get_url"),
     *("getent", "git", "known_hosts", "lineinfile", "ping", "pip", "replace", "shell", "slurp", "stat"),
@@ -97,13 +98,12 @@ class HandOver:
             return None
         from pyplay.tasks.ansible_core import programs  # noqa: PLC0415  # few runs need it
 
-        named, is_on_cluster = programs.setting_of(sources), sources.settings.executor != "local"
-        is_off = named is not None and (not named or read_boolean(named) is False)
-        if (named is None or is_off) and (need is None or (need.is_optional and (is_off or is_on_cluster))):
+        named, is_on_worker = programs.setting_of(sources), inputs.view().is_remote
+        is_off = _is_off(named)
+        if (named is None or is_off) and (need is None or (need.is_optional and (is_off or is_on_worker))):
             return None
-        if is_on_cluster:
-            what = f"ansible-core, which would execute the tasks of {sources.host},"
-            raise OptionsError([not_on_cluster(what, origin_of(sources.templar.scope.get(PROGRAM)))])
+        if is_on_worker:
+            raise OptionsError([refusal_on_worker(sources.host, origin_of(sources.templar.scope.get(PROGRAM)))])
         is_old = need is not None and need.is_python_2
         if need is None or not (named is None or is_off):
             return Choice(programs.named_program(str(named), sources, for_python_2=is_old))
@@ -114,6 +114,16 @@ class HandOver:
         wanted, advice = programs.release_for(python_2=is_old), programs.install_advice(for_python_2=is_old)
         message = f"{sources.host} needs {wanted} for {need.reason}, and there is none on PATH"
         raise OptionsError.of("no-ansible-core", message, need.origin, help=advice)
+
+    def is_required(self, sources: OptionSources) -> bool:
+        """Whether only ansible-core may execute the task. No program is looked for. Raises AuthorError."""
+        if PROGRAM in sources.defined:
+            from pyplay.tasks.ansible_core import programs  # noqa: PLC0415  # few runs need it
+
+            if (named := programs.setting_of(sources)) is not None and not _is_off(named):
+                return True
+        need = self.need(sources)
+        return need is not None and not need.is_optional
 
     def note_login(self, sources: OptionSources, answer: str) -> Choice | None:
         """Remember the `answer` of the host's login, and return what `choose` then does."""
@@ -155,7 +165,7 @@ class HandOver:
 
     def _need_of_module(self, sources: OptionSources) -> Need | None:
         task, traits = sources.task, traits_of(sources.task.resolved_action)
-        if traits.name in _WITHOUT_PYTHON:
+        if traits.name in WITHOUT_PYTHON:
             return None
         if traits.is_third_party and self._is_windows_module(task):
             return Need("modules for Windows")
@@ -187,6 +197,16 @@ class HandOver:
         if task.resolved_action not in self._is_for_windows:
             self._is_for_windows[task.resolved_action] = self._search.is_for_windows(task)
         return self._is_for_windows[task.resolved_action]
+
+
+def refusal_on_worker(host: str, origin: Origin | None) -> Diagnostic:
+    """Return the error that a task for ansible-core is in the care of a cluster's worker."""
+    what = f"for a host that a worker serves, ansible-core, which would execute the tasks of {host},"
+    return not_on_cluster(what, origin, f"set {PROGRAM} in the inventory for a host of the zone `default`")
+
+
+def _is_off(named: Any) -> bool:
+    return named is not None and (not named or read_boolean(named) is False)
 
 
 def _login_key(sources: OptionSources) -> tuple[str, str]:

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.context import RemoteRequest
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.remote import Device, TaskRemote
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions, Process
     from pyplay.transport.connection.peer import Peer
     from pyplay.transport.shipping.build import BuiltModule
     from pyplay.transport.shipping.quota import Quota
@@ -45,6 +45,9 @@ class InterceptedRemote:
 
     async def start_runner(self) -> None:
         await self.plain.start_runner()
+
+    async def start(self, argv: Sequence[str], *, on_controller: bool = False) -> Process:
+        return await self.plain.start(argv, on_controller=on_controller)
 
     async def accept(self, answer: CallResult) -> Result:
         return await self.plain.accept(answer)

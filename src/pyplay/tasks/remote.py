@@ -32,7 +32,7 @@ from pyplay.tasks.hand_over import LINUX, OLD_PYTHON, StartOver
 from pyplay.tasks.hosts.departures import blocking_users
 from pyplay.tasks.hosts.option_sources import RoutePlugins
 from pyplay.tasks.module_arguments import arguments_for_host, for_json, internal_arguments
-from pyplay.transport.connection.base import DEFAULT_SHELL, CommandConnection, Completed
+from pyplay.transport.connection.base import DEFAULT_SHELL, CommandConnection, Completed, ConnectionOptions
 from pyplay.transport.connection.kinds import DEVICE_ACTIONS
 from pyplay.transport.connection.peer import Peer, host_key_of
 from pyplay.transport.shipping.call_status import CallState, CallStatus
@@ -40,7 +40,7 @@ from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.sanitizer import add_deprecators
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Mapping, Sequence
     from contextlib import AbstractAsyncContextManager, AbstractContextManager
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
@@ -53,13 +53,14 @@ if TYPE_CHECKING:
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.tasks.hosts.connection_options import Destination, OptionReader
     from pyplay.tasks.live_output import LiveOutput
-    from pyplay.transport.connection.base import BecomeOptions, Connection, ConnectionOptions
+    from pyplay.transport.connection.base import BecomeOptions, Connection, Process
     from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.transport.shipping.client import RunnerClient
     from pyplay.transport.shipping.quota import Quota
     from pyplay.transport.shipping.result import CallResult
     from pyplay.transport.shipping.search import ModuleFile
 
+_CONTROLLER = ConnectionOptions(kind="local", host="localhost", address="localhost")
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
 
 
@@ -286,6 +287,15 @@ class TaskRemote:
         destination = await self._resolver.resolve()
         self._check_lost()
         await self._runner(destination)
+
+    async def start(self, argv: Sequence[str], *, on_controller: bool = False) -> Process:
+        """Start a program as the login user, on the host or else `on_controller`. Raises HostUnreachable."""
+        if on_controller:
+            connection = await self._access.connections.connection(_CONTROLLER, self._request.owner)
+        else:
+            connection = await self._connect(await self._resolver.resolve())
+        self._access.before_call()
+        return await connection.start(argv)
 
     async def accept(self, answer: CallResult) -> Result:
         """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""

@@ -6,6 +6,7 @@ import base64
 import hashlib
 import os
 import re
+import shutil
 import subprocess
 import sys
 import textwrap
@@ -57,15 +58,9 @@ REFUSALS = {
         [],
         {},
     ),
-    "synchronize cannot be used on a cluster": (
-        {"host_vars/demo2.yml": EAST},
-        [{"synchronize": {"src": ".", "dest": "x"}}],
-        {},
-    ),
-    "the connection plugin 'own' cannot": ({"connection_plugins/own.py": ""}, [{"ping": {}, "connection": "own"}], {}),
-    "the become plugin 'own' cannot": (
-        {"become_plugins/own.py": ""},
-        [{"ping": {}, "become": True, "become_method": "own"}],
+    "it uses the connection 'own'": (
+        {"connection_plugins/own.py": "", "host_vars/demo2.yml": EAST},
+        [{"ping": {}, "connection": "own"}],
         {},
     ),
     "ansible_private_key, which would reach": ({"host_vars/demo2.yml": "ansible_private_key: x"}, [], {}),
@@ -92,52 +87,58 @@ def test_what_cannot_work_is_refused_before_any_host_is_touched(run, message):
     assert not (run.root / "touched").exists()
 
 
-ACTION = """
-    import os, tempfile
-    from ansible.plugins.action import ActionBase
-
-    class ActionModule(ActionBase):
-        def run(self, tmp=None, task_vars=None):
-            with open("word") as word, tempfile.NamedTemporaryFile("w", dir=".") as file:
-                print(word.read(), task_vars["item"], task_vars["colour"], file=file, flush=True)
-                task = self._task.copy()
-                task.args = {"src": os.path.abspath(file.name), "dest": task.args["dest"]}
-                copy = self._shared_loader_obj.action_loader.get(
-                    "ansible.builtin.copy", task=task, connection=self._connection, play_context=self._play_context,
-                    loader=self._loader, templar=self._templar, shared_loader_obj=self._shared_loader_obj,
-                )
-                return copy.run(task_vars=task_vars)
-"""
-
-
 @pytest.mark.long
-def test_an_action_plugin_is_planned_and_applied_in_a_zone_and_later_commands_take_that_way(run, cluster):
-    task = {"own": {"dest": "{{ playbook_dir }}/made"}, "loop": ["item"], "vars": {"colour": "red"}}
-    run.write({"site.yml": play(task, hosts="demo1"), "action_plugins/own.py": ACTION, "word": "word"})
-    planned = run("plan", "site.yml", "-o", "plan", "-e", "pyplay_zone=east")
-    assert (planned.code, (run.root / "made").exists()) == (0, False), planned.out + planned.err
-    applied = run("apply", "plan")
-    assert applied.code == 0, applied.out + applied.err
-    assert (run.root / "made").read_text() == "word item red\n"
-    del run.environ["PYPLAY_EXECUTOR"]
-    for words in ("drift",), ("undo", "last", "--auto-approve"):
-        before = (cluster.directory / "w1.log").read_text().count("Starting session")
-        done = run(*words)
-        assert done.code == 0, done.out + done.err
-        assert (cluster.directory / "w1.log").read_text().count("Starting session") > before
-    assert not (run.root / "made").exists()
+def test_a_filter_reads_the_controllers_files_and_the_advice_for_a_host_key_works_there(run, tmp_path_factory):
+    code = """
+        import os
 
+        def data(path):
+            path = path or __file__[:-2] + "dat"
+            return os.path.isfile(path) and open(path).read()
 
-@pytest.mark.long
-def test_a_filter_reads_its_own_files_and_the_advice_for_a_host_key_works_on_the_controller(run):
-    code = "class FilterModule:\n  def filters(self): return {'data': lambda _: open(__file__[:-2] + 'dat').read()}"
-    tasks = {"ping": {}}, {"assert": {"that": "0 | data == 'here'"}}
+        class FilterModule:
+            def filters(self):
+                return {"data": data}
+    """
+    (outside := tmp_path_factory.mktemp("outside") / "named").write_text("there")
+    read = f"['', 'filter_plugins/a.dat', '{outside}', 'none'] | map('data') == ['here', 'here', 'there', false]"
+    tasks = {"ping": {}}, {"assert": {"that": read}}
     run.write({"site.yml": play(*tasks, hosts="demo1"), "filter_plugins/a.py": code, "filter_plugins/a.dat": "here"})
     known = f"ansible_ssh_common_args='-F none -o UserKnownHostsFile={run.root}/known -o StrictHostKeyChecking=yes'"
     advice = re.search(r"run on the controller: (echo .*?/known)", run("site.yml", "-e", known).out)
     subprocess.run(["sh", "-c", advice[1]], check=True)
     done = run("site.yml", "-e", known)
     assert done.code == 0, done.out + done.err
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("playbook", ["become.yml", "connections.yml"])
+def test_become_and_connection_plugins_run_on_the_controller(run, playbook):
+    shutil.copytree(Path(__file__).parents[2] / "plugins/tasks/project", run.root, dirs_exist_ok=True)
+    hosts = "".join(f"{name} ansible_connection={name}\n" for name in ("plain", "piped", "kept"))
+    run.write({"hosts": hosts, "group_vars/all.yml": f"work: {run.root}"})
+    done = run(playbook, "-i", "hosts")
+    assert done.code == 0, done.out + done.err
+    assert "sesame" not in done.out + done.err
+    assert (run.root / "was_reset").exists() == (playbook == "connections.yml")
+
+
+@pytest.mark.slow
+@pytest.mark.parity
+def test_a_host_of_the_controllers_zone_is_handed_over_there(run):
+    oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set")
+    tasks = [{"shell": "echo $0 > {{ playbook_dir }}/{{ inventory_hostname }}"}]
+    tasks.append({"debug": {"msg": "on {{ 0 | worker }}"}, "when": "inventory_hostname == 'demo1'"})
+    run.write({"site.yml": play(*tasks), "host_vars/demo2.yml": f"pyplay_ansible: {oracle}/ansible-playbook"})
+    done = run("site.yml")
+    assert (done.code, (run.root / "demo2").exists(), "on w" in done.out) == (0, True, True), done.out + done.err
+
+
+@pytest.mark.long
+def test_a_url_with_a_password_is_refused_and_stored_nowhere(run, cluster):
+    done = run("adhoc", "demo1", "-m", "ping", "--executor", cluster.url.replace("//", "//me:hush-hush@", 1))
+    assert "certificates are the only login" in done.err
+    assert not any(b"hush-hush" in path.read_bytes() for path in run.root.rglob("*") if path.is_file())
 
 
 @pytest.mark.long
@@ -150,22 +151,19 @@ def test_a_redis_without_scripts_gets_advice_about_them(pyplay, tmp_path):
 @pytest.mark.long
 def test_what_is_found_late_fails_its_task(run):
     tasks = [
-        {"synchronize": {"src": ".", "dest": "x"}},
-        {"ping": {}, "connection": "own"},
+        {"synchronize": {"src": ".", "dest": "x"}, "delegate_to": "localhost"},
+        {"ping": {}, "vars": {"pyplay_ansible": "/bin/true"}},
         {"ping": {}, "delegate_to": "demo2"},
         {"ping": {}, "vars": {"ansible_ssh_extra_args": "-o ProxyCommand=false"}},
     ]
     included = str([{**task, "ignore_errors": True, "ignore_unreachable": True} for task in tasks])
-    plugins = {"connection_plugins/own.py": ""}
     zones = {"host_vars/demo1.yml": WEST, "host_vars/demo2.yml": EAST}
-    run.write(
-        {"site.yml": play({"include_tasks": "more.yml"}, hosts="demo1"), "more.yml": included, **plugins, **zones}
-    )
+    run.write({"site.yml": play({"include_tasks": "more.yml"}, hosts="demo1"), "more.yml": included, **zones})
     done = run("site.yml")
     assert "ignored=4" in done.out, done.out + done.err
     for words in (
-        "synchronize cannot",
-        "the connection plugin 'own' cannot",
+        "which the controller cannot reach: remove delegate_to",
+        "ansible-core, which would execute the tasks of demo1",
         "it is in the zone 'east', which the delegating host's worker lacks",
         "only the controller can make its connection: it uses ProxyCommand",
     ):

@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import re
+import ssl
 import threading
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+from clusters import cluster_with
 from devices import Shell
+from tls_site import certificate
+from web import serving
 
 pytestmark = pytest.mark.long
 
@@ -41,6 +45,25 @@ class Restconf(BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
+
+
+@pytest.mark.slow
+def test_the_certificate_files_reach_the_worker_and_are_not_kept(rack, tmp_path):
+    cert, key = certificate(rack.pyplay.root / "tls")
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=cert)
+    context.load_cert_chain(cert, key)
+    context.verify_mode = ssl.CERT_REQUIRED
+    server = ThreadingHTTPServer(("127.0.0.1", 0), Restconf)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    server.data, server.logins = {"/restconf/data": b"{}"}, set()
+    options = {"port": server.server_port, "use_proxy": False, "use_ssl": True}
+    options |= {"ca_path": "tls/cert.pem", "client_cert": str(cert), "client_key": str(key)}
+    variables = {f"httpapi_{name}": value for name, value in options.items()}
+    rack.describe("one", connection="httpapi", network_os="ansible.netcommon.restconf", **variables)
+    with serving(server), cluster_with(tmp_path, w1="default") as cluster:
+        rack.play("- ansible.netcommon.restconf_get: {path: /data}", "--executor", cluster.url)
+        assert key.read_bytes() not in [path.read_bytes() for path in cluster.directory.glob("pyplay-worker-*/*")]
+    assert len(server.logins) == 1
 
 
 def test_restconf(rack):

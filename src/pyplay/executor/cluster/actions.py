@@ -1,7 +1,8 @@
-"""Run a worker's action plugins on the controller, where their files and programs are.
+"""Run a worker's action, become and connection plugins on the controller, where their files and programs are.
 
-The task stays in its session, and so does what a plan knows about its host. The plugin runs in a warm process of the
-relay, which passes each of its requests to the task's `TaskHost`.
+The task stays in its session, and so does what a plan knows about its host. An action plugin runs in a warm process of
+the relay, which passes each of its requests to the task's `TaskHost`. For the other kinds, the session reads the
+options, and holds only references to the plugin. Options that it sends to the relay arrive with the plugin itself.
 """
 
 from __future__ import annotations
@@ -9,23 +10,29 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import io
+from dataclasses import field
 from itertools import count
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source import inputs
+from pyplay.base.source.blocking import require_thread
 from pyplay.executor.cluster.calls import Shared
 from pyplay.plugins.isolation.channel import PluginPickler
 from pyplay.plugins.isolation.forking import attempt, unwrap_outcome
+from pyplay.transport.connection.become.start import method_for
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Awaitable, Callable, Sequence
 
     from pyplay.executor.cluster.files import ControllerView
     from pyplay.executor.inherited import WorkerSetup
     from pyplay.language.variables.codec import ValueCodec
     from pyplay.plugins.loading.class_plugins import PluginFile
+    from pyplay.plugins.loading.environment import PluginEnvironment
     from pyplay.plugins.tasks.action_host import TaskHost
     from pyplay.plugins.tasks.warm.client import Work
+    from pyplay.transport.connection.base import BecomeOptions
 
 
 class ForwardedPools:
@@ -33,6 +40,20 @@ class ForwardedPools:
 
     def __init__(self, relay: Any, view: ControllerView, codec: ValueCodec) -> None:
         self._relay, self._view, self._codec, self._numbers = relay, view, codec, count()
+        self._loaded: dict[PluginFile, tuple[Any, Any]] = {}
+
+    def load(self, file: PluginFile, plugin_env: PluginEnvironment) -> tuple[Any, Any]:
+        """Return references to the result of `PluginRuntime.load`, with all that `read_options` needs."""
+        if file not in self._loaded:
+            require_thread()
+            code, threads = self._relay.action("load", file)
+            code.plugin_env = plugin_env
+            self._loaded.setdefault(file, (code, threads))
+        return self._loaded[file]
+
+    def on_controller(self, become: BecomeOptions) -> BecomeOptions:
+        """Return `become` with a plugin that has the relay do its work."""
+        return replace(become, plugin=_ForwardedBecome(become, self._relay))
 
     async def run(self, file: PluginFile, work: Work, host: TaskHost, printed: io.StringIO) -> dict[str, Any]:
         """See `Pools`."""
@@ -47,6 +68,20 @@ class ForwardedPools:
             served.end()
         printed.write(text)
         return result
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class _ForwardedBecome:
+    """Implements `BecomePlugin`. It arrives in the relay as the plugin of `become`."""
+
+    become: BecomeOptions
+    relay: Any = field(compare=False)
+
+    async def method(self, become: BecomeOptions, argv: Sequence[str]) -> Any:
+        return await self.relay.action.later("become_method", become, list(argv))
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return getattr, (self.become, "plugin")
 
 
 class _ServedHost:
@@ -86,14 +121,30 @@ class _HostInSession:
 
 
 class ActionService:
-    """Runs the action plugins of one session. `catch_up` brings the variables of `setup` up to date."""
+    """Runs the plugins of one session. `catch_up` brings the variables of `setup` up to date."""
 
     def __init__(self, setup: WorkerSetup, catch_up: Callable[[], None]) -> None:
-        from pyplay.plugins.isolation.threads import PluginThreads  # noqa: PLC0415  # few runs have action plugins
+        from pyplay.plugins.isolation.threads import PluginThreads  # noqa: PLC0415  # few runs have such plugins
+        from pyplay.plugins.tasks.runtime import PluginRuntime  # noqa: PLC0415
         from pyplay.plugins.tasks.warm.pool import Pools  # noqa: PLC0415
 
         self._codec, self._catch_up, self._pools = setup.codec, catch_up, Pools(setup, PluginThreads())
+        self._runtime, self._seconds = PluginRuntime(setup), setup.settings.plugin_timeout
         self._running: dict[int, asyncio.Task[Any]] = {}
+
+    def load(self, file: PluginFile) -> Awaitable[tuple[Shared, Shared]]:
+        """Load a become or connection plugin."""
+
+        def load() -> tuple[Shared, Shared]:
+            code, threads = self._runtime.load(file, self._seconds)
+            return Shared(code, file=file, definitions=code.definitions), Shared(threads)
+
+        return asyncio.to_thread(load)
+
+    async def become_method(self, become: BecomeOptions, argv: Sequence[str]) -> Shared:
+        """Return the `BecomeMethod` of a plugin that starts `argv`."""
+        method = await method_for(become, argv)
+        return Shared(method, name=method.name, pty=method.pty)
 
     def run(self, number: int, file: PluginFile, work: bytes, served: Any) -> asyncio.Task[Any]:
         """Start the call `number`. Its task gives the plugin's result and what it has printed."""

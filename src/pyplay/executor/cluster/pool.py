@@ -9,7 +9,6 @@ import importlib
 import os
 import time
 from collections import Counter, deque
-from contextlib import suppress
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -20,7 +19,7 @@ from pyplay.executor.cluster.calls import counterparts, dumps
 from pyplay.executor.cluster.nodes import find_nodes
 from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE
 from pyplay.executor.pool import WorkerPool
-from pyplay.executor.wire import Release, RunRound, Unopened
+from pyplay.executor.wire import Unopened
 from pyplay.executor.zygote import Zygote
 from pyplay.scheduler.outcome import author_failure
 from pyplay.tasks.contract import outcome
@@ -28,7 +27,7 @@ from pyplay.tasks.contract.executor import Notice, WorkerLost
 from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.cluster.server import Server
@@ -66,7 +65,7 @@ class ClusterPool(WorkerPool):
 
     `zone_of` returns the zone of a host in a play, or None for `localhost`. It may raise AuthorError.
     `delegate_zones` are, by host, the zones of its delegates. A node that also serves them is preferred.
-    `stays_here` returns whether a task runs in an ordinary worker on the controller, for the hosts of its zone.
+    `stays_here` returns whether a host of the default zone needs an ordinary worker on the controller.
     """
 
     def __init__(
@@ -78,7 +77,7 @@ class ClusterPool(WorkerPool):
         nodes: Sequence[Node],
         zone_of: Callable[[str, Play], str | None],
         delegate_zones: Mapping[str, frozenset[str]],
-        stays_here: Callable[[Task], bool],
+        stays_here: Callable[[str], bool],
         **options: Any,
     ) -> None:
         super().__init__(shared_tasks, secrets, **options)
@@ -97,22 +96,10 @@ class ClusterPool(WorkerPool):
     def dispatch(self, work: Round) -> None:
         """Start one task on the round's hosts. A host for which no node is left is unreachable."""
         task = self._shared.tasks[work.task_id]
-        hosts = work.hosts
-        if self._stays_here(task) and (here := {host: None for host in hosts if self._is_near(host, task)}):
-            worker = self._workers[self._index_of(None, 0)]
-            worker.running.update({(host, task.id): False for host in here})
-            self._send(worker, self._encode(RunRound(replace(work, hosts=tuple(here)))))
-            hosts = [host for host in hosts if host not in here]
-        hosts = tuple(host for host in hosts if host in self._worker_indexes or self._place(host, task))
+        hosts = tuple(host for host in work.hosts if host in self._worker_indexes or self._place(host, task))
         super().dispatch(work if len(hosts) == len(work.hosts) else replace(work, hosts=hosts))
         for index in {self._worker_indexes[host] for host in hosts} if self._first_rounds else ():
             self._first_rounds.get(id(self._workers[index]), []).append(work)
-
-    def release(self, hosts: Iterable[str]) -> None:
-        """Close the connections of hosts that have no play left."""
-        super().release(hosts := tuple(hosts))
-        if (None, 0) in self._indexes:
-            self._send(self._workers[self._indexes[None, 0]], self._encode(Release(hosts)))
 
     def cancel(self) -> Sequence[StoppedTask]:
         """Cancel the running tasks. If a worker has not answered by the end, `close` does not wait for it again."""
@@ -124,12 +111,6 @@ class ClusterPool(WorkerPool):
         # A session that hears no more from its relay ends by itself.
         super()._drain(time.monotonic() + _LAST_MESSAGE_SECONDS if self._has_given_up else deadline)
 
-    def _is_near(self, host: str, task: Task) -> bool:
-        """Whether `host` is in the controller's zone."""
-        with suppress(AuthorError):  # `_place` reports it
-            return self._zone_of(host, self._shared.plays[task.play_id]) in (None, DEFAULT_ZONE)
-        return False
-
     def _place(self, host: str, task: Task) -> bool:
         """Give `host` a worker. If that is impossible, answer for `task`, and return False."""
         try:
@@ -137,8 +118,9 @@ class ClusterPool(WorkerPool):
         except AuthorError as error:
             self._pending.append(author_failure(task, host, error))
             return False
-        nodes = self._nodes_of(zone, self._delegate_zones.get(host, frozenset()))
-        if zone is None and not nodes:
+        is_here = zone in (None, DEFAULT_ZONE) and self._stays_here(host)
+        nodes = None if is_here else self._nodes_of(zone, self._delegate_zones.get(host, frozenset()))
+        if is_here or (zone is None and not nodes):
             self._worker_indexes[host] = self._index_of(None, 0)
             return True
         if not nodes:

@@ -24,7 +24,7 @@ from pyplay.executor.cluster.calls import Peer, compressed, counterparts, expand
 from pyplay.executor.cluster.environment import adopt
 from pyplay.executor.cluster.files import ControllerView
 from pyplay.executor.cluster.lookups import ForwardedLookups
-from pyplay.executor.cluster.plugin_files import redirect_opens
+from pyplay.executor.cluster.plugin_files import redirect_reads
 from pyplay.executor.cluster.responses import NODE_IS_GONE, Responses
 from pyplay.executor.cluster.rounds import prefetch
 from pyplay.executor.cluster.store import ContentStore, StoreError
@@ -119,7 +119,7 @@ class Session:
         limits.install(run.settings)
         own_key = os.path.expanduser(os.environ.get("PYPLAY_WORKER_KEY", ""))  # noqa: PTH111  # it may be empty
         self._imitate(*machine)
-        redirect_opens(view)
+        redirect_reads(view)
 
         def variables(environment: TemplateEnvironment) -> SessionVariables:
             merging, plays = run.settings.hash_behaviour == "merge", list(run.plays.values())

@@ -19,7 +19,7 @@ from pyplay.transport.shipping.session import LIMITS
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from pyplay.transport.connection.base import Connection, ConnectionOptions
+    from pyplay.transport.connection.base import BecomeOptions, Completed, Connection, ConnectionOptions
     from pyplay.transport.connection.ssh.credentials import Credentials
 
 _READ_BYTES = 1 << 18
@@ -89,12 +89,15 @@ class _TunnelEnd:
     async def start(self, argv: Sequence[str], *, pty: bool) -> Shared:
         return Shared(await self._connection.start(argv, pty=pty), host_key=host_key_of(self._connection))
 
+    def of_plugin(self, method: str, *args: Any) -> Any:
+        return getattr(self._connection, method)(*args)
+
     async def close(self) -> None:
         await self._connector.release(self._options)
 
 
 class _Tunnel:
-    """Implements `Connection`."""
+    """Implements `Connection`, and for a plugin `CommandConnection`."""
 
     has_high_latency = False  # the first message travels in one piece, whatever its size
 
@@ -112,6 +115,18 @@ class _Tunnel:
         process = await self._end.start.later(list(argv), pty=pty)
         self.host_key = process.host_key  # the system's ssh learns it with the first program
         return _TunnelProcess(process, self._on_output)
+
+    def keeps_processes(self, become: BecomeOptions | None) -> bool:
+        return self._end.of_plugin("keeps_processes", become)
+
+    async def execute(self, argv: Sequence[str], become: BecomeOptions | None, stdin: bytes) -> Completed:
+        try:
+            return await self._end.of_plugin.later("execute", list(argv), become, stdin)
+        finally:
+            self._on_output()
+
+    def reset_on_close(self) -> None:
+        self._end.of_plugin.cast("reset_on_close")
 
     async def close(self) -> None:
         with suppress(HostUnreachable):

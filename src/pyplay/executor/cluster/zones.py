@@ -5,14 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.source import inputs
-from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.contract.values import variable
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.open import reason_for_system_ssh
 
 if TYPE_CHECKING:
     from pyplay.base.config.options import RunOptions
-    from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
     from pyplay.transport.connection.base import ConnectionOptions
     from pyplay.transport.connection.login.target import SshTarget
@@ -27,11 +25,6 @@ ANY_ZONE = ""
 def zone_of(host_templar: Templar) -> str:
     """Return the zone of a host. Raises AuthorError."""
     return str.__str__(str(variable(host_templar, ZONE) or DEFAULT_ZONE))
-
-
-def needs_rsync(task: Task) -> bool:
-    """Whether `task` runs rsync on the controller."""
-    return traits_of(task.resolved_action).name == "synchronize"
 
 
 def is_planned(options: RunOptions) -> bool:

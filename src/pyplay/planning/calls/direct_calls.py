@@ -88,7 +88,7 @@ def follow_recorded_way(project: Project, ledger: Ledger, machines: Collection[s
     basedir = project.directories[0] if project.directories else project.directory
     for name in filter(project.inventory.hosts.__contains__, machines):
         zone = _recorded_variables(ledger, name).get(_ZONE)
-        if zone and not variable(variables.host_templar(name, basedir), _ZONE):
+        if zone and not variable(variables.host_templar(name, basedir), "pyplay_zone"):
             project.inventory.add_host(name, variables=as_options({_ZONE: zone}))
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.model.snapshot import file_digest
 from pyplay.planning.model.transfers import Transfer
@@ -38,7 +39,7 @@ async def dry_run(action: str, call: ActionCall) -> tuple[Result, Transfer]:
     answer = await action_of(action)(replace(call, args=args))
     source = str.__str__(await synchronize.source_on_controller(call))
     output = "" if answer.get("failed") else str(answer.get("msg"))
-    sent = await asyncio.to_thread(_digests, source, _SENT.findall(output))
+    sent = await asyncio.to_thread(inputs.on_controller, _digests, source, tuple(_SENT.findall(output)))
     deleted = tuple(_DELETED.findall(output))
     return answer, Transfer(source=source, dest=str.__str__(str(args["dest"])), sent=sent, deleted=deleted)
 

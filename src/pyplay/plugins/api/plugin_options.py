@@ -7,6 +7,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import UndefinedError
+from pyplay.base.source import inputs
 from pyplay.language.templating.context import option_variable
 from pyplay.language.templating.filters.plain import is_listlike, short_repr
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
@@ -38,7 +39,7 @@ def _bool(value: Any) -> bool:
 
 
 def _path(value: Any) -> str:
-    return os.path.abspath(os.path.expanduser(os.path.expandvars(str(value))))  # noqa: PTH100, PTH111
+    return inputs.abspath(os.path.expanduser(os.path.expandvars(str(value))))  # noqa: PTH111
 
 
 def _dictionary(value: Any) -> dict[Any, Any]:

@@ -5,14 +5,18 @@
 from __future__ import annotations
 
 import json
+from contextlib import ExitStack, closing, suppress
 from functools import partial
 from http import HTTPStatus
 from http.client import HTTPMessage
 from io import BytesIO
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.error import HTTPError, URLError
 from urllib.response import addinfourl
 
+from pyplay.base.source import inputs
+from pyplay.plugins.isolation.private_file import PrivateFile
 from pyplay.plugins.network.http_requests import HttpMessage
 from pyplay.plugins.network.link import UNANSWERED
 
@@ -21,6 +25,8 @@ if TYPE_CHECKING:
 
     from pyplay.plugins.network.gate import Gate
     from pyplay.plugins.network.link import Link
+
+_FILE_OPTIONS = ("ca_path", "client_cert", "client_key")
 
 
 class HttpConnection:
@@ -59,7 +65,9 @@ class _AssumedResponse(addinfourl):
 def open_within(link: Link, open_url: Callable[..., Any], url: str, **options: Any) -> Any:
     """Return `open_url(url, **options)`, a response whose `read` cannot go on for ever. Raises SessionLost."""
     try:
-        return _limited(link, open_url(url, **{**options, "timeout": link.check()}))
+        with ExitStack() as copies:
+            files = {name: _on_this_machine(options[name], copies) for name in _FILE_OPTIONS if options.get(name)}
+            return _limited(link, open_url(url, **{**options, **files, "timeout": link.check()}))
     except HTTPError as error:
         _limited(link, error)
         raise
@@ -70,6 +78,18 @@ def open_within(link: Link, open_url: Callable[..., Any], url: str, **options: A
         if may_have_arrived:
             link.fail(UNANSWERED)
         raise
+
+
+def _on_this_machine(path: str, copies: ExitStack) -> str:
+    """Return `path`, or in a worker that of a private copy of the controller's file, if there is one."""
+    content = inputs.on_controller(_content, str.__str__(path)) if inputs.view().is_remote else None
+    return path if content is None else copies.enter_context(closing(PrivateFile(content))).path()
+
+
+def _content(path: str) -> bytes | None:
+    with suppress(OSError):
+        return Path(path).read_bytes()
+    return None
 
 
 def _limited(link: Link, response: Any) -> Any:

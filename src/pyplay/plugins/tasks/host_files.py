@@ -5,16 +5,15 @@ These module calls are not recorded in plans or in the ledger.
 
 from __future__ import annotations
 
-import os
 import posixpath
 import secrets
 import shlex
-import tempfile
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
+from pyplay.plugins.isolation.private_file import PrivateFile
 from pyplay.tasks.actions.base import ActionFailed, Remote
 from pyplay.transport.connection.shells import for_each_place
 
@@ -95,20 +94,5 @@ def private_file(data: bytes) -> tuple[str, Any]:
 
     Closing the file removes it.
     """
-    file = inputs.view().create_on_controller(_PrivateFile, data)
+    file = inputs.view().create_on_controller(PrivateFile, data)
     return file.path(), file
-
-
-class _PrivateFile:
-    def __init__(self, data: bytes) -> None:
-        memory = "/dev/shm"  # noqa: S108  # safe: the file gets a random name and mode 0600
-        directory = memory if os.access(memory, os.W_OK) else None
-        self._file = tempfile.NamedTemporaryFile(prefix="pyplay-", dir=directory)  # noqa: SIM115
-        self._file.write(data)
-        self._file.flush()
-
-    def path(self) -> str:
-        return self._file.name
-
-    def close(self) -> None:
-        self._file.close()

@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.base.diagnostics.errors import OptionsError, PlaybookError, not_on_cluster
+from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.blocking import refuse_ahead, require_thread
@@ -48,6 +48,8 @@ if TYPE_CHECKING:
     from pyplay.tasks.hosts.option_sources import OptionSources
     from pyplay.tasks.remote import TaskRemote
     from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+
+Loaded = tuple[PluginCode, PluginThreads]
 
 
 class PluginRuntime:
@@ -99,8 +101,10 @@ class PluginRuntime:
 
         If there is no such plugin, `become` is returned unchanged.
         """
-        plugin = self._find("become", name, sources, "become_method")
-        return become if plugin is None else with_become_plugin(become, plugin, sources, self._threads)
+        if (plugin := self._find("become", name, sources, "become_method")) is None:
+            return become
+        become, pools = with_become_plugin(become, plugin[0], sources, plugin[1]), self._worker.plugin_pools
+        return pools.on_controller(become) if pools else become
 
     def connection(self, route: ConnectionOptions, sources: OptionSources) -> ConnectionOptions:
         """Return `route` configured to use the plugin that `route.kind` names. Raises AuthorError.
@@ -108,22 +112,26 @@ class PluginRuntime:
         If there is no such plugin, `route` is returned unchanged.
         """
         plugin = self._find("connection", route.kind, sources, "connection")
-        return route if plugin is None else with_connection_plugin(route, plugin, sources, self._threads)
+        return route if plugin is None else with_connection_plugin(route, plugin[0], sources, plugin[1])
 
-    def _find(self, kind: str, name: str, sources: OptionSources, keyword: str) -> PluginCode | None:
+    def _find(self, kind: str, name: str, sources: OptionSources, keyword: str) -> Loaded | None:
         refuse_ahead()
         file = self._classes.find(kind, name, sources.task.collections)
         if file is None or ("." in file.name and file.name in DEVICE_KINDS):
             return None
-        if inputs.view().is_remote:
-            raise OptionsError([not_on_cluster(f"the {kind} plugin '{file.name}'", sources.task.origin)])
         _check_choice(file, sources, keyword)
+        if pools := self._worker.plugin_pools:
+            return pools.load(file, self._plugin_env())
+        return self.load(file, sources.settings.plugin_timeout)
+
+    def load(self, file: PluginFile, seconds: float) -> Loaded:
+        """Return a become or connection plugin, and the threads in which to wait for it. Raises AuthorError."""
         if file not in self._loaded:
             require_thread()
             with self._loading.setdefault(file, threading.Lock()):
                 if file not in self._loaded:
-                    self._loaded[file] = self._load_with_options(file, sources.settings.plugin_timeout)
-        return self._loaded[file]
+                    self._loaded[file] = self._load_with_options(file, seconds)
+        return self._loaded[file], self._threads
 
     def _load_with_options(self, file: PluginFile, seconds: float) -> PluginCode:
         """Return a plugin with its documented options, which are read in a trial process. Raises AuthorError."""

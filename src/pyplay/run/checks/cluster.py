@@ -6,17 +6,13 @@ What depends on a template, a condition or an include is refused by the worker, 
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError, not_on_cluster
 from pyplay.base.diagnostics.model import Diagnostic
-from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.prefixes import short_name
 from pyplay.executor.cluster.zones import (
     DEFAULT_ZONE,
     check_worker_can_log_in,
-    is_planned,
-    needs_rsync,
     only_from_controller,
     zone_of,
 )
@@ -25,17 +21,16 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import has_template
 from pyplay.run.checks.connections import first_defined, plain_sources, route_key
 from pyplay.run.variables import LazyVariables
-from pyplay.tasks.hand_over import HandOver
+from pyplay.tasks.hand_over import WITHOUT_PYTHON, HandOver, refusal_on_worker
 from pyplay.tasks.hosts.connection_options import OptionReader
 from pyplay.tasks.hosts.option_sources import defined_names
-from pyplay.transport.connection.containers.registry import ENGINES
-from pyplay.transport.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, LOCAL_KINDS, SSH_KINDS
+from pyplay.transport.connection.kinds import DEVICE_KINDS, LOCAL_KINDS, SSH_KINDS
 from pyplay.transport.connection.login.config import SshConfigError, SshConfigs
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.login.target import plan_login
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from pyplay.executor.cluster.nodes import Node
     from pyplay.language.playbook.model import Play, Task
@@ -43,6 +38,28 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 _INLINE_KEYS = frozenset({"ansible_private_key", "ansible_ssh_private_key"})
+
+
+class HandOvers:
+    """Finds the hosts with tasks that are certain to be for ansible-core."""
+
+    def __init__(self, project: Project, variables: LazyVariables) -> None:
+        self._project, self._variables, self._seen = project, variables, set[tuple[object, ...]]()
+        self._hand_over = HandOver(project.search, project.plugins.classes.find)
+
+    def find(self, play: Play, task: Task, hosts: Iterable[str]) -> Iterator[str]:
+        """Yield those of `hosts` for which `task` is such a task, unless one like it has been asked about before."""
+        traits, delegate = traits_of(task.resolved_action), str(task.delegate_to or "")
+        is_for_windows = traits.is_third_party and self._project.search.is_for_windows(task)
+        key = route_key(play, task), delegate, is_for_windows, traits.name in WITHOUT_PYTHON
+        if key in self._seen or not traits.contacts_host or traits.statement or has_template(delegate):
+            return
+        self._seen.add(key)
+        for host in hosts:
+            with suppress(AuthorError, KeyError):
+                sources = plain_sources(self._project, self._variables, delegate or host, play, task)
+                if sources and self._hand_over.is_required(sources):
+                    yield host
 
 
 class ClusterCheck:
@@ -53,18 +70,14 @@ class ClusterCheck:
         self._configs = SshConfigs()
         self._nodes: Sequence[Node] = ()
         self._checked: set[tuple[str, ...]] = set()
-        self._hand_over = HandOver(project.search, project.plugins.classes.find)
+        self._hand_overs = HandOvers(project, self._variables)
 
     def check(self, play: Play, task: Task) -> Diagnostic | None:
         """Return an error if `task` cannot run on a cluster."""
         traits, route = traits_of(task.resolved_action), (route_key(play, task), str(task.delegate_to))
-        if needs_rsync(task):
-            if is_planned(self._project.options):
-                return not_on_cluster("in a plan or an apply, synchronize", task.origin, "use copy or unarchive")
-            if host := next((host for host in self._hosts_of(play) if self._is_far(host, play)), None):
-                return not_on_cluster(f"for {host}, which is in a zone, synchronize", task.origin, "use copy")
-        if traits.contacts_host and not traits.statement and (problem := self._hand_over_problem(play, task, route)):
-            return problem
+        for host in self._hand_overs.find(play, task, self._hosts_of(play)):
+            if any(self._is_far(str(each), play) for each in (host, task.delegate_to or host)):
+                return refusal_on_worker(host, task.origin)
         if route in self._checked or not traits.contacts_host or traits.statement or has_template(route[1]):
             return None
         self._checked.add(route)
@@ -72,19 +85,6 @@ class ClusterCheck:
             with suppress(AuthorError, SshConfigError, KeyError):  # the run reports these, if they matter
                 if problem := self._check_host(host, str(task.delegate_to or host), play, task):
                     return problem
-        return None
-
-    def _hand_over_problem(self, play: Play, task: Task, route: tuple[str, str]) -> Diagnostic | None:
-        if (key := (*route, task.resolved_action)) in self._checked or has_template(route[1]):
-            return None
-        self._checked.add(key)
-        for host in [str(task.delegate_to)] if task.delegate_to else self._hosts_of(play):
-            try:
-                with suppress(KeyError):
-                    if sources := plain_sources(self._project, self._variables, host, play, task):
-                        self._hand_over.choose(sources)
-            except AuthorError as error:
-                return error.with_origin(task.origin).diagnostics[0]
         return None
 
     def _is_far(self, host: str, play: Play) -> bool:
@@ -102,14 +102,6 @@ class ClusterCheck:
         kind = str(first_defined(given, task.connection, options.connection, settings.transport, "ssh"))
         if kind in DEVICE_KINDS:
             return None
-        if kind not in KINDS and kind not in ENGINES and (problem := self._plugin("connection", kind, task)):
-            return problem
-        if read_boolean(first_defined(get("ansible_become"), task.become, options.become or None, settings.become)):
-            method = first_defined(
-                get("ansible_become_method"), task.become_method, options.become_method, settings.become_method
-            )
-            if short_name(str(method)) not in BECOME_METHODS and (problem := self._plugin("become", method, task)):
-                return problem
         zone = zone_of(self._variables.host_templar(host, play.basedir))
         if zone == DEFAULT_ZONE or kind in LOCAL_KINDS or has_template(kind):
             return None
@@ -131,10 +123,6 @@ class ClusterCheck:
             server = Server.of(self._project.settings.executor, self._project.settings.executor_timeout)
             self._nodes = find_nodes(server, lambda _: None, zones, server.interval)
         return any(zones.issubset(node.zones) for node in self._nodes)
-
-    def _plugin(self, kind: str, name: Any, task: Task) -> Diagnostic | None:
-        file = None if has_template(str(name)) else self._project.plugins.classes.find(kind, name, task.collections)
-        return file and not_on_cluster(f"the {kind} plugin '{file.name}'", task.origin)
 
     def _needs_controller(self, host: str, kind: str, templar: Templar, task: Task, defined: set[str]) -> str:
         """Return why only the controller can connect to `host`, or "" if a worker may."""

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.vault import VaultSecrets
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions, Process
     from pyplay.transport.shipping.result import CallResult
 
 
@@ -118,6 +118,10 @@ class Remote(Protocol):
             main: Whether this call does the task's real work, as opposed to a helper call such as gathering a fact.
                 Only such a call runs in the background if the task has `async`.
         """
+        ...
+
+    async def start(self, argv: Sequence[str], *, on_controller: bool = False) -> Process:
+        """Start a program as the login user, on the host or else `on_controller`. Raises HostUnreachable."""
         ...
 
     async def accept(self, answer: CallResult) -> Result:

@@ -1,7 +1,8 @@
 """synchronize: run rsync on the controller or the delegate, with the task's host as rsync's remote side.
 
-rsync reaches the host over SSH, or through a container engine (see `transport.connection.containers`). In this file,
-`login` is a mapping that describes how to reach the host: `host`, and optionally `user`, `port`, `key` and `ssh_args`.
+rsync reaches the host over SSH, through a container engine (see `transport.connection.containers`), or through the
+worker of its zone (see `rsync_bridge`). In this file, `login` is a mapping that describes how to reach the host:
+`host`, and optionally `user`, `port`, `key` and `ssh_args`.
 """
 
 from __future__ import annotations
@@ -12,11 +13,9 @@ import os
 import re
 import shlex
 import sys
-from contextlib import suppress
+from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import PlaybookError, not_on_cluster
 from pyplay.base.source import inputs
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.own_variables import read_option
@@ -59,10 +58,6 @@ async def run(call: ActionCall) -> Result:
     call.args.update({option: _unquoted(call.args.get(option)) for option in ("src", "dest")})
     if not call.args["src"] or not call.args["dest"]:
         raise ActionFailed("missing required arguments: src and dest are both needed")
-    if inputs.view().is_remote:
-        raise PlaybookError(
-            [not_on_cluster("in a zone, a plan or an apply, synchronize", call.task.origin, "use copy or unarchive")]
-        )
     await call.render(_check_paths, call)
     connection, become = await call.remote.route()
     if program := await call.render(read_option, call.templar, "ansible_rsync_path"):
@@ -72,8 +67,13 @@ async def run(call: ActionCall) -> Result:
         return await call.remote.module(module_name(call.task), _with_local_paths(call, both=True))
     await call.render(_check_machine, call, "src" if call.args.get("mode") == _PULL else "dest")
     args = _with_local_paths(call)
+    is_far = await call.render(_needs_bridge, call)
+    if is_far and login and connection.kind == "local":
+        raise ActionFailed(f"{call.host} is in a zone, which the controller cannot reach: remove delegate_to")
     if login:
         return await call.remote.module(module_name(call.task), _ssh_args(args, connection, become, login))
+    if is_far:
+        return await _run_through_worker(call, args, connection, become)
     if connection.kind in LOGIN_KINDS:
         return await _run_on_controller(call, _ssh_args(args, connection, become, {}))
     return await _run_through_engine(call, args, connection, become)
@@ -87,6 +87,29 @@ async def source_on_controller(call: ActionCall) -> str:
     if ":" in source.partition("/")[0] or not ((is_here and pushes) if call.delegate else (is_here or pushes)):
         return ""
     return _local_path(call, source, exists=True)
+
+
+def _needs_bridge(call: ActionCall) -> bool:
+    """Whether rsync would log in to a host that only a cluster's worker can reach."""
+    if not inputs.view().is_remote or any(str(call.args[side]).startswith(_DAEMON) for side in ("src", "dest")):
+        return False
+    return (read_option(call.own_templar or call.templar, "pyplay_zone") or "default") != "default"
+
+
+async def _run_through_worker(
+    call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
+) -> dict[str, Any]:
+    """Make rsync start its remote side over this worker's connection."""
+    from pyplay.tasks.actions.rsync_bridge import open_bridge  # noqa: PLC0415  # only in a zone
+
+    module_args = _remote_args_with_become(args, {"host": connection.address}, become)
+    async with open_bridge(call.remote, connection.shell_executable) as bridge:
+        module_args["rsync_opts"] = [*(module_args.get("rsync_opts") or ()), *map(shlex.quote, bridge.options)]
+        result = await _run_on_controller(call, module_args)
+    if bridge.status:
+        errors = bridge.errors.decode(errors="replace") + str(result["msg"] if result.get("failed") else "")
+        result |= {"failed": True, "rc": result.get("rc") or bridge.status, "msg": errors.strip(), "stderr": errors}
+    return result
 
 
 async def _run_through_engine(
@@ -115,23 +138,21 @@ async def _run_on_controller(
     Other hosts continue in the meantime, and cancelling the task kills the subprocess. The subprocess has no terminal,
     so a host cannot show prompts to the user through ssh.
     """
-    from pyplay.transport.connection.local import LocalConnection  # noqa: PLC0415  # checking a playbook does not need it
-
     module_args = {**args, "_ansible_check_mode": call.check_mode, "_ansible_diff": call.diff}
-    program = [sys.executable, str(builtin_directory() / "synchronize.py")]
-    environment = {**(environment or {}), "PYTHONPATH": __file__.rsplit("/", 4)[0]}  # pyplay need not be installed
-    options, _ = await call.remote.route()
-    controller = LocalConnection(replace(options, directory=None))
-    try:
-        process = await controller.start(program, environment={**os.environ, **environment})
+    assignments = (f"{name}={value}" for name, value in (environment or {}).items())
+    argv = ["env", *assignments, *inputs.on_controller(_module_command)]
+    with closing(await call.remote.start(argv, on_controller=True)) as process:
         process.write(json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, default=str).encode())
         process.write_eof()
         out, errors, status = await asyncio.gather(
             _read_all(process.read), _read_all(process.read_error), process.wait()
         )
-    finally:
-        await controller.close()
     return await call.remote.accept(CallResult(status, out, errors))
+
+
+def _module_command() -> list[str]:
+    """Return the arguments of `env` that start the module. pyplay need not be installed."""
+    return [f"PYTHONPATH={__file__.rsplit('/', 4)[0]}", sys.executable, str(builtin_directory() / "synchronize.py")]
 
 
 async def _read_all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
