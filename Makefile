@@ -101,7 +101,7 @@ SEED ?= 0
 PARTS ?= long parity hosts selinux tools modules collections benchmarks
 test-all: $(VENV)/.installed-all
 	@echo "The seed is $(SEED). To repeat this run: .ci/run test-all --seed $(SEED) $(PARTS)"
-	PYPLAY_SEED=$(SEED) $(MAKE) --keep-going $(addprefix test-,$(PARTS)) TIER= FIRST=$$(($(SEED) * 100 + 1)) CASES=$(or $(CASES),3) \
+	PYPLAY_SEED=$(SEED) $(MAKE) --keep-going $(addprefix test-,$(PARTS)) TIER= EDGES=1 FIRST=$$(($(SEED) * 100 + 1)) CASES=$(or $(CASES),3) \
 		PYTEST='$(PYTEST) --no-skips --hypothesis-profile=explore --hypothesis-seed=$(SEED)'
 
 coverage: $(VENV)/.installed-dev

@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, foresight
 from pyplay.remote.module_utils.module import missing_path
 from pyplay.remote.module_utils.packaging import openpgp
 
@@ -140,10 +140,9 @@ def run(module):
     result["changed"] = True
     if args["state"] == "present" and data is None and args["keyserver"] is None:
         data, origin = load_key(module)
-        if data is None:
-            module.fail(
-                "the key %s is not installed; provide it with data, file, url or keyserver" % wanted_id, **result
-            )
+        text = "the key %s is not installed; provide it with data, file, url or keyserver" % wanted_id
+        if data is None and not foresight.only_warns(module, "fail: " + text):
+            module.fail(text, **result)
     if module.check_mode:
         return result
     if args["state"] == "present":

@@ -24,7 +24,7 @@ OPTIONS = {
             "doc": "Whether the source should be present.",
         },
         "filename": {"type": "str", "doc": "Name of the file in sources.list.d; derived from the URL if unset."},
-        "mode": {"type": "raw", "doc": "Mode of the file, if the source is added to it."},
+        "mode": {"type": "raw", "blank_unset": True, "doc": "Mode of the file, if the source is added to it."},
         "update_cache": {
             "type": "bool",
             "default": True,
@@ -154,6 +154,7 @@ def write_changes(module, changes, originals):
             original = originals.get(path) or files.Original(path)
             mode = module.args["mode"] if len(lines) > len(original.text().splitlines()) else None
             wanted = files.WantedAttributes(mode=mode if mode is not None or original.data is not None else 0o644)
+            files.make_directories(os.path.dirname(path))
             files.replace_content(path, data, wanted, original=original)
 
 

@@ -12,6 +12,7 @@ OPTIONS = {
         "remote_src": {
             "type": "bool",
             "default": True,
+            "blank_false": True,
             "doc": "Whether `src` is on the host; if false, it is on the controller.",
         },
         "delimiter": {"type": "str", "doc": "Text between fragments; escapes such as \\n are decoded."},
@@ -19,7 +20,12 @@ OPTIONS = {
         "ignore_hidden": {"type": "bool", "default": False, "doc": "Skip files whose names start with a dot."},
         "backup": {"type": "bool", "default": False, "doc": "Back up the file before changing it."},
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
-        "decrypt": {"type": "bool", "default": True, "doc": "Decrypt vault-encrypted fragments on the controller."},
+        "decrypt": {
+            "type": "bool",
+            "default": True,
+            "blank_false": True,
+            "doc": "Decrypt vault-encrypted fragments on the controller.",
+        },
     },
     "file_options": True,
     "check_mode": "full",

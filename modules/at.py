@@ -84,7 +84,8 @@ def run(module):
     atq = module.find_program("atq", required=True)
     result = {"changed": False, "state": args["state"]}
     if args["state"] == "absent":
-        jobs = find_jobs(module, atq, at, read_script(module))
+        is_idle = not module.run_command([atq], check=True)[1].strip()  # then the script may be gone
+        jobs = [] if is_idle else find_jobs(module, atq, at, read_script(module))
         if not module.check_mode:
             for job in jobs:
                 module.run_command([at, "-r", job], check=True)

@@ -53,7 +53,9 @@ def run(module):
     args = module.args
     line = args["_raw_params"] if args["_raw_params"] is not None else args["cmd"]
     if args["_uses_shell"]:
-        return commands.run(module, line or "", line or "", args["executable"] or module.shell)
+        if not line or args["executable"] == "":
+            module.fail("executable is empty: name a shell, or omit it" if line else "no command given", rc=256)
+        return commands.run(module, line, line, args["executable"] or module.shell)
     if args["executable"]:
         module.warn("'executable' is no longer supported here: use the shell module instead")
     if line is None:

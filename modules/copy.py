@@ -30,6 +30,7 @@ OPTIONS = {
         "force": {
             "type": "bool",
             "default": True,
+            "blank_false": True,
             "doc": "Replace a file that differs; if false, only create missing files.",
         },
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
@@ -37,13 +38,23 @@ OPTIONS = {
             "type": "raw",
             "doc": "Mode of new directories, and of copied ones without files; of a remote tree, its top only.",
         },
-        "follow": {"type": "bool", "default": False, "doc": "If `dest` is a link, replace its target."},
+        "follow": {
+            "type": "bool",
+            "default": False,
+            "blank_false": True,
+            "doc": "If `dest` is a link, replace its target.",
+        },
         "local_follow": {
             "type": "bool",
             "doc": "Follow links in `src`; the default is true, or false with `remote_src`.",
         },
         "checksum": {"type": "str", "doc": "SHA-1 that the content must have."},
-        "decrypt": {"type": "bool", "default": True, "doc": "Decrypt a vault-encrypted `src` on the controller."},
+        "decrypt": {
+            "type": "bool",
+            "default": True,
+            "blank_false": True,
+            "doc": "Decrypt a vault-encrypted `src` on the controller.",
+        },
         "_name": {"type": "str", "doc": "The file name to use if `dest` is a directory."},
         "_unmet_checksum": {"type": "str", "doc": "The task's `checksum`, if the content has another one."},
         "_size": {"type": "int", "doc": "Size of the content in bytes."},
@@ -375,7 +386,8 @@ def copy_tree(module, source, target):
         if is_new_dest:
             files.apply(args["dest"], wanted, False, args["dest"])
     with trees.Tree(target) as tree:
-        changed = TreeCopier(module, source, tree, changed).copy() or changed
+        is_new = changed and not (source.endswith("/") and args["dest"].endswith("/"))  # `dest/` counts as existing
+        changed = TreeCopier(module, source, tree, is_new).copy() or changed
         if wanted.owner or wanted.group:
             ownership = files.WantedAttributes(wanted.owner, wanted.group)
             top = files.descriptor_path(tree.fd, target) + "/."

@@ -93,7 +93,7 @@ def source_text(args, signed_by):
         value = signed_by if option == "signed_by" else args[option]
         if option not in _OPTIONS_WITHOUT_FIELD and value is not None:
             text = format_value(value)
-            lines.append(field_name(option) + (":" if text.startswith("\n") else ": ") + text)
+            lines.append(field_name(option) + (":" if text[:1] in ("", "\n") else ": ") + text)
     return "".join(line + "\n" for line in lines)
 
 
@@ -178,6 +178,8 @@ def run(module):
     else:
         changed = bool(original.apply(path, wanted, module.check_mode)) or changed
     result = {"changed": changed, "repo": text, "dest": path, "key_filename": key}
+    if signed_by and os.path.isfile(signed_by):
+        result["key_filename"] = signed_by
     if os.path.exists(path):
         result.update(files.describe(path))
     if module.diff:

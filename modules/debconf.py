@@ -79,7 +79,9 @@ def format_answer(module):
 
 
 def is_same_answer(module, wanted, stored):
-    """Whether the stored answer is the wanted one."""
+    """Whether the stored answer is the wanted one. If `value` is a list, its order does not count."""
+    if isinstance(module.args["value"], (list, tuple)):
+        return sorted(wanted.split(", ")) == sorted((stored or "").split(", "))
     if module.args["vtype"] == "boolean":
         return wanted == (stored or "").lower()
     return wanted == stored

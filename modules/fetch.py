@@ -21,10 +21,21 @@ OPTIONS = {
         "flat": {
             "type": "bool",
             "default": False,
+            "blank_false": True,
             "doc": "Save the file as `dest`, or directly in `dest` if that ends with /.",
         },
-        "fail_on_missing": {"type": "bool", "default": True, "doc": "Fail if the file cannot be read."},
-        "validate_checksum": {"type": "bool", "default": True, "doc": "Compare checksums after the transfer."},
+        "fail_on_missing": {
+            "type": "bool",
+            "default": True,
+            "blank_false": True,
+            "doc": "Fail if the file cannot be read.",
+        },
+        "validate_checksum": {
+            "type": "bool",
+            "default": True,
+            "blank_false": True,
+            "doc": "Compare checksums after the transfer.",
+        },
         "_send": {"type": "bool", "default": True, "doc": "Send the content, and not only its checksum."},
         "_expand": {"type": "bool", "default": False, "doc": "Only return `src`, with `~` expanded."},
     },

@@ -135,7 +135,7 @@ def wanted_times(task, file_stat):
     default = "now" if args["state"] == "touch" else "preserve"
     now = time.time_ns() if hasattr(time, "time_ns") else int(time.time() * 1e9)
     return tuple(
-        _parse_time(task, args[name] or default, args[name + "_format"], now, current)
+        _parse_time(task, default if args[name] is None else args[name], args[name + "_format"], now, current)
         for name, current in (
             ("access_time", file_stat and file_stat.st_atime_ns),
             ("modification_time", file_stat and file_stat.st_mtime_ns),

@@ -165,6 +165,8 @@ def run(module):
     start = time.monotonic()
     if args["use_gssapi"]:
         module.fail("use_gssapi is not supported: it needs the Python package gssapi on the host")
+    if not args["url"]:
+        module.fail("url is empty")
     dest = args["dest"]
     dest_is_directory = os.path.isdir(dest)
     result = {"changed": False, "url": args["url"], "dest": dest, "checksum_dest": None, "checksum_src": None}

@@ -86,7 +86,7 @@ class Systemd(HostnameFile):
 
     def write(self, name):
         """Set the static and the pretty name."""
-        self._set("--static", "--pretty", name)  # given both, hostnamectl derives a valid static name
+        self._set("--pretty", "--static", name)  # given both, hostnamectl derives a valid static name
 
     def set_current(self, name):
         """Set the current host name."""

@@ -45,6 +45,7 @@ OPTIONS = {
         },
         "insertbefore": {
             "type": "str",
+            "blank_unset": True,
             "doc": "Put a new line before the last match of this regular expression; BOF means at the start.",
         },
         "firstmatch": {"type": "bool", "default": False, "doc": "Use the first match instead of the last."},

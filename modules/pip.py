@@ -295,6 +295,8 @@ def predict_change(pip, argv, names, installed):
         return not (is_plain and foresight.only_warns(pip.module, "install the packages"))
     if args["state"] == "absent":
         is_installed = any(is_met(name, installed, any_version=True) is not False for name in names)
+        if is_installed and all(is_met(name, installed) is False for name in names) and not args["extra_args"]:
+            return not foresight.only_warns(pip.module, "remove another version")
         return is_installed or bool(args["extra_args"] and foresight.only_warns(pip.module, "find nothing to remove"))
     met = [is_met(name, installed) for name in names]
     if None in met or args["extra_args"]:

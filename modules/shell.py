@@ -39,6 +39,8 @@ def run(module):
     line = args["_raw_params"] if args["_raw_params"] is not None else args["cmd"]
     if not line.strip():
         module.fail("no command given", rc=256)
+    if args["executable"] == "":
+        module.fail("executable is empty: name a shell, or omit it")
     return commands.run(module, line, line, args["executable"] or module.shell)
 
 

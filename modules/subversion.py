@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import pinning
+from pyplay.remote.module_utils import foresight, pinning
 
 TRAITS = {
     "touches": {
@@ -175,10 +175,10 @@ def parse_info(out):
 def create(svn, module):
     """Check out or export to a destination that does not exist yet."""
     args = module.args
+    if not args["export"] and not args["checkout"]:
+        return {"changed": foresight.only_warns(module, "check nothing out")}
     if module.check_mode:
         return {"changed": True}
-    if not args["export"] and not args["checkout"]:
-        return {"changed": False, "after": svn.remote_revision()}
     if args["export"]:
         svn.export(args["force"])
         return {"changed": True}
@@ -199,7 +199,9 @@ def refresh(svn, module):
         dirty = svn.has_local_changes()
         if dirty and not args["force"]:
             module.fail("there are local changes in %s (set force to discard them)" % svn.dest)
-        return {"changed": behind or dirty, "before": current, "after": wanted}
+        is_newer = revision_number(wanted) > revision_number(current)
+        changed = is_newer or ((behind or dirty) and not foresight.only_warns(module, "change the working copy"))
+        return {"changed": changed, "before": current, "after": wanted}
     before = svn.revision_and_url()
     files_changed = False
     if svn.has_local_changes():
@@ -223,8 +225,6 @@ def run(module):
     if not (args["checkout"] or args["update"] or args["export"]):
         return {"changed": False, "after": svn.remote_revision()}
     if args["export"] or not os.path.exists(dest):
-        if not args["export"] and not args["checkout"] and module.check_mode:
-            return {"changed": False, "after": svn.remote_revision()}
         return create(svn, module)
     if svn.is_working_copy():
         return refresh(svn, module)

@@ -52,6 +52,7 @@ OPTIONS = {
         "use_ssh_args": {
             "type": "bool",
             "default": False,
+            "blank_false": True,
             "doc": "Pass the connection's SSH arguments to rsync's SSH.",
         },
         "ssh_connection_multiplexing": {"type": "bool", "default": False, "doc": "Share SSH's control connections."},

@@ -51,7 +51,12 @@ OPTIONS = {
         "list_files": {"type": "bool", "default": False, "doc": "List the archive's members in the result."},
         "io_buffer_size": {"type": "int", "default": 65536, "doc": "Bytes to read at a time."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for URLs."},
-        "decrypt": {"type": "bool", "default": True, "doc": "Decrypt a vault-encrypted `src` on the controller."},
+        "decrypt": {
+            "type": "bool",
+            "default": True,
+            "blank_false": True,
+            "doc": "Decrypt a vault-encrypted `src` on the controller.",
+        },
     },
     "mutually_exclusive": [["include", "exclude"]],
     "file_options": True,

@@ -59,7 +59,12 @@ OPTIONS = {
             "doc": "Days from password expiry until the account is disabled.",
         },
         "expires": {"type": "float", "doc": "When the account expires, in seconds since 1970; negative for never."},
-        "local": {"type": "bool", "default": False, "doc": "Use only the files in /etc, not directory services."},
+        "local": {
+            "type": "bool",
+            "default": False,
+            "nullable": True,
+            "doc": "Use only the files in /etc, not directory services.",
+        },
         "force": {
             "type": "bool",
             "default": False,
@@ -70,9 +75,18 @@ OPTIONS = {
             "default": False,
             "doc": "With state=absent, also remove the home directory and mail spool.",
         },
-        "generate_ssh_key": {"type": "bool", "default": False, "doc": "Generate an SSH key if there is none."},
+        "generate_ssh_key": {
+            "type": "bool",
+            "default": False,
+            "nullable": True,
+            "doc": "Generate an SSH key if there is none.",
+        },
         "ssh_key_type": {"type": "str", "default": "rsa", "doc": "The SSH key's type."},
-        "ssh_key_bits": {"type": "int", "doc": "The SSH key's size; ssh-keygen's default if unset."},
+        "ssh_key_bits": {
+            "type": "int",
+            "null_counts": True,
+            "doc": "The SSH key's size; ssh-keygen's default if unset.",
+        },
         "ssh_key_file": {
             "type": "path",
             "doc": "The SSH key's path, relative to the home directory; .ssh/id_TYPE if unset.",

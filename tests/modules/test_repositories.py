@@ -150,7 +150,7 @@ def test_exports_and_directories_in_the_way(module: RunModule, tmp_path: Path, r
 
 def test_nothing_is_fetched_unless_asked(module: RunModule, tmp_path: Path, repository: str) -> None:
     newest = {"changed": False, "after": "Revision: 2"}
-    assert module("subversion", repo=repository, checkout=False, dest=tmp_path / "n") == newest
+    assert module("subversion", repo=repository, checkout=False, dest=tmp_path / "n") == {"changed": False}
     assert module("subversion", repo=repository, checkout=False, update=False) == newest
     assert "dest is required" in module("subversion", repo=repository, checkout=False)["msg"]
     assert not (tmp_path / "n").exists()

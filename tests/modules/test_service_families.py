@@ -203,7 +203,7 @@ def test_where_a_host_keeps_its_name(
 def test_a_host_with_systemd_asks_hostnamectl(module: RunModule, host: Callable[..., Path]) -> None:
     top = host(["run/systemd/system/"], {"hostnamectl": ""})
     assert module("hostname", name="new")["changed"] is True
-    wanted = [f"hostnamectl --{kind} set-hostname new" for kind in ("static --pretty", "transient")]
+    wanted = [f"hostnamectl --{kind} set-hostname new" for kind in ("pretty --static", "transient")]
     assert (top / "log").read_text().splitlines() == wanted
 
 

@@ -10,6 +10,7 @@ from guides import differences
 from projects import ORACLE, needs_oracle
 from random_modules.compare import DOCUMENTED, verdict
 from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, specifications, table
+from random_modules.edges import edges
 from random_modules.runs import Pair, environment
 from web import web
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 SAMPLE = ["blockinfile", "command", "copy", "file", "get_url", "lineinfile", "stat", "template", "unarchive"]
+EDGES = ["null state", "null regexp", "empty regexp", "empty insertbefore", "empty mode", "delegated"]
 
 
 def never_drawn(module: str, specification: dict[str, Any]) -> set[str]:
@@ -36,6 +38,8 @@ def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> Non
     if os.geteuid():
         pytest.skip("only root can give files away")
     cases = [draw(name, seed, documented[name]) for name in SAMPLE for seed in (1, 2)]
+    by_label = {case.label: case for case in edges("lineinfile", documented["lineinfile"])}
+    cases += [by_label[label] for label in EDGES]
     with web(tmp_path) as servers:
         records = Pair(tmp_path, ORACLE or "", servers).records(cases)
     verdicts = {str(case): verdict(case, *pair).lines for case, pair in zip(cases, records, strict=True)}

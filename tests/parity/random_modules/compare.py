@@ -60,6 +60,7 @@ def _differences(case: Draw, core: Record, ours: Record) -> list[str]:
 def verdict(case: Draw, core: Record, ours: Record) -> Verdict:
     """Return how pyplay's record differs from ansible-core's."""
     story = f"{case} ends with {[core[run]['result'].get('msg') for run in case.runs]}"
+    story += " and fails" if core[case.runs[-1]]["result"].get("failed") else ""
     excuses = [each for each in DOCUMENTED if re.search(each["case"], story)]
     rows = {
         line: next((each["row"] for each in excuses if re.search(each["lines"], line)), None)

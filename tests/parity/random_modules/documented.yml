@@ -1,5 +1,5 @@
 # Each entry excuses the differences that match `lines`, in the cases that match `case`. Both are regular expressions.
-# `case` is matched against "MODULE: OPTIONS after STATE ends with ANSIBLE-CORE'S MESSAGES".
+# `case` is matched against "MODULE: OPTIONS after STATE ends with ANSIBLE-CORE'S MESSAGES", which " and fails" may follow.
 # `row` is the beginning of a row in the manual.
 # Entries for one module are in its table.
 - {row: "`lineinfile`, `blockinfile` or `replace` on a file that", case: "^(lineinfile|blockinfile|replace): .*codec can't decode", lines: ''}
@@ -7,3 +7,7 @@
 - {row: "`--diff` for a link with `mode`", case: '^(line|block)infile: .*ln -s', lines: 'diff\[1\]\.\w+(\.mode: not there|: not there for \{.mode.: .\d+.\})'}
 - {row: "the file attributes", case: '"attr(ibutes)?": "\+', lines: '^again status: ok for changed'}
 - {row: "`copy` or `template` over a link", case: '^(copy|template): .*ln -s \w+ t".*failed to validate', lines: '^(first|again) host: \[.\./t: l .* for .*size=0|^again(\.diff\[0\]\.before| status: failed for ok)'}
+- {row: "a failure over a null or empty option", case: '": (null|""|\[\]|\{\})[,}].* and fails$', lines: '^first\.'}
+- {row: "an unknown or empty `owner`", case: '"(owner|group)": "".*failed to look up.* and fails$', lines: '^first host: '}
+- {row: "a null option next to one that excludes it", case: '": null.*mutually exclusive.* and fails$', lines: 'status: \w+ for failed|host: '}
+- {row: "a command exits without reading", case: '^(command|shell): (?!.*"executable").*"stdin".*Error executing command', lines: 'status: \w+ for failed'}

@@ -4,7 +4,7 @@
 
     where: local | lab        # as for `modules/`, see `module_cases`
     like: NAME                # another table, which this one extends
-    prepare: shell            # run once in $F, the directory of fixtures
+    prepare: shell            # run in $F, the empty directory of fixtures, before the table's cases
     reset: shell              # run before each case in $D, the case's empty directory
     states: [[shell]]         # then one line of each list
     observe: shell            # prints the state that lies outside $D

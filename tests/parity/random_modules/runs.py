@@ -29,6 +29,7 @@ HERE = Path(__file__).parent
 FORMAT = 1
 """Part of the key of each kept record. Raise it when records change."""
 LAB_TOP = "/var/tmp/random-modules"
+END = "end-of-look"
 AGE = "find . -exec touch -h -d @1000000000 {} +"
 LOOK = r"""
 find . -name .git -prune -o -type d -printf '%p: directory %m %u:%g\n' -o -printf '%p: %y %m %u:%g links=%n time=%Ts %l\n'
@@ -56,9 +57,10 @@ def shell(directory: str, *lines: str) -> dict[str, Any]:
     return {"raw": "{% raw %}sh -c " + shlex.quote(script) + "{% endraw %}"}
 
 
-def stand_in(top: str, flags: str, *names: str, last: str) -> dict[str, Any]:
+def stand_in(top: str) -> dict[str, Any]:
     """Return a task that empties `top` and writes the interpreter `python` there, from files of this directory."""
-    text = "\n".join([f"#!{PYTHON}{flags}", *((HERE / name).read_text() for name in names), last])
+    parts = [(HERE / name).read_text() for name in ("traced_python.py", "warm_python.py")]
+    text = "\n".join([f"#!{PYTHON} -IS", *parts, "main()"])
     return shell(
         top, "rm -rf ./*", f"printf %s {shlex.quote(text)} > python; chmod +x python; : > trace; chmod 666 trace"
     )
@@ -72,12 +74,14 @@ def keep(path: Path, value: object) -> None:
 
 
 def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
-    preparations = dict.fromkeys(table(case.module).get("prepare", "") for case in cases)
-    tasks = [shell("$F", "set -e", lines) for lines in preparations if lines]
+    tasks: list[dict[str, Any]] = []
+    looking: list[str] = []  # the last look at a case shares its task with the next start: tasks are expensive
+    fresh = "cd / && { rm -rf $D || { chattr -R -ia $D; rm -rf $D; }; } 2>/dev/null; mkdir -p $D && cd $D || exit"
     for number, case in enumerate(cases):
         own = table(case.module)
-        fresh = "cd / && { rm -rf $D || { chattr -R -ia $D; rm -rf $D; }; } 2>/dev/null; mkdir -p $D && cd $D || exit"
-        start = shell("$D", fresh, own.get("reset", ""), "set -e", *case.state, "cd $D", AGE + " || true")
+        if not number or cases[number - 1].module != case.module:  # no table sees the fixtures of another
+            looking += ["rm -rf $F; mkdir $F; (cd $F; set -e", own.get("prepare", ""), "); [ $? = 0 ] || exit 1"]
+        start = shell("$D", *looking, fresh, own.get("reset", ""), "set -e", *case.state, "cd $D", AGE + " || true")
         tasks.append(start | {"register": f"start_{number}", "ignore_errors": True})
         keywords = {"diff": True, "ignore_errors": True, "ignore_unreachable": True, "timeout": 120}
         keywords |= {name: value for name, value in case.keywords.items() if name not in ("where", "runs", "host")}
@@ -85,14 +89,16 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
         for run in case.runs:
             task = {full_name(case.module): case.options, "register": f"result_{run}_{number}"}
             tasks.append(task | {"check_mode": run == "check"} | keywords | {"host": case.keywords.get("host", "host")})
-            look = shell("$D", own.get("observe", ""), "cd $D", LOOK, "cat $D/../trace; : > $D/../trace")
-            tasks.append(look | {"register": f"host_{run}_{number}"})
+            looking = ["(", own.get("observe", ""), "cd $D", LOOK, "cat $D/../trace; : > $D/../trace", f"); echo {END}"]
+            if run != case.runs[-1]:
+                tasks.append(shell("$D", *looking) | {"register": f"host_{run}_{number}"})
+    tasks.append(shell("$D", *looking) | {"register": f"start_{len(cases)}"})
     resets = {table(case.module).get("reset", "") for case in cases}
     return tasks + [shell("$D", lines, "chattr -R -ia $D", "true") for lines in resets]
 
 
 def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool) -> list[dict[str, Any]]:
-    tasks = [stand_in(top, " -IS", "traced_python.py", "warm_python.py", last="main()"), *_tasks(cases)]
+    tasks = [stand_in(top), *_tasks(cases)]
     interpreter = {"ansible_python_interpreter": f"{top}/python"} if core else {}
     login = {"ansible_user": "root", "ansible_become": False} if top == LAB_TOP else {}
     plays: list[dict[str, Any]] = []
@@ -116,7 +122,8 @@ def _record(case: Draw, number: int, values: dict[str, Any], actions: list[str])
     record: Record = {"broken": start.get("stdout", "")[-500:]} if start.get("failed") else {}
     traced = [line for line in actions if line.startswith(f"{number} ")]
     for run in case.runs:
-        lines = values[f"host_{run}_{number}"]["stdout_lines"]
+        look = values[f"start_{number + 1}" if run == case.runs[-1] else f"host_{run}_{number}"]
+        lines = look["stdout"].partition(END)[0].splitlines()
         traced += [line for line in lines if line.startswith("reached modules/")]
         host = sorted(line for line in lines if not line.startswith("reached modules/"))
         record[run] = {"result": values[f"result_{run}_{number}"], "host": host}

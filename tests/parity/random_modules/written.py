@@ -31,7 +31,7 @@ def written_trace(pair: Pair, module: str) -> Trace:
         plays = yaml.safe_load(playbook(case, {"d": str(work), "web": pair.servers["%http"]}, project / "all.json")[0])
         for step in plays[0]["tasks"][0]["block"][len(case.sections.get("prepare", [])) :]:
             step["vars"] = step.get("vars", {}) | {"traced_case": 0, "ansible_python_interpreter": f"{top}/python"}
-        plays[0]["tasks"].insert(0, stand_in(str(top), "", "traced_python.py", last="run_traced()"))
+        plays[0]["tasks"].insert(0, stand_in(str(top)))
         plays[0]["tasks"] += [
             shell(str(top), "cat trace") | {"register": "trace"},
             {"copy": {"content": "{{ trace.stdout }}", "dest": f"{project}/trace"}, "delegate_to": "here"},

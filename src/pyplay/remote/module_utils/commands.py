@@ -67,7 +67,7 @@ def split(line: str) -> list:
 def _execute(module: object, result: dict, command: object, executable: object) -> dict:
     args = module.args
     stdin = args["stdin"]
-    if stdin is not None and args["stdin_add_newline"]:
+    if stdin and args["stdin_add_newline"]:
         stdin += "\n"
     is_live = module.raw_args.get("_ansible_live")
     on_output = __import__(LIVE_OUTPUT, None, None, ["Sender"]).Sender() if is_live else None

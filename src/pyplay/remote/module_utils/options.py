@@ -21,9 +21,10 @@ An option has these keys:
 - `nullable`: null is a real value.
 - `null_counts`: null is treated as for an option that has a default.
 - `blank_unset`: "" also counts as not given, because playbooks pass it with that meaning.
+- `blank_false`: null and "" are false, as for the booleans that ansible-core's action plugins read.
 
-An option without a default that is null counts as not given. Null never selects a default, which is often the widest
-choice: it stays null for `raw`, is empty for `str` and `path`, and is an error for other types, as in ansible-core.
+An option without a default or choices that is null counts as not given. Null never selects a default, which is often
+the widest choice: it stays null for `raw`, is empty for `str` and `path`, and is an error for other types.
 """
 
 import os
@@ -37,7 +38,11 @@ UNKNOWN = "Unsupported parameters"
 FILE_OPTIONS = {
     "owner": {"type": "str", "doc": "The file's owner, by name or id."},
     "group": {"type": "str", "doc": "The file's group, by name or id."},
-    "mode": {"type": "raw", "doc": "Permissions: octal digits in quotes ('0644') or symbolic (u=rw,g=r)."},
+    "mode": {
+        "type": "raw",
+        "blank_unset": True,
+        "doc": "Permissions: octal digits in quotes ('0644') or symbolic (u=rw,g=r).",
+    },
     "attributes": {"type": "str", "aliases": ["attr"], "doc": "File flags in chattr's syntax (+i, =A)."},
     "seuser": {"type": "str", "doc": "User part of the SELinux context; _default uses the policy's value."},
     "serole": {"type": "str", "doc": "Role part of the SELinux context; _default uses the policy's value."},
@@ -290,7 +295,7 @@ def options_of(spec: dict) -> dict:
 def is_unset(value: object, option: dict) -> bool:
     """Whether `value` counts as "not given" for `option`."""
     if value is None:
-        return not option.get("nullable") and not option.get("null_counts") and option.get("default") is None
+        return option.get("default") is None and not any(map(option.get, ("nullable", "null_counts", "choices")))
     return bool(option.get("blank_unset") and value == "")
 
 
@@ -378,7 +383,9 @@ class _Validator:
         kind = option.get("type", "str")
         if self.dynamic(value) or (value is None and (option.get("nullable") or is_unset(value, option))):
             return value
-        if value is None and kind in ("str", "path"):
+        if option.get("blank_false") and value in (None, ""):
+            value = False
+        elif value is None and kind in ("str", "path"):
             value = ""
         if kind not in CONVERTERS:
             kinds = "type %r of option %r is not one of: %s" % (kind, where, ", ".join(sorted(CONVERTERS)))

@@ -134,10 +134,10 @@ def _unsupported_message(name: str, unknown: list[str], canonical_names: Collect
 
 
 def boolean(args: ModuleOptions, option: str, *, default: bool = False) -> bool:
-    """Return a boolean option. Raises ActionRefused for an invalid value."""
-    value = args.get(option)
-    if value is None:
-        return default
+    """Return a boolean option; null and "" are false, as in ansible-core. Raises ActionRefused for an invalid value."""
+    value = args.get(option, default)
+    if value in (None, ""):
+        return False
     parsed = read_boolean(value)
     if parsed is None:
         raise ActionRefused(f"argument '{option}' is not a boolean: {value!r}")

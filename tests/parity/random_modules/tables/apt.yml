@@ -122,3 +122,9 @@ documented:
   - {row: '`apt` with a half-configured package', case: '^apt: .*(p-failing1.deb)', lines: '^again status'}
   - {row: '`apt` with a half-configured package', case: '^apt: .*(have failing1)', lines: ''}
   - {row: '`apt` with a virtual package that has several providers, one of them installed', case: '^apt: .*(p-many)', lines: 'status'}
+  - {row: 'an empty `dpkg_options`', case: '^apt: .*"dpkg_options": (null|"")', lines: 'status: changed for failed|host: '}
+left_out:
+  version: [502, 579, 586-589, 598, 1440]
+  dead: [1057, 1621]
+once:
+  - ["", {name: hello, autoremove: true, allow_downgrade: true}, {diff: false}]

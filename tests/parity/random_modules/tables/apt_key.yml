@@ -28,4 +28,4 @@ cases:
   - ["failing del 'exit 1'", {id: 8783D481, state: absent}, *fakes]
   - ["failing del 'exit 0'", {id: 8783D481, state: absent}, *fakes]
 documented:
-  - {row: 'a module fails before it runs a program, or runs another one', case: '^apt_key: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
+  - {row: 'a module fails before it runs a program, or runs another one', case: '^apt_key: .*(ends with .*[''"])', lines: '\.(cmd|details|id|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}

@@ -33,3 +33,4 @@ cases:
 documented:
   - {row: '`apt_repository` finds the source with other spaces, or its options in another order', case: '^apt_repository: .*(b=2 a=1|have .deb  file)', lines: ''}
   - {row: '`apt_repository` edits a file', case: '^apt_repository: .*main#note', lines: ''}
+  - {row: '`apt_repository` with an empty', case: '^apt_repository: .*"filename": ""', lines: 'file_p.list'}

@@ -21,11 +21,12 @@ forms:
 documented:
   - {row: "links in a `copy` of a remote directory", case: '^copy: .*"remote_src": true.*outer', lines: 'host: .*t/l[df]|^again status: ok for changed'}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*(File exists|not enough values|"unsafe_writes": true.*Permission denied)', lines: 'status: (ok|changed) for failed|host: '}
-  - {row: "`copy` with an unknown `owner`", case: '^copy: .*"nosuch"', lines: '^first(\.| host: \[\])'}
+  - {row: "an unknown or empty `owner`", case: '^copy: .*"nosuch"', lines: '^first(\.| host: \[\])'}
   - {row: "details of rare", case: '^copy: .*("relative"|s/a/b/up)', lines: '\.(dest|diff): '}
   - {row: "`copy` with `content`", case: '^copy: .*"content"', lines: '\.src: not there|after_header'}
   - {row: "`copy` with `remote_src` and `decrypt`", case: '^copy: .*Unsupported parameters.*module: decrypt', lines: ''}
   - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup").*/tree', lines: 'host: \[(''\./t/\w+MADE[^'']*''(, )?)+\] for \[\]$'}
+  - {row: 'options that ansible-core refuses', case: '^copy: .*"local_follow": ""', lines: 'status: changed for failed|host: '}
 plain:
   - ["echo old > t", {src: plain, dest: $D/t}]
   - ["echo old > t", {content: new, dest: $D/t}]

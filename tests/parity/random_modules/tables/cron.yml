@@ -59,3 +59,4 @@ documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^cron: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
   - {row: '`cron` finds `NAME = value` with spaces, or a name without a job in the last line', case: '^cron: .*(A = 1|job\\+n'' > t)', lines: ''}
   - {row: 'the `job` of `cron` has several lines', case: '^cron: .*("a\\nb")', lines: ''}
+  - {row: 'a required module option is null', case: '^cron: .*"name": null', lines: 'status: failed for changed|host: '}

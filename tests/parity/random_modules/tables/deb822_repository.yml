@@ -19,3 +19,6 @@ cases:
   - [library, {<<: *source, signed_by: "file://$F/missing"}, *once]
   - [library, {<<: *source, signed_by: "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\n  abc\n", components: []}, *once]
   - ["", *source, {runs: [check, first]}]
+documented:
+  - {row: '`deb822_repository` with a `file://`', case: '^deb822_repository: .*"signed_by": "file://', lines: 'key_filename|repo|size|host: '}
+  - {row: '`deb822_repository` without python3-debian', case: '^deb822_repository: .*python3-debian is not installed', lines: 'status: changed for failed|host: '}

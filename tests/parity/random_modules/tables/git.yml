@@ -103,5 +103,10 @@ documented:
   - {row: '`git` moves the checkout, and its `archive` is already up to date', case: '^git: .*(archive -o)', lines: 'status'}
   - {row: '`git` cannot reach a changed `repo`', case: '^git: .*(missing".* after \["clone")', lines: 'host'}
   - {row: '`--diff` of `git` in check mode, for a commit that is not yet fetched', case: '^git: .*(clone --depth)', lines: '^check\.diff'}
-  - {row: '`git` with a `version` that the remote does not have', case: '^git: .*("version": "missing")', lines: 'host'}
+  - {row: '`git` with a `version` that the remote does not have', case: '^git: .*"version": ("missing"|""|null)', lines: 'host'}
   - {row: '`git` with a tag that the remote has moved', case: '^git: .*(would clobber)', lines: ''}
+left_out:
+  version: [write_ssh_wrapper, 503-509, 627, 640, 647, 957-958, 1358-1359]
+once:
+  - ["", {repo: "file://$F/origin", dest: $D/t, umask: "077", accept_newhostkey: true, ssh_opts: -v}]
+  - ["", {repo: "file://$F/origin"}]

@@ -24,3 +24,5 @@ cases:
   - ["libuser; groupadd pg", {name: pg, local: true, state: absent}, *fakes]
 documented:
   - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^group: .*(can not be used with|already exists with)', lines: ''}
+left_out:
+  platform: [SunOS, AIX, FreeBsdGroup, DarwinGroup, OpenBsdGroup, NetBsdGroup]

@@ -25,3 +25,5 @@ cases:
   - ["fake hostnamectl 'case $* in *--static\\ set*) exit 1;; esac; exec /usr/bin/hostnamectl \"$@\"'", {name: new}, *fakes]
 documented:
   - {row: '`hostname` with `use: generic`', case: '^hostname: .*("generic"|Unable to locate HOSTNAME|No such file)', lines: 'status: changed for failed|host: '}
+left_out:
+  platform: [OpenBSDStrategy, SolarisStrategy, FreeBSDStrategy, DarwinStrategy]

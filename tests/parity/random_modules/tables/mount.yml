@@ -50,3 +50,8 @@ documented:
   - {row: '`mount` when the fstab file is missing', case: '^mount: .*(after \[\])', lines: 'host: \[\] for \[.\./(new/)?fstab: f'}
   - {row: '`mount` repeats an ephemeral bind mount from another file system', case: '^mount: .*(bind,ro.*already mounted)', lines: '^again status'}
   - {row: 'two swap entries in `mount`', case: '^mount: .*("path": "swap")', lines: 'host'}
+  - {row: '`mount` with a null or empty', case: '^mount: .*"(opts|dump|passno)": (null|"")', lines: '\.(dump|passno): |status: changed for failed|host: '}
+  - {row: '`mount` without `src`', case: '^mount: .*"(src|fstype|path)": (null|"")', lines: 'host: '}
+left_out:
+  platform: [285, 320, 358, 409, 456, 469, 493-494, 536-539, 549-550, 573, 800-808, 823]
+  dead: [1006]

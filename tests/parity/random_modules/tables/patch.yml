@@ -23,3 +23,4 @@ left_out:
 documented:
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^patch: .*patch command not found', lines: 'status: (ok|changed) for failed|host: '}
   - {row: "`patch` with a missing local", case: '^patch: (?!.*"(src|patchfile)": "\S)', lines: 'status: failed for ok'}
+  - {row: 'only some hunks', case: '^patch: .* and fails$', lines: 'host: \[\] for \[.\./f\.orig'}

@@ -49,3 +49,5 @@ cases:
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^pip: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
   - {row: '`pip` without `chdir`', case: '^pip: .*(pip9)', lines: 'host: .*/project'}
+  - {row: 'details of rare', case: '^pip: .*"name": \[\]', lines: 'not there for'}
+  - {row: '`pip` in check mode, for a missing extra', case: '^pip: .*"setuptools"', lines: '^check status: changed for ok'}

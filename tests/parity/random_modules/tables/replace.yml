@@ -20,3 +20,5 @@ once:
   - [*text, {path: $D/t, regexp: b, validate: "false %s"}]
   - [*text, {path: $D, regexp: b}]
   - ["echo b > t; chmod 600 t", {path: $D/t, regexp: b}, {become: true, become_user: nobody}]
+documented:
+  - {row: 'a required module option is null', case: '^replace: .*"regexp": null', lines: 'status: failed for changed|host: '}

@@ -18,3 +18,5 @@ cases:
   - [have, {key: "0x350947F8"}, *once]
   - [have, {key: 6ED0E7B82643E131}, *once]
   - [have, {key: B8B80B5B623EAB6AD8775C45B7C5D7D6350947F8, state: absent}, *own]
+documented:
+  - {row: '`rpm_key` with the id of a subkey', case: '^rpm_key: .*"6ED0E7B82643E131"', lines: 'status: failed for ok'}

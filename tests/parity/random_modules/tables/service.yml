@@ -45,3 +45,6 @@ cases:
   - ["", {name: cron, state: started, sleep: 1, pattern: cron, arguments: --now, runlevel: default}, *once]
 documented:
   - {row: 'an init script''s status is an unknown number', case: '^service: .*(exit 9)', lines: ''}
+  - {row: 'an empty `use`', case: '^service: .*"use": ""', lines: 'status: failed for changed|host: '}
+left_out:
+  platform: [FreeBsdService, DragonFlyBsdService, OpenBsdService, NetBsdService, SunOSService, AIX, Service.service_enable_rcconf]

@@ -24,3 +24,4 @@ cases:
   - ["mkdir $F/t", {<<: *trunk, export: true}, *once]
 documented:
   - {row: '`subversion` finds local changes without `force`, or has `in_place` in check mode', case: '^subversion: .*("\$F/t"\} after \["old; echo mine|in_place)', lines: ''}
+  - {row: 'details of rare', case: '^subversion: .*"update": false, "revision"', lines: '\.after: '}

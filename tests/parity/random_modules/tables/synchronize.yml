@@ -54,3 +54,5 @@ left_out:
 documented:
   - {row: "`synchronize` with `delay_updates", case: '^synchronize: .*"delay_updates": (false|"no")', lines: 'skip|size'}
   - {row: "`synchronize` pulls", case: '^synchronize: .*"pull"', lines: '--no-D'}
+  - {row: '`synchronize` with an empty', case: '^synchronize: .*"(src|dest)": ""', lines: 'status: failed for ok|host: '}
+  - {row: '`synchronize` on a local delegate', case: '^synchronize: .*"where": "local".*"host": "198.18.0.250", "delegate_to": "named"', lines: 'host: .* for .*Port=22 '}

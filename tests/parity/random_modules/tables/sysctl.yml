@@ -31,3 +31,6 @@ cases:
   - ["", {<<: *time, sysctl_file: $D/no/t}, *once]
   - ["", {<<: *time, name: ""}, *once]
   - ["", {<<: *time, value: ""}, *once]
+left_out:
+  platform: [173, 278, 293-299, 319-332]
+  dead: [436, 438]

@@ -20,6 +20,7 @@ forms:
 documented:
   - {row: "`newline_sequence` for a template", case: '^template: .*undefined\.j2.*"variable_start_string".*"newline_sequence": "\\+r', lines: 'checksum|md5sum|size|diff|host: '}
   - {row: "`--diff` for content that is not UTF-8", case: '^template: .*latin-1', lines: '\.diff\[0\]\.\w+: .*\\xe9.* for .*\\udce9'}
+  - {row: 'a null delimiter of', case: '^template: .*_string": null', lines: 'status: changed for failed|host: '}
 plain:
   - ["echo old > t", {src: $F/plain.j2, dest: $D/t}, {where: local}]
 once:

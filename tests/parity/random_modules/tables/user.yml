@@ -108,3 +108,9 @@ documented:
   - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^user: .*(can not be used with|Failed to create ssh directory)', lines: ''}
   - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser)', lines: '\.std(out|err)'}
   - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser.*-a flag)', lines: ''}
+left_out:
+  platform: [FreeBsdUser, OpenBSDUser, NetBSDUser, SunOS, DarwinUser, AIX, HPUX]
+once:
+  - ["", {name: pu, comment: New, expires: 1893456000, password: "*"}]
+  - ["groupadd pu", {name: pu}]
+  - ["useradd -m -g games pu", {name: pu, group: games, groups: [games, audio], expires: 1893456000}]

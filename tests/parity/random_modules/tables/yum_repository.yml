@@ -39,3 +39,4 @@ cases:
   - ["", {<<: *epel, reposdir: $D/missing}, *once]
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^yum_repository: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
+  - {row: '`yum_repository` with `mode`', case: '^yum_repository: .*"mode".*ln -s', lines: 'host: .*real: f 600'}

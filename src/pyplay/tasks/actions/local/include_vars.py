@@ -59,6 +59,7 @@ OPTIONS = {
         "hash_behaviour": {
             "type": "str",
             "choices": ["replace", "merge"],
+            "nullable": True,
             "doc": "Whether to replace or merge existing mappings; defaults to the setting with the same name.",
         },
     },
