@@ -10,7 +10,7 @@ from pyplay.remote.module_utils.packaging import openpgp
 TRAITS = {"touches": {"database": "packages"}}
 OPTIONS = {
     "options": {
-        "id": {"type": "str", "doc": "The key's id (8 or 16 digits) or fingerprint."},
+        "id": {"type": "str", "blank_unset": True, "doc": "The key's id (8 or 16 digits) or fingerprint."},
         "data": {"type": "str", "doc": "The key itself."},
         "file": {"type": "path", "doc": "A key file on the host."},
         "url": {"type": "str", "doc": "The URL to fetch the key from."},
@@ -118,6 +118,8 @@ def run(module):
     args = module.args
     if args["keyserver"] is not None and args["id"] is None:
         module.fail("keyserver needs id")
+    if args["keyring"] == "":
+        module.fail("keyring is empty: name a file, or omit it to trust the key for all sources")
     wanted_id = args["id"]
     data, origin = (None, "") if wanted_id is not None else load_key(module)
     if data is not None:

@@ -9,7 +9,7 @@ from pyplay.remote.module_utils.module import missing_path
 TRAITS = {"collection": "ansible.posix"}
 OPTIONS = {
     "options": {
-        "command": {"type": "str", "doc": "The command to schedule."},
+        "command": {"type": "str", "blank_unset": True, "doc": "The command to schedule."},
         "script_file": {"type": "str", "doc": "A script on the host to run instead of a command."},
         "count": {"type": "int", "doc": "The delay before the job runs, in `units`."},
         "units": {"type": "str", "choices": ["minutes", "hours", "days", "weeks"], "doc": "The unit of `count`."},

@@ -17,3 +17,5 @@ cases:
   - ["jobs; echo a > jobs/0; echo b > jobs/1", {command: a, state: absent}, *twice]
   - [jobs, {<<: *job, count: 0}, &once {runs: [first]}]
   - [jobs, {script_file: $D/missing, state: absent}, *once]
+documented:
+  - {row: 'a failure over a null or empty option', case: '^at: .*"command": (null|"").* and fails$', lines: 'host: \[\] for \[.\./job: '}
