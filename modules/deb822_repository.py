@@ -9,7 +9,12 @@ from pyplay.remote.module_utils.packaging import openpgp
 TRAITS = {"touches": {"database": "packages"}, "named_by": ("repository", "name")}
 OPTIONS = {
     "options": {
-        "name": {"type": "str", "required": True, "doc": "Name of the source; the files are named after it."},
+        "name": {
+            "type": "str",
+            "blank_unset": True,
+            "required": True,
+            "doc": "Name of the source; the files are named after it.",
+        },
         "state": {
             "type": "str",
             "default": "present",
@@ -169,7 +174,7 @@ def run(module):
     text = source_text(args, signed_by)
     original = read_original(module, path)
     before = None if original.data is None else original.data.decode("utf-8", "replace")
-    wanted = files.WantedAttributes(mode=args["mode"])
+    wanted = files.WantedAttributes(mode=None if args["mode"] == "" else args["mode"])
     if before != text:
         changed = True
         if not module.check_mode:

@@ -3,7 +3,7 @@
 TRAITS = {"makes": (), "touches": {"database": "packages"}, "confidential": ("value",)}
 OPTIONS = {
     "options": {
-        "name": {"type": "str", "required": True, "aliases": ["pkg"], "doc": "The package."},
+        "name": {"type": "str", "blank_unset": True, "required": True, "aliases": ["pkg"], "doc": "The package."},
         "question": {"type": "str", "aliases": ["selection", "setting"], "doc": "The question's name."},
         "vtype": {
             "type": "str",

@@ -15,6 +15,7 @@ OPTIONS = {
     "options": {
         "name": {
             "type": "list",
+            "nullable": True,
             "elements": "str",
             "doc": "Packages, with optional version constraints, or URLs.",
         },
@@ -41,7 +42,7 @@ OPTIONS = {
         "executable": {"type": "path", "doc": "The pip to use."},
         "extra_args": {"type": "str", "doc": "Extra options for pip."},
         "editable": {"type": "bool", "default": False, "doc": "Install in editable mode."},
-        "chdir": {"type": "path", "doc": "Directory to run pip in."},
+        "chdir": {"type": "path", "blank_unset": True, "doc": "Directory to run pip in."},
         "umask": {"type": "str", "doc": "umask for new files, as octal digits in quotes."},
         "break_system_packages": {
             "type": "bool",

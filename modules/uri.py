@@ -24,7 +24,11 @@ OPTIONS = {
             "choices": ["form-urlencoded", "json", "raw", "form-multipart"],
             "doc": "The encoding of `body`.",
         },
-        "src": {"type": "path", "doc": "A file to send. It is on the controller, or on the host with remote_src."},
+        "src": {
+            "type": "path",
+            "blank_unset": True,
+            "doc": "A file to send. It is on the controller, or on the host with remote_src.",
+        },
         "remote_src": {"type": "bool", "default": False, "doc": "`src` is on the host."},
         "headers": {"type": "dict", "default": {}, "doc": "Extra request headers."},
         "status_code": {
@@ -242,9 +246,12 @@ def run(module):
     """Send the request and check the response."""
     args = module.args
     for name, skip_if_exists in (("creates", True), ("removes", False)):
-        if args[name] and os.path.exists(args[name]) == skip_if_exists:
+        if args[name] is not None and os.path.exists(args[name]) == skip_if_exists:
             word = "exists" if skip_if_exists else "does not exist"
             return {"changed": False, "stdout": "skipped, since '%s' %s" % (args[name], word)}
+    for name in ("method", "dest"):
+        if args[name] == "":
+            module.fail("%s is empty: give it a value, or omit it" % name)
     if args["use_gssapi"]:
         module.fail("use_gssapi is not supported: it needs the Python package gssapi on the host")
     headers = {str(name): str(value) for name, value in args["headers"].items()}

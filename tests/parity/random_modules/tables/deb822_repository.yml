@@ -22,3 +22,4 @@ cases:
 documented:
   - {row: '`deb822_repository` with a `file://`', case: '^deb822_repository: .*"signed_by": "file://', lines: 'key_filename|repo|size|host: '}
   - {row: '`deb822_repository` without python3-debian', case: '^deb822_repository: .*python3-debian is not installed', lines: 'status: changed for failed|host: '}
+  - {row: 'an empty `name` of', case: '^deb822_repository: .*"name": (null|"")', lines: 'status: failed for'}

@@ -30,6 +30,7 @@ cases:
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^debconf: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
   - {row: '`debconf` with a number in `value`', case: '^debconf: .*("value": (5|\[1))', lines: ''}
+  - {row: 'a required module option is null', case: '^debconf: .*"question": null', lines: 'status: failed for ok'}
 once:
   - ["answer multiselect a, b", {name: pd, question: pd/q, vtype: multiselect, value: [b, a]}]
   - ["answer multiselect b, a", {name: pd, question: pd/q, vtype: multiselect, value: "a, b"}]

@@ -25,5 +25,6 @@ cases:
   - ["fake hostnamectl 'case $* in *--static\\ set*) exit 1;; esac; exec /usr/bin/hostnamectl \"$@\"'", {name: new}, *fakes]
 documented:
   - {row: '`hostname` with `use: generic`', case: '^hostname: .*("generic"|Unable to locate HOSTNAME|No such file)', lines: 'status: changed for failed|host: '}
+  - {row: 'an empty `name` of', case: '^hostname: .*"name": (null|"")', lines: 'status: failed for|host: '}
 left_out:
   platform: [OpenBSDStrategy, SolarisStrategy, FreeBSDStrategy, DarwinStrategy]

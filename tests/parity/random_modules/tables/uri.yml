@@ -29,6 +29,7 @@ forms:
 documented:
   - {row: "a failure of `unarchive`", case: '^uri: .*(form_urlencoded|Unable to open source|failed to copy)', lines: '^\w+\.[\w-]+: not there for'}
   - {row: "options that ansible-core refuses", case: '^uri: .*cannot be type int', lines: 'status: ok for failed'}
+  - {row: 'an empty `http_agent`', case: '^uri: .*"http_agent": (null|"")', lines: 'content_length|User-Agent'}
 plain:
   - ["", {url: $HTTP/echo}, {where: local}]
 once:
