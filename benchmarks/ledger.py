@@ -40,7 +40,6 @@ def rows(hosts: int = 10_000) -> None:
         machine="h",
         route={"ansible_become": False},
         run="20260101-000000-0000000",
-        receipt="0" * 20 + ":1",
     )
     entries = [
         LedgerEntry(key=Key("h", "path", f"/etc/app/{row}"), attributes=attributes, claims=(claim,))

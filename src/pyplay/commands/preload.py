@@ -46,7 +46,7 @@ def applying_zygote() -> Zygote:
 
 def _load_for_recording() -> None:
     load()
-    import_all("pyplay.planning.lifecycle.record_mode")
+    import_all("pyplay.planning.lifecycle.item")
 
 
 def _load_for_plan() -> None:

@@ -47,6 +47,12 @@ _SENSITIVE_FIELDS = ("address", "item", "name", "title", "route", "lifecycle", "
 _ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "secret", "run")
 
 
+def portable_arguments(args: ModuleOptions) -> dict[str, Any]:
+    """Return `args` without the ones that differ between checkouts of a project, such as local paths."""
+    dropped = {"_source", "_diff_limit", "src"} if "_source" in args else {"_diff_limit"}
+    return {name: value for name, value in args.items() if name not in dropped}
+
+
 class RowCodec:
     """Encodes and decodes rows. `key` is not used until a secret value or a keyed digest is needed."""
 

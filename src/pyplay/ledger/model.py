@@ -118,7 +118,7 @@ class Claim:
             Of a long list, only a sample is kept (see `ledger/resources/bounds.py`).
         secret: Whether the address, name, route or rules contain a secret. If so, they are stored encrypted.
         unreadable: The encrypted form of those fields, if they could not be decrypted.
-        receipt: A digest of the module call, which lets later runs skip reporting the same call (see `receipts.py`).
+        receipt: Unused. The ledgers and plans of releases up to 0.5 have it.
         notify: The handlers and topics that the task notifies when it changes something.
         sources: Identifies the inventory sources with which the claim was last made. Empty if they are not recorded.
     """

@@ -16,15 +16,14 @@ if TYPE_CHECKING:
 
 
 def plain_mode(ledger_view: LedgerView | None = None) -> RunMode:
-    """Return a `PlainMode`, or with a ledger a `RecordMode`."""
-    if ledger_view is not None:
-        from pyplay.planning.lifecycle.record_mode import RecordMode  # noqa: PLC0415  # see the docstring
-        from pyplay.planning.record.task_reads import ReadLoggingMode  # noqa: PLC0415
-
-        return ReadLoggingMode(RecordMode(ledger_view))
+    """Return the mode of a run without a plan. With a ledger, it also logs what tasks read."""
     from pyplay.planning.lifecycle.plain_mode import PlainMode  # noqa: PLC0415  # see the docstring
 
-    return PlainMode()
+    if ledger_view is None:
+        return PlainMode()
+    from pyplay.planning.record.task_reads import ReadLoggingMode  # noqa: PLC0415
+
+    return ReadLoggingMode(PlainMode(ledger_view))
 
 
 def guard_mode(playbooks: Sequence[str]) -> RunMode:

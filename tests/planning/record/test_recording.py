@@ -50,12 +50,10 @@ def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_change
     pyplay.play(FILES)
     with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
         entries, serial = ledger.entries("localhost"), ledger.serial()
-        assert len(ledger.recorded_calls("localhost", "site.yml")) == 10
-        assert not ledger.recorded_calls("localhost", "other.yml")
         assert pyplay.play(FILES, "-vD").out == pyplay.play(FILES, "-vD", PYPLAY_LEDGER="never").out
         assert (ledger.entries("localhost"), ledger.serial()) == (entries, serial + 2), "only its beginning and end"
     pyplay.write({"t/old": "by hand"})
-    (pyplay.root / "t/directory").chmod(0o700)  # only the first task is in a lane, and cannot be sent twice
+    (pyplay.root / "t/directory").chmod(0o700)
     assert "changed=2" in pyplay.play(FILES, "-D").out
     assert "Done: 2 restored." in pyplay("undo", "last", "--auto-approve").out
     assert (pyplay.root / "t/old").read_text() == "by hand"
@@ -65,9 +63,7 @@ def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_change
 def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: Any) -> None:
     def stored() -> dict[Any, Any]:
         entries = ledger.entries("localhost").values()
-        return {
-            each.key: (each.attributes, [(c.arguments, c.watched, c.receipt) for c in each.claims]) for each in entries
-        }
+        return {each.key: (each.attributes, [(c.arguments, c.watched) for c in each.claims]) for each in entries}
 
     pyplay.write({"t/old": "old"})
     pyplay.environ |= {"PYPLAY_KEY": KEY}

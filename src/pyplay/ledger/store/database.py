@@ -25,7 +25,6 @@ class Database(ABC):
 
     NOW: str  # seconds since 1970, by the database's clock
     BYTES: str  # the type of a binary column
-    JOIN_TEXTS: str  # the aggregate function that joins texts with a separator
     CLUSTERED: str  # the suffix of CREATE TABLE that stores rows in key order
     ERRORS: tuple[type[Exception], ...]
 

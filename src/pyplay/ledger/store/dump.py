@@ -15,7 +15,6 @@ from typing import IO, TYPE_CHECKING, Any
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key
-from pyplay.ledger.receipts import valid_receipts
 from pyplay.ledger.store.schema import raise_version
 
 if TYPE_CHECKING:
@@ -26,7 +25,7 @@ if TYPE_CHECKING:
 FORMAT = 4
 
 _TABLES = {  # to limit memory use, rows are read in groups with the same value in the first column
-    "entries": ("scope", "kind", "name", "version", "body", "receipts"),
+    "entries": ("scope", "kind", "name", "version", "body"),
     "stacks": ("stack", "scope"),
     "documents": ("kind", "name", "version", "body"),
     "changes": ("run", "serial", "position", "body"),
@@ -110,8 +109,7 @@ def _validate_rows(ledger: Ledger, rows: Iterable[Any]) -> Iterator[Any]:
         if row == {"rows": count}:
             return
         if row["table"] == "entries":
-            entry = ledger.codec.read_entry(Key(row["scope"], row["kind"], row["name"]), row["body"])
-            row["receipts"] = valid_receipts(entry)
+            ledger.codec.read_entry(Key(row["scope"], row["kind"], row["name"]), row["body"])  # it must be readable
         yield row
     raise ValueError("the count is missing")
 
@@ -120,4 +118,5 @@ def _insert(ledger: Ledger, table: str, rows: Iterator[Any]) -> None:
     columns = _TABLES[table]
     while chunk := list(islice(rows, _ROWS_PER_INSERT)):
         values = [(ledger.workspace, *(_from_json(name, row[name]) for name in columns)) for row in chunk]
-        ledger.database.execute_many(f"INSERT INTO pyplay_{table} VALUES (?{', ?' * len(columns)})", values)
+        statement = f"INSERT INTO pyplay_{table} (workspace, {', '.join(columns)}) VALUES (?{', ?' * len(columns)})"
+        ledger.database.execute_many(statement, values)

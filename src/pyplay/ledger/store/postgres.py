@@ -33,7 +33,6 @@ class Postgres(Database):
 
     NOW = "extract(epoch FROM clock_timestamp())"
     BYTES = "BYTEA"
-    JOIN_TEXTS = "string_agg"
     CLUSTERED = ""
     ERRORS = (psycopg.Error,)
     _prefix = ""  # the quoted schema of the tables, with its dot

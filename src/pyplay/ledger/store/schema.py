@@ -26,7 +26,7 @@ MIGRATIONS = (
         "CREATE TABLE pyplay_holders (id TEXT PRIMARY KEY, expires DOUBLE PRECISION NOT NULL, body TEXT NOT NULL)",
         "CREATE TABLE pyplay_locks (workspace TEXT, name TEXT, holder TEXT NOT NULL, PRIMARY KEY (workspace, name))",
     ),
-    ("ALTER TABLE pyplay_entries ADD COLUMN receipts TEXT NOT NULL DEFAULT ''",),
+    ("ALTER TABLE pyplay_entries ADD COLUMN receipts TEXT NOT NULL DEFAULT ''",),  # no longer used
     (),  # claims have more fields, and there are new kinds of document
     (),  # documents record what claims were made from; an older pyplay would leave them out of date
     (),  # entries may have only ended claims and have a `layout`, and removals are recorded as changes

@@ -14,7 +14,6 @@ from pyplay.base.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.model import WATCHES, WORKSPACE, ChangeRecord, Document, Holder, Key, LedgerEntry, Unreadable
-from pyplay.ledger.receipts import recorded_calls, valid_receipts
 from pyplay.ledger.store.schema import raise_version
 from pyplay.ledger.store.sqlite import Sqlite
 
@@ -105,11 +104,6 @@ class Ledger:
             rows += self.database.query(statement, *chunk, self.workspace)
         return _decode(self.codec, rows)
 
-    def recorded_calls(self, scope: str, stack: str) -> set[str]:
-        """Return the digests of the module calls of `stack` that are already recorded in `scope` (see receipts.py)."""
-        rows = self._select(f"{self.database.JOIN_TEXTS}(receipts, ' ')", "entries", "AND scope = ?", scope)
-        return recorded_calls(rows[0][0] or "", stack) if rows else set()
-
     def stacks(self) -> list[str]:
         """Return the stacks that have ever had a claim."""
         return sorted(stack for (stack,) in self._select("DISTINCT stack", "stacks") if stack)
@@ -193,7 +187,7 @@ class Ledger:
         name, body = self.codec.entry(row)
         if (indexed := _indexable(name)) != name:
             body["name"] = name
-        return self.workspace, row.key.scope, row.key.kind, indexed, row.version + 1, dumps(body), valid_receipts(row)
+        return self.workspace, row.key.scope, row.key.kind, indexed, row.version + 1, dumps(body), ""
 
     def _index(self, entries: Sequence[LedgerEntry]) -> None:
         """Record the scopes in which each stack has claims. Every scope is also listed under the stack ""."""

@@ -27,7 +27,6 @@ class Sqlite(Database):
 
     NOW = "((julianday('now') - 2440587.5) * 86400.0)"
     BYTES = "BLOB"
-    JOIN_TEXTS = "group_concat"
     CLUSTERED = "WITHOUT ROWID"
     ERRORS = (sqlite3.Error, OSError)
 

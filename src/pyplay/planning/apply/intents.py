@@ -98,7 +98,6 @@ class IntentWriter:
             or recorder.is_check_mode
             or call.options.get("check_mode")
             or not may_manage(self._item.task.resolved_action)  # a command, say, has no resources to announce
-            or recorder.claimant.has_receipt(ledger_view, call)  # an earlier run has recorded the same call
         ):
             return
         await self._announce_probed(call, ledger_view)

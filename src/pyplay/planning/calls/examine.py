@@ -219,13 +219,6 @@ async def _examine_handed_over(
     return Finding(await remote.module(name, args, **call_options))
 
 
-def finding_in(remote: TaskRemote, name: str, args: ModuleOptions, result: Result) -> Finding:
-    """Remove the host's report from `result`, which the module `name` has just returned, and validate it."""
-    examiner = _Examiner(args, Terms(identify=True))
-    examiner.expect(remote.build(name))
-    return examiner.finding(result, remote)
-
-
 class _Examiner:
     """Prepares the module and the terms for one call, and validates the answer. Implements `remote.Examiner`."""
 
@@ -238,11 +231,11 @@ class _Examiner:
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return `module` with the reporting code added, and the instructions for that code, if it needs any."""
-        self.expect(module)
+        self._expect(module)
         if not module.builtin:
             return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
         if self._builtin == JOB_STATUS and self._terms.identify:
-            return builder.with_parts(module, EXAMINERS + "recorded"), {"recorded": "job", "identify": True}
+            return builder.with_parts(module, EXAMINERS + "examination"), {"identify": True}
         only_observes = OBSERVE in self._args  # the call reads resources by name; see `observing_call`
         # "survey" is the host's name for the class that reads the state of a module's resources.
         reader_class = "observation.Observation" if only_observes else self._table.get("resource", {}).get("survey")
@@ -261,7 +254,7 @@ class _Examiner:
         parts_for_changes = () if only_checks else FOR_CHANGES
         return builder.with_parts(module, *parts, *parts_for_changes), instructions
 
-    def expect(self, module: BuiltModule) -> None:
+    def _expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
         self._table = module.options or {}
         self._builtin = module.name.rpartition(".")[2] if module.builtin else ""

@@ -1,7 +1,7 @@
 """The names and result keys by which a worker talks to `remote.module_utils.examining` on the host.
 
 That code wraps a module call, and adds to its result which resources the call manages. `examine` sends it and reads the
-answer. The names stand apart from that so that a run with nothing new to record need not import it.
+answer.
 
 A *state reader* is the class in `remote.module_utils.resources` that reads one kind of resource; the host side calls it
 a `Survey`. A *part* is a source file that is sent to the host with a module.
@@ -30,9 +30,8 @@ FOR_CHANGES = EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
 
 # The result keys of a host's report. `Finding` describes them.
 RESOURCES, CONTRADICTED, UNSURE, MACHINE = "_resources", "_contradicted", "_unsure", "_machine"
-# The values that RESOURCES may have instead of a list.
+# The value that RESOURCES may have instead of a list.
 AS_APPROVED = "as approved"  # the resources are as the plan has them
-NOT_RUN = "not run"  # the call would change something, and must be sent again with the code that reports resources
 
 IDS = "_ids"
 """The pseudo-argument that records which cloud resources a call has managed. A repeated call acts on no others."""

@@ -20,9 +20,9 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.language.templating.syntax import is_template
+from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.model import IDENTITY, LAYOUT, PLAIN_TEXT, SECRET_TEXT, SELECTOR
-from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Resource
 from pyplay.remote.module_utils.secret_names import may_hold_login

@@ -30,7 +30,7 @@ from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, WATCHES, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
-from pyplay.planning.calls.examine import JOB_STATUS, Finding, Terms, examine
+from pyplay.planning.calls.examine import JOB_STATUS, Finding, Terms, examine, find_unchanged
 from pyplay.planning.lifecycle import ignoring, triggers
 from pyplay.planning.lifecycle.checks import run_checks
 from pyplay.planning.lifecycle.data_resource import data_finding
@@ -78,6 +78,8 @@ def with_rules(run: TaskRun, ledger_view: LedgerView | None) -> RunnableTask:
     """Return `run` with its lifecycle rules, for a run without a plan. Only ledger updates reach the controller."""
 
     def parts(recorder: ItemRecorder) -> ItemParts:
+        if run.task.lifecycle is None:
+            return replace(recorder.parts(), find_unchanged=find_unchanged)
         return ItemRules(recorder, PLAIN_MODE.task_run, replaces=False).around(recorder.parts())
 
     return RecordedTask(run, ledger_view, parts)

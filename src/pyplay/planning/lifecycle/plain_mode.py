@@ -1,7 +1,7 @@
-"""The mode in which workers run tasks when there is neither a plan nor a ledger.
+"""The mode in which workers run tasks without a plan.
 
-A task may still have a `lifecycle` keyword, such as a precondition. That needs the code that records module calls,
-which is slow to import. So only such a task is handed to `record_mode`, and all others run directly.
+A task is recorded only if it has a `lifecycle` keyword, or under the setting `ledger = always`. The code for that is
+slow to import, so all other tasks run directly.
 """
 
 from __future__ import annotations
@@ -13,16 +13,21 @@ from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from pyplay.language.playbook.model import Task
+    from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.tasks.context import TaskContext
 
 
 class PlainMode(RunMode):
-    """Runs tasks with their lifecycle rules."""
+    """Runs tasks with their lifecycle rules. With a `ledger_view`, their results carry the updates for the ledger."""
+
+    def __init__(self, ledger_view: LedgerView | None = None) -> None:
+        self._ledger_view = ledger_view
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
         """Return the run of `task` on `host`."""
-        if task.lifecycle is not None:
-            from pyplay.planning.lifecycle.record_mode import RecordMode  # noqa: PLC0415
+        run = TaskRun(context, task, host, gate)
+        if task.lifecycle is None and self._ledger_view is None:
+            return run
+        from pyplay.planning.lifecycle.item import with_rules  # noqa: PLC0415  # see the docstring
 
-            return RecordMode(None).task_run(context, task, host, gate)
-        return TaskRun(context, task, host, gate)
+        return with_rules(run, self._ledger_view)

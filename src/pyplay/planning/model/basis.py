@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
+from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import cause_of, is_put_back
-from pyplay.ledger.receipts import portable_arguments
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content

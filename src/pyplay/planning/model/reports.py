@@ -13,11 +13,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import Report
+from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import is_pinned, watched_attributes
 from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key
-from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.ledger.resources.bounds import sources_of_implied
 from pyplay.ledger.resources.model import Change, Resource
 
@@ -57,7 +56,6 @@ def reports_of(
         else:
             digest, blob = codec.arguments_digest(args, call.secret), b""
         named = [resource.id for resource in managed if not resource.implied]
-        receipt = _receipt(host, step, call, codec, len(named))
         tainted = step.tainted or call.failed
 
         # An implied resource is linked to the named ones that it came along with. That link may reveal a secret name.
@@ -78,7 +76,6 @@ def reports_of(
             fields = {
                 "arguments": digest,
                 "sources": sources,
-                "receipt": "" if resource.implied else receipt,
                 "present": resource.after is not None,
                 "watched": _not_ignored(watched, step),
                 "implied": resource.implied,
@@ -95,18 +92,6 @@ def planned_reports(basis: Basis, host: str, step: Step, codec: RowCodec, source
     binding = basis.machines.get(step.scope or host, {}).get("binding", "")
     for report in reports_of(basis.stack, host, step, codec, sources=sources):
         yield replace(report, claim=replace(report.claim, binding=binding))
-
-
-def _receipt(host: str, step: Step, call: Call, codec: RowCodec, count: int) -> str:
-    """Return the *receipt* of a call: a digest that lets later runs skip reporting it (see `ledger/receipts.py`).
-
-    Calls with lifecycle rules, or with values that change over time such as `state: latest`, get no receipt.
-    """
-    if step.lifecycle or call.args.get("state") == "latest" or traits_of(call.module).moving_source:
-        return ""
-    caller = host, step.address, step.key, step.name, step.action, f"{step.route}{step.private}"
-    digest = call_digest(codec, caller, call.module, call.args)
-    return f"{digest}:{count}" if digest else ""
 
 
 def _has_version(resource: Resource) -> bool:

@@ -85,13 +85,11 @@ class Attachments(NamedTuple):
     Attributes:
         steps: The plan's entries. A task's result has them only if a plan is made or applied.
         notes: For a task, the updates for the ledger.
-        machine: For an item, the machine that sent its id and host key, which the ledger may have to record.
         reads: For a task in a run with a ledger, what it has read.
     """
 
     steps: tuple[Step, ...] = ()
     notes: LedgerNotes | None = None
-    machine: str = ""
     reads: TaskReads = NO_READS
 
 

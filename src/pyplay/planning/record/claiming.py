@@ -1,8 +1,6 @@
 """Work out what identifies a module call in the ledger.
 
 A call is identified by its machine, its task, its loop item and its *route* (how it connects, and as which user).
-With these, a worker can look up the call's *receipt*, which shows that the ledger already records the call. Most calls
-of a plain run need nothing more, so this module does not import the code that records calls (`item_recorder`).
 """
 
 from __future__ import annotations
@@ -20,9 +18,7 @@ from pyplay.planning.calls.routes import route_of
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.parts import RemoteCall
     from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 ABSENT_STATES = ("absent", "removed", "absent_from_fstab")
@@ -80,9 +76,3 @@ class Claimant:
             scope = item.context.variables.templar(item.target, item.play, item.task).scope
         self.route = route_of(item.task, connection, become, scope)
         self.machine = machine_behind(connection, item.target)
-
-    def has_receipt(self, ledger_view: LedgerView, call: RemoteCall) -> bool:
-        """Whether the ledger already records this call of the item."""
-        task, private = self._item.task, self._item.outcome.private
-        caller = self._item.host, task.address, self.key(), task.label, task.resolved_action, f"{self.route}{private}"
-        return ledger_view.has_receipt(self.machine, caller, call.name, call.args)

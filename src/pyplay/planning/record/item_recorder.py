@@ -96,18 +96,15 @@ class ItemRecorder:
         calls: The calls that have been recorded.
         claimant: Knows the item's key, machine and route, under which the ledger records its resources.
         detached: Whether the item leaves a job running, with `poll: 0`.
-        identified_machine: The name of the item's machine, once that has reported its identity.
         job: Validates the resources of the async job that the last call started.
         only_shown: Whether the step is for a plan that will not be saved or applied, and so never reaches the ledger.
         rules: The evaluated lifecycle rules. Like `tainted` and `replacement`, they become a field of the step.
         steps_before: The steps of the actions that the item has triggered before its call. See also `steps_after`.
     """
 
-    def __init__(
-        self, item: ItemRun, ledger_view: LedgerView | None, position: int = 0, claimant: Claimant | None = None
-    ) -> None:
+    def __init__(self, item: ItemRun, ledger_view: LedgerView | None, position: int = 0) -> None:
         self.item, self.ledger_view, self.position = item, ledger_view, position
-        self.claimant = claimant or Claimant(item)
+        self.claimant = Claimant(item)
         self.calls: list[Call] = []
         self.job: Check | None = None
         self.is_check_mode = False
@@ -120,7 +117,6 @@ class ItemRecorder:
         self.replacement: Replacement | None = None
         self.steps_before: tuple[Step, ...] = ()
         self.steps_after: tuple[Step, ...] = ()
-        self.identified_machine = ""
         self._environment: Mapping[str, str] = {}  # the task's rendered `environment`
         self._machines: dict[str, str] = {}  # a cache by target host, which changes once `delegate_to` is rendered
 
@@ -309,8 +305,7 @@ class ItemRecorder:
     def note_machine(self, finding: Finding, connection: ConnectionOptions) -> None:
         """Tell the ledger which machine has answered, if `finding` says so."""
         if finding.machine and self.ledger_view is not None:
-            machine = self.identified_machine = self.claimant.machine
-            self.ledger_view.machines.note(machine, finding.machine, connection, self.item)
+            self.ledger_view.machines.note(self.claimant.machine, finding.machine, connection, self.item)
 
     @property
     def lifts_protection(self) -> bool:

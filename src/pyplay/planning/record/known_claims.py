@@ -1,18 +1,12 @@
 """Tell a worker what the ledger holds already, so that it is not reported and written again.
 
-On a host that is already configured, nearly every task would only repeat its claim. There are two chances to notice
-that:
-
-- Before a call, `has_receipt` says whether the same task has made the same call before. The host then need not describe
-  its resources unless they change.
-- After a call, `holds` compares what the host has described with the ledger.
+On a host that is already configured, nearly every task would only repeat its claim.
 
 The ledger is read once for each *scope*, the machine or service that has a resource, and only hashes are kept.
 """
 
 from __future__ import annotations
 
-from contextlib import suppress
 from functools import cache
 from typing import TYPE_CHECKING
 
@@ -21,12 +15,10 @@ from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import belongs_to
 from pyplay.ledger.model import SECRET_TEXT, Unreadable
-from pyplay.ledger.receipts import call_digest
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Attributes
@@ -39,21 +31,9 @@ class KnownClaims:
 
     def __init__(self, ledger: Ledger, stack: str, machines: SeenMachines) -> None:
         self._ledger, self._stack, self._machines = ledger, stack, machines
-        self._receipts: dict[str, set[str]] = {}  # by machine, the digests of the recorded calls
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
         self._secrecy: set[int] = set()  # for the files with secrets, hashes of the key with each name in `secret`
         self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
-
-    def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: ModuleOptions) -> bool:
-        """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
-        if self._machines.is_replaced(machine):  # the receipts are those of its predecessor
-            return False
-        receipts = self._receipts.get(machine)
-        if receipts is None:
-            receipts = self._receipts[machine] = set[str]()
-            with suppress(LedgerError):
-                receipts |= self._ledger.recorded_calls(machine, self._stack)
-        return bool(receipts) and call_digest(self._ledger.codec, caller, module, args) in receipts
 
     def holds(self, report: Report) -> bool:
         """Whether the ledger has the claim of `report`, and the same values for the attributes that it manages."""
@@ -117,5 +97,5 @@ def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:
     state = None if attributes is None else [attributes.get(name) for name in claim.watched]
     fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
     rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}
-    labels = claim.receipt, claim.title, claim.notify, claim.sources
+    labels = claim.title, claim.notify, claim.sources
     return hash((claim.claimant, labels, fields, dumps([state, claim.route, rules])))

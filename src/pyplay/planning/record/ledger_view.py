@@ -90,10 +90,6 @@ class LedgerView:
         """For `--no-refresh`, return the resources that the task `claimant` has applied with `args`, if still valid."""
         return self._recorded_answers.resources_of(machine, claimant, args)
 
-    def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: ModuleOptions) -> bool:
-        """Whether the ledger already records this call of the task `caller`."""
-        return self._claims.has_receipt(machine, caller, module, args)
-
     async def protections(self, scope: str) -> Protections:
         """Return the resources on the machine or service `scope` that `prevent_destroy` protects."""
         return self.lifecycle.protections(scope)
@@ -136,10 +132,10 @@ class LedgerView:
         """Note a text that the task at `address` has sent. It is saved if the task has news about its file."""
         self._running_task(host, address).texts[digest] = text
 
-    def notes(self, host: str, steps: Sequence[Step], contacted: Sequence[str] = ()) -> LedgerNotes | None:
+    def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
         """Return the resources and machines that the controller must record for one task's `steps`, or None.
 
-        A step sums up the calls of one loop item. `contacted` names the machines of the calls that have no step.
+        A step sums up the calls of one loop item.
         """
         new_reports: list[Report] = []
         for step in steps:
@@ -147,7 +143,7 @@ class LedgerView:
                 step_reports = self.reports_of(host, step)
                 self._claims.invalidate(step_reports)
                 new_reports += step_reports
-        machine_names = (*contacted, *(_machine_of(step, host) for step in steps))
+        machine_names = [_machine_of(step, host) for step in steps]
         machines = self.machines.take_identities(machine_names, new_reports)
         # The steps have several addresses if the task has triggered lifecycle actions.
         tasks = [task for step in steps if (task := self._running.pop((host, step.address), None))]

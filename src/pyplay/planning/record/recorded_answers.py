@@ -11,7 +11,7 @@ from functools import cache
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.ledger.receipts import portable_arguments
+from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.planning.record.known_claims import entries_in, is_reliable

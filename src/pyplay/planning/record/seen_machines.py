@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import is_other_machine, is_proven, updated
+from pyplay.ledger.machines import is_other_machine
 from pyplay.planning.calls.routes import cluster_variables, connection_variables_of, identity_key
 
 if TYPE_CHECKING:
@@ -41,28 +41,12 @@ class SeenMachines:
         self._replaced: set[str] = set()
         self.unreported: dict[str, list[dict[str, Any]]] = {}  # by name, the identities still to be sent
 
-    def has_seen(self, machine: str) -> bool:
-        """Whether a machine has answered under this name in this worker. It may not be the one that answers next."""
-        return machine in self._identities
-
     def is_replaced(self, machine: str) -> bool:
         """Whether this run has found that the name `machine` now belongs to a different machine."""
         return machine in self._replaced
 
-    def note(
-        self,
-        machine: str,
-        identity: JsonObject,
-        connection: ConnectionOptions,
-        item: ItemRun,
-        *,
-        only_if_changed: bool = False,
-    ) -> None:
-        """Note that `identity` has answered under the name `machine`, and keep it for the controller.
-
-        With `only_if_changed`, an identity that the ledger knows already is sent only along with a report. A host on
-        which a plain run changes nothing then gives the controller nothing to record.
-        """
+    def note(self, machine: str, identity: JsonObject, connection: ConnectionOptions, item: ItemRun) -> None:
+        """Note that `identity` has answered under the name `machine`, and keep it for the controller."""
         identities = self._identities.setdefault(machine, {})
         key = identity_key(identity)
         if key in identities:
@@ -71,8 +55,7 @@ class SeenMachines:
         secrets, stored = item.base.environment.secrets, record.get(_CONNECTION_VARIABLES)
         variables = connection_variables_of(connection, secrets, stored) | cluster_variables(item, machine)
         identity = identities[key] = {**identity, _CONNECTION_VARIABLES: variables}
-        if not (only_if_changed and _is_up_to_date(record, identity)):
-            self.unreported.setdefault(machine, []).append(identity)
+        self.unreported.setdefault(machine, []).append(identity)
         if self._records and is_other_machine(record, identity):
             self._replaced.add(machine)
 
@@ -90,8 +73,3 @@ class SeenMachines:
             identities = self._identities.get(name, {}).values()
             to_send += [(name, identity) for identity in identities if identity["binding"] == binding]
         return to_send
-
-
-def _is_up_to_date(record: Mapping[str, Any], identity: Mapping[str, Any]) -> bool:
-    """Whether `identity` is the machine of `record`, and has nothing to add to it, such as a new port or login user."""
-    return is_proven(record, identity) and updated(record, identity) == record

@@ -53,7 +53,7 @@ The Runner, the module's parent process, then skips the calls queued behind it.
 special_file_systems = []
 """The types of file systems on which the running call sets no SELinux contexts, because their mount decides those."""
 # Imported through a string, so that the package is not sent to the host with ordinary calls.
-_EXAMINERS = "pyplay.remote.module_utils.examining."
+_EXAMINATION = "pyplay.remote.module_utils.examining.examination"
 _OUT_OF_MEMORY = {
     "failed": True,
     "msg": "Task failed: Module failed: the host ran out of memory; keep large data in files, not in a task's result",
@@ -326,8 +326,7 @@ def _run(run: object, module: Module) -> dict:
     spec, raw_args = module.spec, module.raw_args
     if module.terms is None:
         return finish(call_catching(run, module), module, spec, raw_args)
-    examiner = _EXAMINERS + ("recorded" if module.terms.get("recorded") else "examination")
-    result = call_catching(__import__(examiner, None, None, ["examine"]).examine, run, module)
+    result = call_catching(__import__(_EXAMINATION, None, None, ["examine"]).examine, run, module)
     report = {key: result.pop(key) for key in (RESOURCES, MACHINE, CONTRADICTED) if key in result}
     return dict(finish(result, module, spec, raw_args), **report)
 

@@ -122,6 +122,8 @@ def examine(run, module):
     """
     if "each" in module.terms:
         return {"_each": [_entries_if_unchanged(run, module, own) for own in module.terms["each"]], MACHINE: identify()}
+    if "survey" not in module.terms:  # `async_status` only passes on the report of its job
+        return dict(call_catching(run, module), **{MACHINE: identify()})
     real = SurveyedRun(run, module)
     if "approved" in module.terms:
         from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
