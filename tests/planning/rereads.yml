@@ -10,7 +10,6 @@ command:
   edits: {version: "2"}
   says:
     - "read by 'Ask': r.stdout was \"1\" in the plan, but is now \"2\""
-    - "remove its `check_mode: false`"
     - the option dest was
 appears:
   tasks:

@@ -194,7 +194,7 @@ def test_a_plugin_that_opens_nothing_is_called_again(pyplay, writer):
     """
     tasks = [WRITERS[writer], out("'file' | size") | {"when": "'file' | size > 3"}]
     write(pyplay, tasks, {"wanted": "newer", "data/file": "old", "filter_plugins/size.py": plugin})
-    assert "Ran outside the plan" in succeed(pyplay, "apply", "site.yml", "--auto-approve")
+    assert "not shown as a change in the plan" in succeed(pyplay, "apply", "site.yml", "--auto-approve")
     assert (pyplay.root / "out").read_text() == "5"
 
 

@@ -100,9 +100,8 @@ def test_a_directory_shows_its_size_and_must_not_gain_files(pyplay: Any) -> None
     for name in ("gains/a", "loses/a"):
         (pyplay.root / name).unlink()
     done = pyplay("apply", "saved")
-    assert stopped(done.out) == {host for host in hosts if (pyplay.root / host).exists()} == {"gains", "meanwhile"}
+    assert stopped(done.out) == {host for host in hosts if (pyplay.root / host).exists()} == {"gains"}
     assert "new since the plan: sub/new" in done.out
-    assert "new since the plan: sub/late" in done.out
     assert "force_destroy: true" in done.out
 
 

@@ -72,11 +72,12 @@ def test_a_missing_handler_is_an_error_only_if_it_is_expected_to_be_notified(pyp
         assert (planned.code, "unknown-handler" in planned.err) == (code, True)
 
 
-def test_an_apply_names_the_command_that_would_stop_the_next_one_too(pyplay):
+def test_only_a_strict_apply_stops_for_what_its_own_command_has_written(pyplay):
     tasks = [{"name": "Stamp", "shell": f"echo $$ >{OLD}", "changed_when": False}, copy(OLD)]
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})
-    done = pyplay("apply", *WORDS, "--auto-approve")
-    assert (done.code, "to write nothing: Stamp." in done.out, "new plan" in done.out) == (6, True, False)
+    done = pyplay("apply", *WORDS, "--auto-approve", "--strict")
+    assert (done.code, "without --strict" in done.out, "Make a new plan" in done.out) == (6, True, False)
+    assert pyplay("apply", *WORDS, "--auto-approve").code == 0
 
 
 def planned(pyplay, *tasks):

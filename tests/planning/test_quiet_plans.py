@@ -99,7 +99,7 @@ def test_a_change_adds_itself_and_its_handlers(converged):
     assert re.search(r"if it ran now: - path \S+/checks/ssh", converged("plan", *WORDS, "-e", "{checks: [cron]}").out)
 
     planned = converged("plan", *WORDS, "-e", "port=81", "-o", "x.plan")
-    assert [each for each in entries(planned) if each not in CONVERGED] == ["+/~ Configure", "! Restart"]
+    assert [each for each in entries(planned) if each not in CONVERGED] == ["~ Configure", "! Restart"]
     assert re.findall(r"(?m)^ {8}([-+].*)", planned.out) == ["-port=80", "+port=81"]
     assert "shown with present values" in planned.out
     applied = converged("apply", "x.plan")
@@ -279,7 +279,7 @@ def test_the_unchanged_files_of_a_changing_tree_are_only_counted(pyplay):
     )
     text = pyplay("plan", *WORDS).out
     assert "d/old" not in text
-    assert re.search(r"1 to create or update, \d to check again; 1 action.$", text), text
+    assert re.search(r"1 to create, \d to check again; 1 action.$", text), text
 
 
 def test_the_summary_counts_a_previewed_file_as_it_is_listed(pyplay):

@@ -108,13 +108,14 @@ def test_a_new_identity_removes_the_old_resource_first_and_only_if_it_is_ours(si
 @pytest.mark.long
 def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site) -> None:
     healthy = {"postcondition": {"condition": "v != 2 or self.rc > 0", "error_message": "Sick."}}
+    check = {"shell": "ls {{ d }}/all >> {{ d }}/../log", "changed_when": False, "lifecycle": healthy}
     site.write(
         file("keyV") | {"register": "key"},
         {"set_fact": {"key_path": "{{ key.dest }}"}},
         directory("all/rV", action_trigger=[logs("before_destroy", "never")]),
         file("all/rV/app", "{{ key_path }}", **FIRST),
         task("Switch", "file", {"path": "{{ d }}/now", "src": "{{ d }}/all/r{{ v }}", "state": "link"}, {}),
-        {"block": [{"shell": "ls {{ d }}/all >> {{ d }}/../log", "lifecycle": healthy}], "rescue": [{"debug": {}}]},
+        {"block": [check], "rescue": [{"debug": {}}]},
     )
     site.run(1)
     assert "The old resources on localhost are kept" in site.run(2)

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from pyplay.planning.predict.read_only_commands import only_reads
+from pyplay.planning.model.read_only_commands import only_reads
 from pyplay.planning.render import markdown
 from pyplay.report.output import Output
 
@@ -203,8 +203,8 @@ def test_an_apply_neither_counts_nor_records_temporary_files(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("added", "code", "after"), [("other", 0, "old\nother\nlast\n"), ("bad", 6, "old\nbad\n")])
-def test_a_quiet_command_stops_an_edit_only_if_it_gives_it_work(pyplay, added, code, after):
+@pytest.mark.parametrize(("added", "after"), [("other", "old\nother\nlast\n"), ("bad", "old\ngood\nlast\n")])
+def test_an_apply_names_the_work_that_a_quiet_command_gives_an_edit(pyplay, added, after):
     write_play(
         pyplay,
         [
@@ -214,7 +214,8 @@ def test_a_quiet_command_stops_an_edit_only_if_it_gives_it_work(pyplay, added, c
         ],
     )
     applied = pyplay("apply", *WORDS, "--auto-approve")
-    assert (applied.code, (pyplay.root / "d/old").read_text()) == (code, after), applied.out + applied.err
+    assert (applied.code, (pyplay.root / "d/old").read_text()) == (0, after), applied.out + applied.err
+    assert ("[replace]" in applied.out.partition("not shown as a change")[2]) == (added == "bad")
 
 
 def test_what_only_seems_harmless_is_not_trusted(pyplay):

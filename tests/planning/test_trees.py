@@ -88,9 +88,9 @@ def test_a_file_counts_as_unchanged_only_if_a_run_leaves_it_alone(project, optio
 
 @pytest.mark.parametrize("change", ["echo other > there/d2/f6", "chmod 600 there/d2/f6", "rm there/d2/f6"])
 @pytest.mark.long
-def test_a_file_that_changes_after_the_plan_stops_the_host(project, change):
+def test_a_file_that_changes_after_the_plan_stops_a_strict_apply(project, change):
     write_site(project, {"shell": change, "changed_when": False}, COPY)
-    applied = project("apply", "site.yml", "--auto-approve")
+    applied = project("apply", "site.yml", "--auto-approve", "--strict")
     assert (applied.code, "d2/f6" in applied.out) == (6, True), applied
 
 
@@ -107,7 +107,7 @@ def test_the_only_diff_below_several_files_names_its_file(project):
 def test_a_copy_that_stops_has_recorded_all_that_it_changed(project):
     write_site(project, {"shell": "echo other > there/d1/f5", "changed_when": False}, COPY)
     project.write({f"tree/{name}": "new" for name in NAMES})
-    assert project("apply", "site.yml", "--auto-approve").code == 6
+    assert project("apply", "site.yml", "--auto-approve", "--strict").code == 6
     assert (project.root / "there/d0/f0").read_text() == "new"
     assert project("undo", "last", "--auto-approve").code == 0
     texts = {name: (project.root / "there" / name).read_text() for name in NAMES}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 import pytest
@@ -39,6 +40,7 @@ def test_a_task_that_does_not_depend_on_the_include_must_follow_the_plan(pyplay:
     done = pyplay("apply", "-i", "a,b,", "-c", "local", "site.yml", "--auto-approve")
     assert done.code == 6, done.out + done.err
     assert "a no longer matches the plan, and stopped at 'Held'" in done.out
-    assert "Ran outside the plan on a: Inner, Uses it, Late, Unplanned" in done.out
+    unshown = done.out.partition("Changed on a, but not shown as a change in the plan:")[2]
+    assert re.findall(r"\[(.+)\]", unshown) == ["Inner", "Uses it", "late : Late", "Unplanned"]
     made = {path.name: path.read_text() for path in (pyplay.root / "out").glob("a-*")}
     assert made == {"a-inner": "i", "a-template": "unforeseen", "a-role": "r", "a-handler": "h"}

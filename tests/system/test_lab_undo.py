@@ -215,3 +215,35 @@ def test_tasks_of_several_users_are_undone(lab: Any, command: str) -> None:
         run = lab.pyplay(*words.split(), "--auto-approve", "-i", inventory)
         assert run.code == 0, run.out + run.err
     assert not before ^ set(lab.exec(HOST, state).splitlines()), run.out
+
+
+SERVED = """
+- hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - copy:
+        dest: /etc/systemd/system/served.service
+        content: "[Service]\\nExecStart=/bin/sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n"
+    - systemd: {name: served, state: started, enabled: true}
+    - {copy: {dest: /etc/served.conf, content: "{{ version }}"}, register: conf}
+    - {name: Restart it, systemd: {name: served, state: restarted}, when: conf is changed}
+    - user: {name: person, groups: "{{ 'sudo' if version == '2' else '' }}"}
+    - {user: {name: busy}, when: version == '2'}
+"""
+
+
+def test_an_undo_goes_on_after_a_failure_and_names_the_restart(lab: Any) -> None:
+    lab("reset", HOST)
+    inventory = ("-i", lab.inventory(hosts=HOST))
+    lab.write("site.yml", SERVED)
+    for version in "12":
+        assert lab.pyplay("apply", "site.yml", "-e", f"version={version}", "--auto-approve", *inventory).code == 0
+    lab.exec(HOST, "systemd-run -p Type=exec --uid busy sleep infinity", check=True)
+    undone = lab.pyplay("undo", "last", "--auto-approve", *inventory)
+    assert undone.code == 2
+    assert "the task 'Restart it'" in undone.out.partition("Not undone on")[2]
+    assert lab.exec(HOST, "id -nG person; cat /etc/served.conf; echo; id -un busy").split() == ["person", "1", "busy"]
+
+    lab.exec(HOST, "rm /etc/systemd/system/multi-user.target.wants/served.service", check=True)
+    assert "served.service" in lab.pyplay("drift", *inventory).out

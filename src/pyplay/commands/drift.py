@@ -159,7 +159,9 @@ def _machine_report(
         if names or (comparable and entry.key in answer.unmet and not entry.accepted):
             reason = {} if names else {"reason": answer.unmet[entry.key]}
             diff = {"diff": answer.diffs.get(entry.key, {})}
-            report["drifted"].append(_describe_drift(entry, observed, names) | reason | diff)
+            report["drifted"].append(
+                _describe_drift(entry, observed, names) | reason | diff | _managed_by(entry, names)
+            )
             if accepts:
                 user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
                 accepted = _with_drift_accepted(entry, observed, names)
@@ -205,6 +207,14 @@ def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
     others = sorted({claim.host for claim in entry.claims} - {scope})
     stacks = sorted({claim.stack for claim in claims})
     return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others, "stacks": stacks}
+
+
+def _managed_by(entry: LedgerEntry, names: Collection[str]) -> dict[str, Any]:
+    """Describe the last task that manages one of the drifted attributes `names`, unless its address is secret."""
+    claims = [claim for claim in entry.claims if not claim.implied] or entry.claims
+    claim = ([each for each in claims if not set(names).isdisjoint(each.watched)] or claims)[-1]
+    task = {"stack": claim.stack, "host": claim.host, "address": claim.address, "in_loop": bool(claim.item)}
+    return {"managed_by": None if claim.secret else task}
 
 
 def _describe_drift(entry: LedgerEntry, observed: Attributes | None, names: Sequence[str]) -> dict[str, Any]:

@@ -65,7 +65,7 @@ class RowCodec:
         return (self._key.digest(data) if secret else hashlib.sha256(data).hexdigest())[:32]
 
     def short_digest(self, data: bytes) -> str:
-        """Return a keyed digest that is cheap enough to compute for every module call of a run."""
+        """Return a keyed digest that is cheap enough to compute for every position in a text."""
         hasher = self._short_hasher.copy()
         hasher.update(data)
         return hasher.hexdigest()

@@ -63,6 +63,8 @@ WANTED = "wanted"
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""
 
+SECRETS = "secrets"
+"""One document, with a mark of each secret that a run has known. See `pyplay.ledger.old_secrets`."""
 MOVES = "moves"
 """One document per renaming, with its moves. Its name is a `timed_name`."""
 

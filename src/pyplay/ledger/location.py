@@ -81,6 +81,11 @@ def project_directory() -> Path:
     return _with_ledger(cwd) or (cwd if (cwd / LEDGER_PATH).parent.is_dir() else project_root(cwd))
 
 
+def path_in_project(path: str) -> str:
+    """Return `path` relative to `project_directory`, so that it holds for every checkout."""
+    return os.path.relpath(_here(path), project_directory())
+
+
 def _project_of(named: Named) -> Path:
     """Return a directory of the project that a command is about.
 

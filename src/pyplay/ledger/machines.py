@@ -24,7 +24,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.documents import INTENT, MACHINE, VOID
 from pyplay.ledger.errors import abridged
-from pyplay.ledger.model import Key, Transaction
+from pyplay.ledger.model import ACTION, Key, Transaction
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -123,10 +123,15 @@ def belongs_to(known: Machine | None, claim: Claim) -> bool:
 
 
 def admitted(ledger: Ledger, reports: Iterable[Report]) -> list[Report]:
-    """Return those of `reports` that come from the machine which the ledger has under their name."""
+    """Return those of `reports` that come from the machine which the ledger has under their name.
+
+    Nothing is ever done for an action, so its machine need not be known.
+    """
     all_reports = list(reports)
     known = {name: ledger.document(MACHINE, name).body for name in {report.claim.machine for report in all_reports}}
-    return [report for report in all_reports if belongs_to(known[report.claim.machine], report.claim)]
+    return [
+        each for each in all_reports if each.key.kind == ACTION or belongs_to(known[each.claim.machine], each.claim)
+    ]
 
 
 def may_use(known: Machine | None, seen: Machine, key: Key, claim: Claim) -> bool:

@@ -44,6 +44,9 @@ SELECTOR = "(selector)"
 ENVIRONMENT = "_environment"
 """The pseudo-argument that records the task's `environment`, which may tell a module which server to use."""
 
+SENT_FILES = "_sent_files"
+"""The pseudo-argument that records which files of the project a module may ask for. Decrypted content has None."""
+
 ON_DESTROY = "on_destroy"
 """The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions, always encrypted."""
 
@@ -53,6 +56,12 @@ WATCHES = "replace_triggered_by"
 Only a plan can resolve them. Other runs report None, which keeps the recorded ones.
 """
 
+ACTION = "action"
+"""The kind under which a run's changes list a task that no undo can take back, such as a command. It gets no entry.
+
+Its identity is the module, its `needs` are the paths that it names, and its attributes say whether it has `reported` a
+change, and whether it `restarts` something.
+"""
 WORKSPACE = "*"
 """The name of the lock on a whole workspace (a namespace in the ledger). It conflicts with every other lock."""
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import time
 from collections import defaultdict
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -25,8 +26,19 @@ from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.fired_triggers import FiredTriggers
 from pyplay.ledger.machines import admitted
-from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Key, LedgerEntry, Ownership, Transaction
+from pyplay.ledger.model import (
+    ACTION,
+    IDENTITY,
+    SELECTOR,
+    ChangeRecord,
+    Document,
+    Key,
+    LedgerEntry,
+    Ownership,
+    Transaction,
+)
 from pyplay.ledger.resources.kept import has_lost_original, merge_undo_data, with_references, without_secrets
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
 
@@ -97,6 +109,7 @@ class Writer:
         # by scope: the keys with a secret identity, which `Ledger.find` cannot look up
         self._hidden: dict[str, set[Key]] = {}
         self._edits: defaultdict[Key, EditChain] = defaultdict(EditChain)  # by file
+        self._created: set[Key] = set()  # the paths that this run has created, and the directories above them
         self._order = 0
 
     def write(self, reports: Sequence[Report], texts: Mapping[str, bytes] | None = None) -> None:
@@ -120,6 +133,9 @@ class Writer:
         if any(_removes_tree(report.resource) for report in reports):
             paths = PathIndex((_place(key), key) for key in entries)
         for report in reports:
+            if report.key.kind == ACTION:
+                transaction.changes.append(self._record_of_action(report))
+                continue
             key, previous = report.key, entries.get(report.key)
             if previous is not None and len(previous.claims) > MANY_CLAIMS:
                 indexes[key] = ClaimIndex(previous.claims)
@@ -140,6 +156,13 @@ class Writer:
         changed: list[LedgerEntry | Document] = [entry for key, entry in entries.items() if entry != stored.get(key)]
         transaction.put.extend(changed)
         return transaction
+
+    def _record_of_action(self, report: Report) -> ChangeRecord:
+        """Return the record of an action. Its words may be secret, so it keeps only paths that the ledger knows."""
+        needs = tuple(need for need in report.resource.needs if Key(report.key.scope, *need) in self._created)
+        attributes, claims = report.resource.after, (report.claim,)
+        entry = LedgerEntry(key=report.key, attributes=attributes, needs=needs, claims=claims, run=self._run)
+        return ChangeRecord(change=Change.NONE, entry=entry)
 
     def _read(self, reports: Sequence[Report]) -> dict[Key, LedgerEntry]:
         """Read the entries that `reports` may change. The result may include other entries, too."""
@@ -194,6 +217,9 @@ class Writer:
             if previous is not None and previous.run == self._run:  # `undo` needs these only from the first change
                 record = replace(record, entry=replace(record.entry, original=None), previous=None)
             transaction.changes.append(record)
+        if resource.change is Change.CREATE and kind_of(entry.key.kind).is_container and not entry.is_hidden:
+            path = PurePosixPath(entry.key.identity)
+            self._created.update(Key(entry.key.scope, "path", str(each)) for each in (path, *path.parents[:-1]))
         return self.credited(user, previous, entry, transaction, changes=resource.changes) if user else entry
 
     def credited(

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.model import SECRET_TEXT
+from pyplay.ledger.old_secrets import OldSecrets
 from pyplay.ledger.resources.model import DIGESTS, Resource, ResourceId, text_digest
 from pyplay.report.old_text import HIDDEN, OldText, Writer, without_removed_lines
 
@@ -43,6 +44,7 @@ class SecretFiles:
         self._layouts: dict[str, str] = {}  # by the digest of the content
         self._attributes: dict[ResourceId, set[str]] = {}  # those that have had a secret value
         self._recorded_values = set[str]()  # theirs; a diff of data has them under names of its own
+        self._old_secrets: OldSecrets | None = None
         self.hidden_texts = set[int]()
         self.scopes_read = set[str]()
         self.covers_all = self.has_hidden = False
@@ -54,6 +56,7 @@ class SecretFiles:
     def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
         for scope in set(scopes) - self.scopes_read:
+            self._old_secrets = self._old_secrets or OldSecrets(ledger)
             for entry in ledger.entries(scope).values():
                 for name, value in (entry.attributes or {}).items():
                     if name in entry.secret and name not in DIGESTS:
@@ -87,6 +90,7 @@ class SecretFiles:
             or self.includes((*own_names, *related))
             or (self._layouts and not self._layouts.keys().isdisjoint(map(_digest, texts)))
             or any(map(self._secrets.spans, texts))
+            or (self._old_secrets and diff.get("before") and self._old_secrets.occur_in(texts[0]))
             or (self._secrets and "after" not in diff)  # the new content is binary or large, and may be a secret
         )
         if is_secret:

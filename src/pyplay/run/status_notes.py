@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 import os
-from collections import Counter
+from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import names_within
-from pyplay.run.history.findings import DRIFT, ERROR, EXPECTS, MOVED, PROBE, SELECTS, STACK, Finding
+from pyplay.report.shown import one_line
+from pyplay.run.history.findings import DRIFT, DRIFTED, ERROR, EXPECTS, IN_LOOP, MOVED, PROBE, SELECTS, STACK, Finding
 from pyplay.run.history.identity import source_identity
 from pyplay.run.history.origin import digest, playbook_identity
 from pyplay.run.history.rows import MOVE_SEPARATOR
@@ -85,11 +86,15 @@ def of_drift(
     `document` is what `drift --json` prints for `hosts`, and `owners` has the projects of each stack.
     """
     reports = document["hosts"]
-    drifted = Counter[tuple[str, str]]()
+    drifted, tasks = Counter[tuple[str, str]](), defaultdict[tuple[str, str], dict[str, str]](dict)
     for machine, report in reports.items():
         for resource in () if document["accepted"] else report["drifted"]:
             # Hosts may have their resources on another machine, such as the controller.
             drifted.update((stack, host) for stack in resource["stacks"] for host in {machine, *resource["for_hosts"]})
+            if task := resource["managed_by"]:
+                tasks[task["stack"], task["host"]][DRIFTED + one_line(task["address"])] = (
+                    IN_LOOP if task["in_loop"] else ""
+                )
     checked = {*reports, *(hosts if document["complete"] else ())}
     for stack in sorted({stack for report in reports.values() for stack in report["stacks"]}):
         playbooks = playbooks_of_stack(project, stack, owners.get(stack, ()))
@@ -100,3 +105,5 @@ def of_drift(
             yield from (Finding(*playbook, host, identity, PROBE, result, is_away) for playbook in playbooks)
             if count or result in ("ok", "replaced"):  # a host that was not checked keeps the drift that is known
                 yield from (Finding(*playbook, host, identity, DRIFT, result, count) for playbook in playbooks)
+            for aspect, note in tasks[stack, host].items():
+                yield from (Finding(*playbook, host, identity, aspect, note, 1) for playbook in playbooks)

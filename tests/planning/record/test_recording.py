@@ -49,9 +49,9 @@ def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_change
     pyplay.environ |= {"PYPLAY_LEDGER": "always", "PYPLAY_KEY": KEY}
     pyplay.play(FILES)
     with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
-        entries, serial = ledger.entries("localhost"), ledger.serial()
+        entries = ledger.entries("localhost")
         assert pyplay.play(FILES, "-vD").out == pyplay.play(FILES, "-vD", PYPLAY_LEDGER="never").out
-        assert (ledger.entries("localhost"), ledger.serial()) == (entries, serial + 2), "only its beginning and end"
+        assert ledger.entries("localhost") == entries, "none has a new version"
     pyplay.write({"t/old": "by hand"})
     (pyplay.root / "t/directory").chmod(0o700)
     assert "changed=2" in pyplay.play(FILES, "-D").out
@@ -177,7 +177,7 @@ def test_hosts_whose_lines_on_a_delegate_only_may_change_share_a_block(pyplay: A
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]), "pool": "a\nb\n"})
     shown = pyplay("plan", "site.yml", "-ia,b,c").out
     assert "a, b:\n    = apply checks again 1 resource or task that needs nothing now" in shown
-    assert "1 to create or update, 2 to check again." in shown
+    assert "1 to create, 2 to check again." in shown
     assert pyplay("plan", "site.yml", "-ia,b,c", "-v").out.count(", may change") == 2
 
 

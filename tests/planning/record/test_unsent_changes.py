@@ -91,7 +91,7 @@ def test_a_host_that_differs_starts_none_of_the_items_that_were_sent_ahead(pypla
     tasks = [{"shell": f"echo other > '{root}/f45'", "changed_when": False}, files(root, 60)]
     pyplay.write({"site.yml": json.dumps([{"hosts": "e1", "gather_facts": False, "tasks": tasks}])})
     applied = []
-    on_a_host(pyplay, lambda: applied.append(pyplay("apply", *INVENTORY, "site.yml", "--auto-approve")))
+    on_a_host(pyplay, lambda: applied.append(pyplay("apply", *INVENTORY, "site.yml", "--auto-approve", "--strict")))
     assert (applied[0].code, open_intents(pyplay)) == (6, set()), applied
     assert {path.name for path in root.glob("f[0-9]*")} == {f"f{number}" for number in range(46)}
     with closing(ledger_at(root / ".pyplay/ledger.db")) as ledger:

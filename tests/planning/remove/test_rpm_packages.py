@@ -213,5 +213,5 @@ def test_an_incomplete_undo_counts_all_that_it_leaves(host):
     host.dnf("install", "old-1", "make-1")
     host.apply({"name": "*", "state": "latest"})
     out = host.command("undo", "last", code=2)
-    assert "it leaves 4 resources changed" in out
+    assert "it leaves 4 changes" in out
     assert "\\n" not in out

@@ -45,7 +45,7 @@ def test_a_line_that_one_task_removes_and_the_next_adds_is_no_drift(pyplay):
     apply(pyplay, line(regexp="^Port", state="absent"), line(line="Port 1"))
     assert pyplay("drift").code == 0
     shown = pyplay("plan", "site.yml").out
-    assert ("1 to create or update, 1 to remove." in shown, "drift" in shown.replace(str(pyplay.root), "")) == (
+    assert ("1 to create, 1 to remove." in shown, "drift" in shown.replace(str(pyplay.root), "")) == (
         True,
         False,
     ), shown
@@ -74,7 +74,7 @@ def test_an_undo_that_leaves_a_change_fails_and_the_plan_has_said_so(pyplay):
     pyplay.write({"large": "x" * 2_000_000})
     assert "cannot be undone" in apply(pyplay, {"copy": {"dest": "large", "content": "small"}})
     done = pyplay("undo", "last", "--auto-approve")
-    assert (done.code, "it leaves 1 resource changed" in done.out) == (2, True), done
+    assert (done.code, "it leaves 1 change," in done.out) == (2, True), done
 
 
 @pytest.mark.long

@@ -35,7 +35,10 @@ PLAYBOOK = """
         - shell: pid=$(cat {{ top }}/pid); kill -{{ fate }} $pid; while kill -0 $pid; do sleep 0.05; done
           when: fate in ('INT', 'TERM', 'HUP', 'KILL')
 """
-CONFIGURE = '- copy: {dest: "{{ top }}/{{ stage }}-{{ inventory_hostname }}", content: "{{ step }}"}'
+CONFIGURE = """
+    - copy: {dest: "{{ top }}/{{ stage }}-{{ inventory_hostname }}", content: "{{ step }}"}
+      when: blind is undefined
+"""
 COMPLETING = ("ok", "ignored", "rescued")
 BEFORE_ANY_HOST = ("build", "unloadable")
 AT_THE_VICTIM = ("failed", "unreachable", "error", "INT", "TERM", "HUP", "KILL")
@@ -139,6 +142,14 @@ class Team:
         assert done.code == 0, done
         self.is_ok[stage] |= dict.fromkeys(hosts, False)
 
+    def overlook_drift(self, stage, hosts):
+        self.succeed(stage, hosts, ("apply", "--auto-approve"))
+        (self.top / f"{stage}-{hosts[0]}").write_text("edited")
+        done = self.call(self.user, "drift", *self.common, "-i", stage, "-l", hosts[0], "--workspace", stage)
+        assert done.code == 2, done
+        self.succeed(stage, hosts, (*self.random.choice([(), ("apply", "--auto-approve")]), "-e", "blind=1"))
+        self.is_ok[stage][hosts[0]] = False
+
     def refuse(self, stage, hosts):
         """Apply a saved plan a second time."""
         self.start(("plan", "-o", "saved"), stage, hosts)
@@ -185,7 +196,7 @@ def test_ok_means_that_the_newest_attempt_has_completed(pyplay, seed):
     with postgres.server() if seed % 8 == 0 else nullcontext("") as url:
         team = Team(pyplay, random, url)
         actions = [*[team.attempt] * 6, *[team.succeed] * 2, team.preview, team.revert, team.refuse, team.rename]
-        actions += [team.succeed_elsewhere, team.fail_and_succeed_elsewhere]
+        actions += [team.succeed_elsewhere, team.fail_and_succeed_elsewhere, team.overlook_drift]
         actions += [team.attempt_in_an_outage, team.attempt_in_a_job] * 3 if url else []
         for stage in STAGES:
             team.succeed(stage, HOSTS)

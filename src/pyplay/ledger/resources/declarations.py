@@ -6,6 +6,7 @@ call's arguments. They go in a `resources.yml` file or in the module's OPTIONS. 
 
 from __future__ import annotations
 
+import posixpath
 import re
 from dataclasses import field
 from pathlib import Path
@@ -21,10 +22,11 @@ from pyplay.base.source.text import SourceMap
 from pyplay.base.source.yaml import load_file, load_text
 from pyplay.ledger.resources import cloud
 from pyplay.ledger.resources.entries import is_name
+from pyplay.ledger.resources.model import Change
 from pyplay.ledger.resources.undo import SHAPE, is_undo_table
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.base.diagnostics.model import Origin
     from pyplay.base.source.shapes import JsonObject, ModuleOptions
@@ -48,6 +50,8 @@ class DesiredResources(NamedTuple):
         created: Maps keys of the module's result to regular expressions. A match means that the resource is new.
         file: The file that contains the resources, if any.
         paths: The absolute paths among the arguments.
+        link: Whether `file` is a link that the module sets.
+        needs: The kind and identity of the resources that they depend on.
     """
 
     kind: str
@@ -58,6 +62,8 @@ class DesiredResources(NamedTuple):
     created: dict[str, str]
     file: str
     paths: list[str]
+    link: bool
+    needs: list[tuple[str, str]]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -71,6 +77,8 @@ class Declaration:
     identity: Sequence[str] = ()
     each: str = ""
     file: str = ""
+    link: Sequence[str] = ()
+    needs: Mapping[str, str] = field(default_factory=dict[str, str])
     endpoint: Sequence[str] = ()
     attributes: Sequence[str] = ()
     absent: Mapping[str, Sequence[Any]] = field(default_factory=lambda: {"state": ["absent"]})
@@ -92,6 +100,9 @@ class Declaration:
     def desired_resources(self, args: ModuleOptions) -> DesiredResources | None:
         """Return the resources that a call with `args` manages, or None if it only performs an action."""
         file, (endpoint, instance) = _option_text(args, self.file), self._scope(args)
+        if self.link:
+            file = posixpath.join(*(_option_text(args, option) for option in self.link))
+        needs = ((kind, name) for kind, option in self.needs.items() for name in _option_text(args, option).split(","))
         common = [_option_text(args, option) for option in self.identity]
         members: list[list[str]] = (
             [[member.strip()] for member in _option_text(args, self.each).split(",") if member] if self.each else [[]]
@@ -110,7 +121,18 @@ class Declaration:
             created=dict(self.created),
             file=file,
             paths=[value for name, value in args.items() if name.endswith(("path", "src", "file")) and _is_path(value)],
+            link=bool(self.link),
+            needs=[(str(kind), name.strip() + instance) for kind, name in needs if name.strip()],
         )
+
+    def can_undo(self, args: ModuleOptions, changes: Collection[Change]) -> bool:
+        """Whether `pyplay undo` can revert a call with `args` that makes `changes`, as far as those are known."""
+        if has_any_value(args, self.actions):
+            return False
+        if self.file or self.link:
+            return True
+        ways = {"remove" if change is Change.CREATE else "restore" for change in changes} or {"remove"}
+        return all(self.undo and self.undo.get(way) for way in ways)
 
     def _scope(self, args: ModuleOptions) -> tuple[str, str]:
         """Return the endpoint (the remote server that holds the resource), and a suffix for the resource's name.
@@ -174,7 +196,7 @@ def declaration_of(module: str, table: object, origin: Origin | None = None) -> 
         is_valid, shape = _SHAPES[key]
         if not is_valid(value):
             raise _error(f"invalid '{key}' in the resource of {module}", _key_origin(table, key), f"write {shape}")
-    if table["kind"] == "path" and "file" not in table:
+    if table["kind"] == "path" and "file" not in table and "link" not in table:
         raise _error(f"the path that {module} manages is not specified", origin, "add 'file: OPTION'")
     return Declaration(**table)
 
@@ -222,6 +244,10 @@ def _are_values(value: Any) -> bool:
     return is_map(value) and all(_is_option(option) and is_list(listed) for option, listed in value.items())
 
 
+def _are_needs(value: Any) -> bool:
+    return is_map(value) and all(is_name(kind) and _is_option(option) for kind, option in value.items())
+
+
 def _are_patterns(value: Any) -> bool:
     try:
         return is_map(value) and all(isinstance(text, str) and re.compile(text) for text in value.values())
@@ -231,9 +257,12 @@ def _are_patterns(value: Any) -> bool:
 
 _SHAPES: dict[str, tuple[Callable[[Any], bool], str]] = {
     "kind": (is_name, "a name made of letters, digits and underscores"),
-    **dict.fromkeys(("identity", "endpoint", "attributes"), (_are_options, "a list of options, such as [name]")),
+    **dict.fromkeys(
+        ("identity", "endpoint", "attributes", "link"), (_are_options, "a list of options, such as [name]")
+    ),
     **dict.fromkeys(("each", "file"), (_is_option, "the name of one option")),
     **dict.fromkeys(("absent", "actions"), (_are_values, "options with lists of values, such as {state: [absent]}")),
+    "needs": (_are_needs, "kinds of resource with options, such as {postgresql_role: owner}"),
     "created": (_are_patterns, "keys of the result with regular expressions, such as {msg: added}"),
     "undo": (is_undo_table, SHAPE),
     "by_id": (cloud.is_by_id_table, cloud.SHAPE),

@@ -112,6 +112,10 @@ pyplay_resources:
     created: {changed: "true"}
     undo: {remove: {state: absent}}
   community.general.apk: {kind: apk_package, each: name, absent: {state: [absent, removed]}}
+  community.general.deploy_helper:
+    kind: path
+    link: [path|dest, current_path=current]
+    actions: {state=present: [present, query, clean, absent]}
   community.general.filesystem: {kind: filesystem, identity: [dev|device], attributes: [fstype|type]}
   community.general.gem: {kind: gem, identity: [install_dir, name], attributes: [version]}
   community.general.git_config:
@@ -223,6 +227,7 @@ pyplay_resources:
     identity: [name|db]
     endpoint: &postgresql [login_host|host, login_port|port=5432]
     attributes: [owner, encoding]
+    needs: {postgresql_role: owner}
     actions: {state: [dump, rename, restore]}
     created: {executed_commands: '^\["CREATE DATABASE'}
     undo: {remove: {state: absent}, data: true}
@@ -245,12 +250,14 @@ pyplay_resources:
     kind: postgresql_grant
     identity: [login_db|db|database, type=table, schema, objs|obj, privs|priv]
     each: roles|role
+    needs: {postgresql_role: roles|role}
     endpoint: *postgresql
   community.postgresql.postgresql_schema:
     kind: postgresql_schema
     identity: [login_db|db|database=postgres, name|schema]
     endpoint: *postgresql
     attributes: [owner]
+    needs: {postgresql_role: owner, postgresql_database: login_db|db|database}
     created: {queries: '^\["CREATE SCHEMA'}
     undo: {remove: {state: absent, cascade_drop: false}, data: true}
   community.postgresql.postgresql_user:

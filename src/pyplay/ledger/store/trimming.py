@@ -65,7 +65,10 @@ def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[Document]:
         return apply_moves(run.body["stack"], "stack", moves)
 
     runs = (ledger.document(RUN, name) for name in sorted(with_changes))
-    return [run for run in runs if run.body and stack_of(run) == stack][:-keep]
+    own = [run for run in runs if run.body and stack_of(run) == stack]
+    # Runs that have only actions are counted apart, or a nightly command would displace all that can be undone.
+    changing = [run for run in own if run.body.get("changed", True)]
+    return changing[:-keep] + [run for run in own if not run.body.get("changed", True)][:-keep]
 
 
 def _is_in_use(ledger: Ledger, stack: str) -> bool:

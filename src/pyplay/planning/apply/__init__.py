@@ -6,6 +6,7 @@ An apply runs the playbooks again, from the inputs that the plan saved, and comp
 2. before each task, whatever follows from a read that now has another result (`deviations`);
 3. at each module call, its arguments (`applied_item`) and the state of its resources (`applied_calls`).
 
-Each check comes before the change that it guards, and a difference stops the host. What the plan could not know runs as
-in a plain run, and the summary names it (`unshown_changes`, `unplanned`).
+Each check comes before the change that it guards, and a difference stops the host. What the plan could not know, and
+what the playbook itself has brought about since, runs as in a plain run. The summary names it
+(`unshown_changes`, `unplanned`).
 """

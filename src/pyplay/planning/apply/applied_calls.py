@@ -10,13 +10,14 @@ from __future__ import annotations
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.source.blocking import refuse_ahead
-from pyplay.language.playbook.action_table import traits_of
+from pyplay.base.dataclass import replace
 from pyplay.planning.apply.intents import IntentWriter
 from pyplay.planning.apply.observations import inventory_of, may_write_anywhere
-from pyplay.planning.apply.task_checks import TaskChecks, contradiction
+from pyplay.planning.apply.task_checks import OWN_WORK, TaskChecks, contradiction
 from pyplay.planning.calls.examine import Finding, Terms, examine
+from pyplay.planning.model.forecast import Forecast
 from pyplay.planning.model.steps import Call, Step, Verdict
+from pyplay.planning.predict.probes import without_stale_values
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, has_same_state
 
 if TYPE_CHECKING:
@@ -36,6 +37,7 @@ class AppliedCalls:
         step: The item's entry in the plan, once `expect` has been called.
         settled: Whether the state before a change must match the plan. It need not if an earlier task may have
             affected it; then only the known values of the outcome must match.
+        is_guess: Whether it need not match because of an earlier task that the plan took to write nothing.
         is_in_ledger: Whether the ledger already has `step`. None until a call has gone as planned.
     """
 
@@ -44,7 +46,7 @@ class AppliedCalls:
         self._approvals, self._apply_options = checks.approvals, checks.options
         self._intents = IntentWriter(recorder)  # tells the ledger of a change beforehand, in case of a crash
         self.step: Step | None = None
-        self.settled = True
+        self.settled, self.is_guess = True, False
         self.is_in_ledger: bool | None = None
         self._planned_calls: dict[tuple[str, str], Call] = {}  # those not made yet, by `_call_key`
         self._last_planned_call: Call | None = None
@@ -82,9 +84,11 @@ class AppliedCalls:
         if self._halt is not None:
             raise self._halt
         # A template file may turn out to use a variable that the plan could not know. The task then runs unchecked.
-        if self._checks.exemption.granted:
+        key = _call_key(call.name, call.args)
+        has_other_arguments = key in self._planned_calls and self._planned_calls[key].args != call.args
+        if self._checks.exemption.granted or (has_other_arguments and self._checks.excuses()):
             self._planned_calls.clear()
-        approved = self._planned_calls.pop(_call_key(call.name, call.args), None)
+        approved = self._planned_calls.pop(key, None)
         # An async job reports a contradiction in a later status call.
         self._last_planned_call = approved or self._last_planned_call
         if approved and self.step:
@@ -95,20 +99,13 @@ class AppliedCalls:
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
         terms = Terms(
             job=self._recorder.job,
-            approved=approved,
+            approved=_as_unsettled(approved) if approved and self.is_guess and not brief else approved,
             settled=self.settled,
             allow_newer=self._apply_options.allow_newer,
             brief=brief,
             inventories=self._inventories(approved) if approved is not None and approved.changed else None,
         )
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
-        # Ask again in check mode, without the plan. If there is nothing to change, the contradiction is dropped.
-        if finding.contradicted and approved is not None and self._may_find_other_lines(approved):
-            refuse_ahead()  # an item that was started early gives up here, and runs in its turn
-            remote = self._item.context.remote(self._recorder.probe_request())
-            recheck = await examine(remote, call.name, call.args, Terms(), **call.options)
-            if not recheck.result.get("changed") and not recheck.result.get("failed"):
-                finding = recheck
         if finding.contradicted:
             self._halt = contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
@@ -121,17 +118,9 @@ class AppliedCalls:
             self._halt = contradiction([objection])
             raise self._halt
 
-    def _may_find_other_lines(self, planned: Call) -> bool:
-        """Whether the call only has to leave its lines as they are, in a file that an earlier command may have edited.
-
-        A command with `changed_when: false` leaves later steps settled, but may write. That must not stop a task which
-        still has nothing to change.
-        """
-        edits_part_of_file = any(resource.id.kind == "part" for resource in planned.resources)
-        if planned.changed or self._apply_options.strict or not edits_part_of_file:
-            return False
-        actions = (step for step in self._earlier_steps() if step.verdict is Verdict.ACTION)
-        return any(traits_of(step.action).runs_command for step in actions)
+    def own_work(self, step: Step) -> list[str]:
+        """Return the line that tells why `--strict` has stopped at `step`, if no change from outside has."""
+        return [OWN_WORK] if self._apply_options.strict and self._approvals.is_own_work(self._item.host, step) else []
 
     def _earlier_steps(self) -> Iterator[Step]:
         return takewhile(lambda step: step is not self.step, self._approvals.host(self._item.host).steps)
@@ -176,7 +165,13 @@ class AppliedCalls:
             lines += edited_lines(step, finding.result.get("diff"), self._item.base.environment.secrets)
         if not (self.settled and is_edited):
             lines += self._checks.causes()
-        return lines
+        return lines + self.own_work(step) if step else lines
+
+
+def _as_unsettled(planned: Call) -> Call:
+    """Return `planned` without the values that its probe has worked out from the host's state."""
+    resources = (without_stale_values(each, Forecast(), unsure=False) for each in planned.resources)
+    return replace(planned, resources=tuple(resources))
 
 
 def _call_key(module: str, args: ModuleOptions) -> tuple[str, str]:

@@ -13,6 +13,8 @@ not be done so early. A task that is ahead gives up there, and runs in its turn.
 
 from __future__ import annotations
 
+import asyncio
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
@@ -21,6 +23,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import ABSENT, VERSIONS
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.apply.applied_calls import AppliedCalls
+from pyplay.planning.apply.changed_reads import differing_paths
 from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import DeviceCheck
 from pyplay.planning.apply.observations import is_forced
@@ -33,10 +36,10 @@ from pyplay.planning.calls.examine import Terms, examine, find_unchanged
 from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.calls.transfers import dry_run, is_transfer
 from pyplay.planning.model import traits
+from pyplay.planning.model.read_only_tasks import is_declared
 from pyplay.planning.model.removals import Status
 from pyplay.planning.model.steps import Expectation, HostStatus, Step, Verdict
 from pyplay.planning.model.values import differences, to_stored
-from pyplay.planning.predict.read_only_tasks import is_declared
 from pyplay.planning.record.item_recorder import ItemRecorder, contacts_host
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 from pyplay.tasks.actions.registry import action_of
@@ -64,6 +67,7 @@ class AppliedItem:
         self._approvals, self._apply_options, self._exemption = checks.approvals, checks.options, checks.exemption
         self._calls = AppliedCalls(recorder, checks)
         self._reference: Step | None = None  # the step with whose result the item's result is compared
+        self._call: ActionCall | None = None  # that of `_reference`
         self._transfer: Transfer | None = None
         self._attempted = False  # only the first attempt of a task with `until` has a planned step
         self._may_have_acted = rules is not None  # rules remove and trigger things outside the item's own action
@@ -132,15 +136,30 @@ class AppliedItem:
     async def _compare_result(self, proceed: RunAttempts, attempts: int) -> Result:
         """Run the attempts. If their result differs from the plan's, keep both for later checks (see `rereads`)."""
         result = await proceed(attempts)
-        if self._reference is None or self._item.outcome.halts or result.get("unreachable"):
+        step = self._reference
+        if step is None or self._item.outcome.halts or result.get("unreachable"):
             return result
         private, mask = self._item.outcome.private, self._item.base.environment.secrets.mask
-        reread = reread_of(self._item.task, self._item.host, self._reference, result, private=private, mask=mask)
+        reread = reread_of(self._item.task, self._item.host, step, result, private=private, mask=mask)
         if reread is None:
             return result
+        if self._approvals.is_own_work(self._item.host, step) or await self._changes_by_itself(step, reread):
+            reread = replace(reread, read=reread.read._replace(is_own=True))
         self._checks.rereads[self._recorder.position] = reread
         self._store_facts(reread)
         return dict(reread.stored)
+
+    async def _changes_by_itself(self, step: Step, reread: Reread) -> bool:
+        """Whether all that differs from the plan differs again a second later, as a time or a random name does."""
+        paths = differing_paths(reread.planned, reread.stored)
+        if not paths or self._call is None or (step.answer is None and reread.read.is_builtin):
+            return False
+        call = self._checking(self._call, check_mode=not step.ran)
+        await asyncio.sleep(1)
+        with suppress(ActionFailed):
+            again = await action_of(call.task.resolved_action)(call)
+            return not again.get("skipped") and paths <= differing_paths(reread.fresh, again)
+        return False
 
     def _store_facts(self, reread: Reread) -> None:
         """Store the facts that differ from the plan's, along with their planned and fresh versions."""
@@ -172,7 +191,7 @@ class AppliedItem:
         # The plan keeps an `answer` for a read and for a failure. A read is repeated with plain, unchecked calls, and
         # `_compare_result` looks at what it finds now.
         if step.answer is not None and (step.verdict is Verdict.READ or traits.is_harmless(call.task, call.args)):
-            self._reference = step
+            self._reference, self._call = step, call
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
         self._item.unexpected_facts.update(step.unexpected_facts)  # these must not replace the user's variables
         if step.answer is not None:
@@ -187,10 +206,13 @@ class AppliedItem:
         if is_transfer(step.action) and (step.transfer or not step.settled) and not call.check_mode:
             await self._check_transfer(call, step)
         elif changes_nothing and self._calls.settled and not step.calls:
-            return await self._verify_unchanged(call)
-        self._reference = step
+            return await self._verify_unchanged(call, step)
+        self._reference, self._call = step, call
         self._calls.expect(step)
-        return await proceed(call)
+        answer = await proceed(call)
+        if self._calls.is_guess and step.settled and bool(answer.get("changed")) == changes_nothing:
+            self._exemption.granted = True  # the plan has taken its result, and its handlers, to be known
+        return answer
 
     def _is_on_added_host(self) -> bool:
         """Whether the item has no step because the plan could not know that its host is in the play."""
@@ -244,14 +266,16 @@ class AppliedItem:
             raise contradiction(lines)
         self._transfer = now
 
-    async def _verify_unchanged(self, call: ActionCall) -> dict[str, Any]:
+    async def _verify_unchanged(self, call: ActionCall, step: Step) -> dict[str, Any]:
         """Run the action in check mode, and raise HaltError if it would change something.
 
         This is used for actions that have no planned module calls to compare.
         """
         answer = await self._in_check_mode(call)
         if answer.get("changed"):
-            raise contradiction([f"{call.task.action}: the plan has no change, but the host needs one"])
+            raise contradiction(
+                [f"{call.task.action}: the plan has no change, but the host needs one", *self._calls.own_work(step)]
+            )
         return answer
 
     async def _verify_failure(self, call: ActionCall, step: Step, lacks: Sequence[str] | None) -> None:
@@ -273,10 +297,12 @@ class AppliedItem:
     async def _in_check_mode(self, call: ActionCall) -> dict[str, Any]:
         return await action_of(call.task.resolved_action)(self._checking(call))
 
-    def _checking(self, call: ActionCall) -> ActionCall:
+    def _checking(self, call: ActionCall, *, check_mode: bool = True) -> ActionCall:
         refuse_ahead()  # the call bypasses look-ahead, so that no later task starts on the strength of its success
-        remote = self._item.context.remote(replace(self._recorder.probe_request(), diff=call.diff))
-        return replace(call, check_mode=True, remote=remote)
+        remote = self._item.context.remote(
+            replace(self._recorder.probe_request(), diff=call.diff, check_mode=check_mode)
+        )
+        return replace(call, check_mode=check_mode, remote=remote)
 
     def _find_planned_step(self, args: ModuleOptions) -> Step | None:
         """Return the item's planned step, or None if the item may run without one.
@@ -293,6 +319,8 @@ class AppliedItem:
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
         if self._exemption.granted or self._is_on_added_host():  # it follows from what the plan could not know
             return None
+        if not matching and self._checks.excuses():
+            return None
         if not steps:
             causes = self._checks.causes(volatile=True)
             raise contradiction(["the plan does not include this task for this host", *causes])
@@ -302,7 +330,9 @@ class AppliedItem:
         step = matching[0]
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
-        self._calls.settled = step.settled or self._apply_options.strict
+        is_strict = self._apply_options.strict
+        self._calls.is_guess = not is_strict and self._approvals.is_own_work(self._item.host, step)
+        self._calls.settled = is_strict or (step.settled and not self._calls.is_guess)
         if step.lifecycle and any(is_forced(step, resource) for resource in step.resources):
             self._calls.settled = False  # `force_destroy` removes a path whatever it holds by now
         return step

@@ -129,9 +129,7 @@ class AppliedTask(TaskHooks):
         """Return how the task deviates and why, or [] if it matches the plan or is allowed to deviate."""
         checks, host = self._checks, self._run.host
         deviation = self._deviations.find(items, checks.hides_values) if self._deviations else None
-        if not deviation or checks.exemption.granted:
-            return []
-        if not checks.approvals.binds(host, self._run.play.address):  # the plan does not cover this host in this play
+        if not deviation or not checks.approvals.binds(host, self._run.play.address) or checks.excuses():
             return []
         return deviation.lines + checks.causes(volatile=deviation.by_condition)
 

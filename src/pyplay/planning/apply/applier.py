@@ -24,8 +24,9 @@ from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change
-from pyplay.planning.apply.changed_reads import ReadTrail, explanation, flipped, source_of
+from pyplay.planning.apply.changed_reads import ReadTrail, are_own, explanation, flipped, source_of
 from pyplay.planning.apply.first_check import FirstCheck
+from pyplay.planning.apply.task_checks import OWN_WORK, ApplyOptions
 from pyplay.planning.apply.unplanned import UnplannedTasks
 from pyplay.planning.apply.unshown_changes import unshown_changes
 from pyplay.planning.model.approvals import Approvals
@@ -88,10 +89,10 @@ class Applier(Observer):
     `vars_prompt` got, by the play's address and the variable.
     """
 
-    def __init__(self, plan: Plan, store: Store, *, no_refresh: bool = False) -> None:
-        self.plan, self._store = plan, store
+    def __init__(self, plan: Plan, store: Store, options: ApplyOptions) -> None:
+        self.plan, self._store, self._is_strict = plan, store, options.strict
         self._approvals = Approvals(plan)  # finds the planned steps of a task
-        self._first_check = FirstCheck(plan, no_refresh=no_refresh)
+        self._first_check = FirstCheck(plan, no_refresh=options.no_refresh)
         self.unplanned = UnplannedTasks(plan)
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.answers: dict[tuple[str, str], object] = {}
@@ -174,9 +175,13 @@ class Applier(Observer):
             return None
         if planned.holds == now.holds:
             return None
+        is_own = are_own(trail.reads(volatile=False), source_of(task))
+        if is_own and not self._is_strict:
+            self.unplanned.release(host)
+            return None
         false_condition = planned.condition if now.holds else now.condition
         lines = [flipped(false_condition, holds_now=now.holds)]
-        lines += explanation(trail.reads(), host, source_of(task), volatile=True, hidden=False)
+        lines += explanation(trail.reads(), host, source_of(task), volatile=True, hidden=False) + [OWN_WORK] * is_own
         return TaskResult(
             host=host,
             task_id=task.id,
@@ -248,15 +253,16 @@ class Applier(Observer):
     def _note_unshown_changes(self, task: Task, result: TaskResult) -> None:
         """Add a line to `unshown` for each change in `result` that the plan did not show."""
         steps = steps_of(result)
-        if result.check_mode or any(step.open_ended for step in steps):  # `unplanned` names the latter
+        if result.check_mode:
             return
+        is_unplanned = any(step.open_ended for step in steps)
         for step in steps:
             if (
                 step.transfer
                 or _is_performed_action(task, result, step)
                 or any(each.changes for each in step.resources)
             ):
-                planned = self._approvals.own_steps(result.host, step.address, step.item)
+                planned = () if is_unplanned else self._approvals.own_steps(result.host, step.address, step.item)
                 name = task.titled(result.name) if result.name and step.address == task.address else step.name
                 self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
 

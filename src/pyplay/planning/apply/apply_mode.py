@@ -83,6 +83,7 @@ class ApplyMode(RunMode):
         options = self._options
         return ComparisonTerms(
             plan=self._plan,
+            approvals=self._approvals,
             tasks={task.address: task for task in self._tasks},
             planned_at=options.planned_at,
             strict=options.strict,

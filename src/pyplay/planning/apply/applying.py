@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.documents import RUN, update
 from pyplay.ledger.errors import LedgerError
@@ -23,10 +22,11 @@ from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.progress import ApplyProgress
+from pyplay.planning.apply.task_checks import OWN_WORK
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.reports import key_of
-from pyplay.planning.model.steps import HostStatus, Plan, Step, Verdict
+from pyplay.planning.model.steps import HostStatus, Plan, Step
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
@@ -49,6 +49,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.tasks.contract.messages import TaskResult
 
 CONTRADICTED = 6
 """The exit code of an apply when a host or the ledger differs from the plan."""
@@ -76,8 +77,10 @@ def apply_plan(
 
     A plan from a file has a `fingerprint`, by which the ledger lets it be applied only once.
     """
-    applier = Applier(plan, project.store, no_refresh=options.no_refresh)
+    applier = Applier(plan, project.store, options)
     progress = ApplyProgress(project, console, playbooks, applier, plan)
+    if options.no_refresh and console.history:
+        console.history().journal.add("unrefreshed")
     with record_apply(project, plan, locks, fingerprint) as recording:
         note_secret_files(plan, project.secret_files, recording.ledger if recording and project.options.diff else None)
         ledger_view = recording.recorder.ledger_view if recording else None
@@ -182,8 +185,6 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
             begun = {step.address for step in cut_off}
             if steps := [step for step in steps if step.address not in begun]:
                 yield f"Not applied on {host}: {_format_task_names(steps)}"
-    for host, names in applier.unplanned.changes.items():
-        yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     yield from _unshown_lines(applier)
     heading = "Applied" if is_complete else "Applied apart from that"
     counts = _format_counts(applier, code)
@@ -197,36 +198,26 @@ def _contradiction_lines(applier: Applier) -> Iterator[str]:
     """Yield where each contradicted host has stopped, and why."""
     for host, result in applier.contradicted.items():
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
-        # A contradiction ends a loop, so it is in the result of the last item.
-        last_item = result.result.get("results", [result.result])[-1]
-        reasons = ["(hidden by no_log)"] if result.private else last_item[CONTRADICTION]
+        reasons = ["(hidden by no_log)"] if result.private else _reasons_of(result)
         yield from (f"  {reason}" for reason in reasons)
+
+
+def _reasons_of(stopped: TaskResult) -> Sequence[str]:
+    """Return how a host differs from the plan. A contradiction ends a loop, so it is in the result of the last item."""
+    return stopped.result.get("results", [stopped.result])[-1].get(CONTRADICTION, ())
 
 
 def _advice_lines(project: Project, applier: Applier) -> Iterator[str]:
     """Yield what to do about contradicted hosts. What the apply has caused itself would stop the next one, too."""
-    commands: list[Step] = []
-    for host, result in applier.contradicted.items():
-        steps = applier.plan.hosts[host].steps if host in applier.plan.hosts else ()
-        address = project.loader.tasks[result.task_id].address
-        position = next((number for number, step in enumerate(steps) if step.address == address), 0)
-        commands += filter(_is_unseen_command, steps[:position])
     if project.callback_variables:
         for plugin, names in project.callback_variables.items():
             yield f"The callback {plugin} has set values that it did not set for the plan: {', '.join(sorted(names))}."
         yield "If it needs a program or a connection for that, name it in the setting plan_callbacks."
         yield "A task that uses a value which differs each time needs a plain run."
-    elif commands:
-        yield f"The plan took these earlier commands to write nothing: {_format_task_names(commands[::-1])}."
-        yield "If one has caused the difference, remove its `changed_when: false`. Otherwise, plan again."
+    elif all(OWN_WORK in _reasons_of(result) for result in applier.contradicted.values()):
+        yield "A new plan would stop there, too. Apply it without --strict."
     else:
         yield "Make a new plan."
-
-
-def _is_unseen_command(step: Step) -> bool:
-    """Whether `step` is a command that counts as no change, although the plan has not run it."""
-    is_unseen = step.harmless and step.verdict is Verdict.ACTION and not step.is_expected_idle
-    return is_unseen and traits_of(step.action).runs_command
 
 
 def _format_counts(applier: Applier, code: int) -> str:

@@ -50,21 +50,22 @@ class ChangedRead(NamedTuple):
         host: The host for which it ran.
         variable: The variable that holds the result, such as `r.results[1]`.
         differences: The first few values that differ.
-        is_command: Whether the task is a command that the plan ran.
         is_builtin: Whether its module is built in, so that its volatile values are known.
         is_hidden: Whether messages must not show its values.
         only_reads: False for a task that manages a resource and found nothing to change. Its planned result comes from
             check mode, so it may differ in ways that mean nothing.
+        is_own: Whether the playbook itself has brought the difference about: an earlier task, or the task's own clock
+            or chance.
     """
 
     task: str
     host: str
     variable: str
     differences: tuple[Difference, ...]
-    is_command: bool
     is_builtin: bool
     is_hidden: bool
     only_reads: bool
+    is_own: bool = False
 
 
 def identity_of(member: Any) -> str:
@@ -87,6 +88,11 @@ def differences_of(
             yield Difference(path[:_MAX_PATH], old_text, new_text, is_volatile)
 
     return (*between(planned, stored, is_volatile=False), *between(stored, fresh, is_volatile=True))
+
+
+def differing_paths(one: object, other: object) -> set[str]:
+    """Return the paths of the innermost values in which two results differ."""
+    return {path for path, _, _ in _differing(one, other, "")}
 
 
 def _differing(planned: Any, now: Any, path: str) -> Iterator[tuple[str, Any, Any]]:
@@ -198,6 +204,11 @@ def relevant(reads: Sequence[ChangedRead], source: str) -> Sequence[ChangedRead]
     return narrowed or reads
 
 
+def are_own(reads: Sequence[ChangedRead], source: str) -> bool:
+    """Whether there are `reads` behind the task with the text `source`, and all are the playbook's own work."""
+    return bool(reads) and all(read.is_own for read in relevant(reads, source))
+
+
 def _without_volatile(read: ChangedRead) -> ChangedRead:
     return read._replace(differences=tuple(each for each in read.differences if not each.is_volatile))
 
@@ -220,12 +231,6 @@ def explanation(reads: Iterable[ChangedRead], host: str, source: str, *, volatil
         else:
             what = f"{read.variable}{difference.path} was {difference.planned} in the plan, but is now {difference.now}"
         lines.append(f"read by '{read.task}'{where}: {what}")
-    lines += [
-        f"if the output of '{read.task}' changes every time, remove its `check_mode: false`: plans then leave the "
-        "result unknown"
-        for read, _ in shown
-        if read.is_command
-    ]
     return list(dict.fromkeys(lines))
 
 

@@ -15,17 +15,19 @@ from __future__ import annotations
 import base64
 from collections import defaultdict
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_reached
-from pyplay.ledger.model import CONTROLLER, ENVIRONMENT
+from pyplay.ledger.model import CONTROLLER, ENVIRONMENT, SENT_FILES
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.device_commands import changed_commands, configures_device
 from pyplay.planning.apply.observations import Observation, inventory_of, observations_of
+from pyplay.planning.apply.rereads import repeats
+from pyplay.planning.apply.task_checks import call_of
 from pyplay.planning.apply.transfers import changed_push, is_repeatable_push
 from pyplay.planning.calls.direct_mode import DirectAccess
 from pyplay.planning.calls.examine import Terms, examine
@@ -33,8 +35,10 @@ from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.render.contradictions import edited_lines, halting_result
 from pyplay.planning.render.document import HIDDEN
 from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract.comparison import COMPARISON, Comparison, Mismatch
 from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.outcome import add_standard_keys
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -42,6 +46,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.language.playbook.model import Task
     from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.planning.model.approvals import Approvals
     from pyplay.planning.model.steps import Plan, Step
     from pyplay.tasks.contract.comparison import ComparisonRound
     from pyplay.tasks.remote import TaskRemote
@@ -69,6 +74,7 @@ class ComparisonTerms:
     """
 
     plan: Plan
+    approvals: Approvals
     tasks: Mapping[str, Task]
     planned_at: float
     strict: bool
@@ -96,9 +102,35 @@ class ComparisonRun:
                 await self._compare(group)
             except _CANNOT_PROBE:
                 self._unprobed.add(group.machine)
+        await self._confirm_answers()
         mismatches = (*self._mismatches.values(), *await self._compare_devices(), *await self._compare_pushes())
         report = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
         return TaskResult(host=self._host, task_id=self._task.id, result=report)
+
+    async def _confirm_answers(self) -> None:
+        """Repeat the reads that follow a task which the plan took to write nothing, and note those that are unchanged.
+
+        If one of those differs when its turn comes, the playbook itself is the cause.
+        """
+        for step in self._terms.plan.hosts[self._host].steps:
+            machine = step.scope or self._host
+            if not (step.guessed and step.settled and step.rests_on_answer) or configures_device(step):
+                continue
+            is_skipped = self._terms.no_refresh and step.answer is None
+            if is_skipped or machine not in self._work.machines or machine in self._unprobed:
+                continue
+            try:
+                remote = self._remote_of(step, self._task_of(step).environment)
+                remote = self._context.remote(replace(remote.request, check_mode=not step.ran))
+                call = call_of(step, step.arguments or {}, self._context, cast("TaskRemote", remote))
+                answer = add_standard_keys(await action_of(step.action)(call))
+            except HostUnreachable:
+                self._unprobed.add(machine)
+            except (ActionFailed, *_CANNOT_PROBE):
+                continue
+            else:
+                if repeats(step.answer or {"changed": False, "failed": False}, answer):
+                    self._terms.approvals.confirm(self._host, step)
 
     async def _compare_devices(self) -> list[Mismatch]:
         """Return the steps whose commands have changed. A network device is still as the plan found it."""
@@ -256,7 +288,7 @@ class ComparisonRun:
 
     async def _probe_again(self, observation: Observation) -> Mapping[ResourceId, Resource]:
         """Repeat the planned call in check mode, and return its resources. There are none if it fails."""
-        args = dict(observation.call.args)
+        args = {name: value for name, value in observation.call.args.items() if name != SENT_FILES}
         environment = (args.pop(ENVIRONMENT),) if ENVIRONMENT in args else self._task_of(observation.step).environment
         with suppress(AuthorError, BecomeError):
             finding = await examine(

@@ -54,7 +54,7 @@ class FirstCheck:
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting: dict[str, set[str]] = {}
         for name, host in planned_hosts(plan):
-            probed = (step for step in host.steps if step.calls or step.probes or step.transfer)
+            probed = (step for step in host.steps if step.calls or step.probes or step.transfer or step.guessed)
             self._waiting[name] = {step.scope or name for step in probed}
         self._awaited: set[str] = set()  # the places of those machines
         self._exposed: set[str] = set()  # the places that a batch may have changed

@@ -20,7 +20,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import ABSENT, Versions
-from pyplay.planning.apply.changed_reads import ChangedRead, differences_of, identity_of
+from pyplay.planning.apply.changed_reads import ChangedRead, differences_of, differing_paths, identity_of
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.values import Pending
 from pyplay.tasks.contract.outcome import without_internal_keys
@@ -87,6 +87,12 @@ def pinned(planned: Any, now: Any, path: str = "") -> Any:
     return now
 
 
+def repeats(planned: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
+    """Whether an action's answer `now` has all that its `planned` one had, apart from volatile values."""
+    expected = completed(planned, now)
+    return not differing_paths(expected, pinned(expected, {key: now.get(key) for key in expected}))
+
+
 def _join(path: str, key: str) -> str:
     return f"{path}.{key}" if path else key
 
@@ -151,7 +157,6 @@ def reread_of(
         host=str.__str__(host),
         variable="",
         differences=(),
-        is_command=step.answer is not None and traits.runs_command,
         is_builtin=not traits.is_third_party,
         is_hidden=private or task.diff is False,
         only_reads=step.answer is not None,

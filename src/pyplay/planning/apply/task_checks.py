@@ -8,18 +8,23 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import dataclass
-from pyplay.planning.apply.changed_reads import ReadTrail, explanation, source_of
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.planning.apply.changed_reads import ReadTrail, are_own, explanation, source_of
 from pyplay.planning.render.contradictions import halting_result
+from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.item_outcome import HaltError
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.planning.apply.rereads import Reread
     from pyplay.planning.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.model.approvals import Approvals
+    from pyplay.planning.model.steps import Step
+    from pyplay.tasks.context import TaskContext
+    from pyplay.tasks.remote import TaskRemote
     from pyplay.tasks.task_run import TaskRun
 
 
@@ -42,9 +47,23 @@ class ApplyOptions:
     planned_at: float = 0
 
 
+OWN_WORK = "the playbook itself has brought this about, and --strict allows only what the plan has shown"
+
+
 def contradiction(lines: Sequence[str]) -> HaltError:
     """Return the error that stops a host which no longer matches the plan. `lines` say how it differs."""
     return HaltError(halting_result(lines))
+
+
+def call_of(step: Step, args: ModuleOptions, context: TaskContext, remote: TaskRemote) -> ActionCall:
+    """Return a call of the action of `step`, to be made before its task is reached."""
+    request = remote.request
+    task = replace(request.task, action=step.action, resolved_action=step.action, args={})
+    return ActionCall(
+        task=task, host=request.owner, delegate=None, args=dict(args), templar=request.templar, remote=remote,
+        check_mode=request.check_mode, diff=False, verbosity=0, search_path=(), settings=context.settings,
+        prompter=context.prompter, vault=context.vault, defaults=lambda _: {}, render=context.evaluator.run,
+    )  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,8 +91,17 @@ class TaskChecks:
         reads = self.trail.reads() if self.trail else ()
         return self.run.task.diff not in (None, True) or any(read.is_hidden for read in reads)
 
+    def excuses(self) -> bool:
+        """Whether the task may differ from the plan. If that follows from the playbook's own work, exempt it."""
+        self.exemption.granted |= not self.options.strict and self._follows_own_work()
+        return self.exemption.granted
+
+    def _follows_own_work(self) -> bool:
+        return self.trail is not None and are_own(self.trail.reads(volatile=False), source_of(self.run.task))
+
     def causes(self, *, volatile: bool = False) -> list[str]:
         """Return lines that name the changed reads on which the task depends."""
         reads = self.trail.reads(volatile=volatile) if self.trail else ()
         source = source_of(self.run.task)
-        return explanation(reads, self.run.host, source, volatile=volatile, hidden=self.hides_values())
+        lines = explanation(reads, self.run.host, source, volatile=volatile, hidden=self.hides_values())
+        return [*lines, OWN_WORK] if self._follows_own_work() else lines

@@ -9,11 +9,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.ledger.resources.model import ResourceId
+from pyplay.planning.apply.task_checks import call_of
 from pyplay.planning.calls.transfers import dry_run
 from pyplay.planning.render.document import HIDDEN
-from pyplay.tasks.actions.base import ActionCall
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -80,14 +79,8 @@ async def changed_push(step: Step, context: TaskContext, remote: TaskRemote) -> 
     """Repeat the dry run of `step` on a host that the apply has not changed, and say how it differs."""
     if step.transfer is None:
         return []
-    request = remote.request
     args = {**(step.arguments or {}), "src": step.transfer.source, "dest": step.transfer.dest}
-    call = ActionCall(
-        task=replace(request.task, args={}), host=request.owner, delegate=None, args=args, templar=request.templar,
-        remote=remote, check_mode=True, diff=False, verbosity=0, search_path=(), settings=context.settings,
-        prompter=context.prompter, vault=context.vault, defaults=lambda _: {}, render=context.evaluator.run,
-    )  # fmt: skip
-    _, now = await dry_run(step.action, call)
+    _, now = await dry_run(step.action, call_of(step, args, context, remote))
     if step.transfer.is_source_final:
         return transfer_differences(step, now, is_exact=True)
     return _lines(step, {"also delete": unlisted_deletions(now, step.transfer)})

@@ -2,7 +2,7 @@
 
 An example is the content of an include whose file name was unknown during planning. The plan marks the step of that
 include as *open-ended*. Another is a task whose template or file of variables a command has rewritten (see
-`assumed_sources`).
+`assumed_sources`). A third is a task that differs from the plan through the playbook's own work (see `applied_item`).
 
 These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
 run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
@@ -13,7 +13,6 @@ run unguarded, as do the tasks that read the variables they set. All other tasks
 
 from __future__ import annotations
 
-from collections import defaultdict
 from contextlib import contextmanager
 from contextvars import ContextVar
 from itertools import chain
@@ -46,10 +45,7 @@ _IN_HOSTVARS = "hostvars."
 
 
 class UnplannedTasks:
-    """Tracks the hosts for which `plan` has an open-ended step, or on which a task has run unguarded.
-
-    `changes` lists, by host, the names of the unguarded tasks that reported a change.
-    """
+    """Tracks the hosts for which `plan` has an open-ended step, or on which a task has run unguarded."""
 
     def __init__(self, plan: Plan) -> None:
         # By host, how the addresses of the unguarded tasks begin. An included task's address extends its include's.
@@ -61,7 +57,6 @@ class UnplannedTasks:
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
         self._in_hostvars = frozenset[str]()  # the same of all hosts, as other hosts read them
         self._hosts = tuple(plan.hosts)
-        self.changes: defaultdict[str, list[str]] = defaultdict(list)
 
     def batch_began(self, context: RunContext, play: Play, hosts: Sequence[str]) -> None:
         """Record the variables of those `vars_files` of `play` that the apply has rewritten."""
@@ -98,8 +93,6 @@ class UnplannedTasks:
         """If `task` ran unguarded, record the variables that it set and the tasks that it included."""
         if not _is_unguarded(result):
             return
-        if result.changed:
-            self.changes[result.host].append(result.name or task.label)
         names = set(_variables_of(task, result))
         if result.skipped and not self._is_unplanned(task, result.host):
             names.update(_variables_of_skipped(task))
@@ -112,6 +105,10 @@ class UnplannedTasks:
         if result.includes:
             for host in affected_hosts:
                 self._prefixes[host].add(_prefix(task.address))
+
+    def release(self, host: str) -> None:
+        """Let all the remaining tasks of `host` run unguarded."""
+        self._add_variables([host], [ANY_VARIABLE])
 
     def may_deviate(self, task: Task, host: str) -> bool:
         """Whether `task` is not part of the plan, or may read a variable that such a task has set."""

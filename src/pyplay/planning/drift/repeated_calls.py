@@ -12,9 +12,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.model import Key
+from pyplay.ledger.location import project_directory
+from pyplay.ledger.model import SENT_FILES, Key
 from pyplay.planning.calls.examine import Terms, examine
 
 if TYPE_CHECKING:
@@ -56,9 +58,12 @@ class Prober:
         args = self._ledger.arguments(claim.arguments)
         if args is None:
             return SECRET
+        files = {name: path and str(project_directory() / path) for name, path in args.get(SENT_FILES, {}).items()}
+        if not all(path and inputs.is_file(path) for path in files.values()):
+            return ONLY_A_PLAN
         remote, args = self._connect.again(claim.route, args, check_mode=True)
         try:
-            finding = await examine(remote, claim.module, args, Terms())
+            finding = await examine(remote, claim.module, args, Terms(), blobs=files or None)
         except AuthorError:
             return f"module {claim.module} not found; specify its directory with -M"
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted

@@ -26,6 +26,7 @@ class Approvals:
     def __init__(self, plan: Plan) -> None:
         self._plan = plan
         self._indexes: dict[str, Mapping[tuple[str, int], Sequence[Step]]] = {}
+        self._confirmed: set[tuple[str, int]] = set()  # by host and the step's id
         self._run_once_index: Mapping[tuple[str, int], Sequence[Step]] | None = None
 
     def host(self, name: str) -> HostPlan:
@@ -52,6 +53,18 @@ class Approvals:
         """Like `candidates`, but if some steps have exactly this `address`, return only those."""
         steps = self.candidates(host, address, item)
         return [step for step in steps if step.address == address] or steps
+
+    def confirm(self, host: str, step: Step) -> None:
+        """Note that `step` has got its planned answer again, before the first task of `host`."""
+        self._confirmed.add((host, id(step)))
+
+    def is_own_work(self, host: str, step: Step) -> bool:
+        """Whether a difference at `step` can be put down to an earlier task that the plan could not see into.
+
+        What the step has found must have been unchanged when the apply began. The first check stops a host whose
+        resources differ, and confirms answers.
+        """
+        return step.guessed and (not step.rests_on_answer or (host, id(step)) in self._confirmed)
 
     def keys_from(self, host: str, address: str, item: int) -> set[str]:
         """Return the keys of the loop items that have not started, if the loop stops before the position `item`.

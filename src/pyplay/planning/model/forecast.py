@@ -58,6 +58,8 @@ NEW_FACTS = "new facts"
 """The host may have facts that the plan does not know."""
 UNSEEN = "unseen"
 """A task that counts as no change has not run, such as a command with `changed_when: false`. It may yet write."""
+GUESSED = "guessed "
+"""With the name of a variable: its value was read after an `UNSEEN` task."""
 ABSENT = "absent"
 """The host cannot be reached yet."""
 SILENT = "silent"
@@ -181,6 +183,11 @@ class Forecast:
     def paths(self) -> Mapping[str, str]:
         """Maps each written path to the task that writes it. A path that ends with a slash is a whole tree."""
         return self._written
+
+    @property
+    def has_marks(self) -> bool:
+        """Whether any effect has a mark."""
+        return bool(self._marks)
 
     def task_with_mark(self, *marks: str) -> str:
         """Return the first task whose effect has one of `marks`."""

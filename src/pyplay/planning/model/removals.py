@@ -82,6 +82,7 @@ class Removal:
         loss: What the removal destroys, so that no undo brings it back.
         returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
         is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
+        runs_on: Whether the resource defines a service that keeps running without it.
     """
 
     entry: LedgerEntry
@@ -112,6 +113,7 @@ class Removal:
     loss: str = ""
     returns: bool = False
     is_refused: bool = False
+    runs_on: bool = False
 
     @property
     def key(self) -> Key:
@@ -214,7 +216,7 @@ class RemovalAnswer:
         contents: See `Removal`.
         loss: See `Removal`.
         obstacle: Why the resource is left, if that can be overcome.
-        units: The services that go with a package.
+        units: The services that go with a package, or the running ones that go with a unit file.
     """
 
     status: Status

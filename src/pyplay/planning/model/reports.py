@@ -16,15 +16,17 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import is_pinned, watched_attributes
-from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key
+from pyplay.ledger.model import ACTION, IDENTITY, SELECTOR, Claim, Key
 from pyplay.ledger.resources.bounds import sources_of_implied
-from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.planning.model.steps import Call
+from pyplay.planning.model.traits import PATH_IN_COMMAND, paths_in, restarts
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from pyplay.ledger.codec import RowCodec
-    from pyplay.planning.model.steps import Basis, Call, Step
+    from pyplay.planning.model.steps import Basis, Step
 
 
 def key_of(host: str, step: Step, resource: Resource) -> Key:
@@ -85,6 +87,23 @@ def reports_of(
             claim = _claim(stack, host, step, call, fields)
             key, replaces = key_of(host, step, resource), resource.id in replaced
             yield Report(key=key, claim=claim, resource=resource, tainted=tainted, replaces=replaces, blob=blob)
+
+
+def action_report(stack: str, host: str, step: Step) -> Report:
+    """Return the report of a step that no undo can take back."""
+    args = {} if step.private else step.arguments or {}
+    line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv") or "")
+    paths = paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line), "cmd": None})
+    resource = Resource(
+        id=ResourceId(ACTION, short_name(step.action)),
+        change=Change.NONE,
+        after={"reported": step.lasting, "restarts": restarts(args)},
+        needs=tuple(ResourceId("path", path) for path in dict.fromkeys(paths)),
+    )
+    claim = _claim(
+        stack, host, replace(step, key="", route={}), Call(module=step.action, args={}), {"secret": step.secret}
+    )
+    return Report(key=key_of(host, step, resource), claim=claim, resource=resource)
 
 
 def planned_reports(basis: Basis, host: str, step: Step, codec: RowCodec, sources: str = "") -> Iterator[Report]:

@@ -22,7 +22,7 @@ from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.removals import Orphans
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterable, Iterator, Mapping
 
     from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
     from pyplay.ledger.resources.model import Resource, ResourceId
@@ -103,7 +103,12 @@ class Step:
         answer: A result that the apply reuses instead of running the step again.
         diffs: The changes to file contents, in the format of a result's `diff`.
         transfer: What `synchronize` sends and deletes.
-        harmless: The step is known to change nothing, whether or not it runs.
+        harmless: The step counts as no change, whether or not it runs.
+        unseen: The step reports no change, but may make one, as a command with `changed_when: false` does.
+        guessed: An earlier step on its machine counts as no change, and has not run. The plan assumes that it writes
+            nothing; the apply does not rely on that.
+        ran: The plan has run the step for real, since it only reads.
+        lasting: No undo takes back what the step changes.
         private: The task has `no_log`.
         hides_diff: The task has `diff: false`, or a template there.
         once: The step runs on one host on behalf of all (`run_once`).
@@ -150,6 +155,10 @@ class Step:
     diffs: tuple[Mapping[str, Any], ...] = ()
     transfer: Transfer | None = None
     harmless: bool = False
+    unseen: bool = False
+    guessed: bool = False
+    ran: bool = False
+    lasting: bool = False
     private: bool = False
     hides_diff: bool = False
     once: bool = False
@@ -207,9 +216,20 @@ class Step:
         return self.is_expected_idle and not (self.removes or self.replacement or self.open_ended)
 
     @property
+    def rests_on_answer(self) -> bool:
+        """Whether only its module's answer tells what the step has found on the host, and no resource does."""
+        return self.answer is not None or (self.verdict is Verdict.NONE and not any(self.resources))
+
+    @property
     def is_uncertain(self) -> bool:
         """Whether the plan cannot tell if or how the step runs: it is undecided or contingent."""
         return self.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)
+
+
+def only_refreshes(resources: Iterable[Resource]) -> bool:
+    """Whether the work of a step with these `resources` is to renew a cache, such as apt's package lists."""
+    written = [each for each in resources if each.changes or (each.change is Change.READ and each.writes)]
+    return bool(written) and not any(each.changes for each in written)
 
 
 def may_keep_content(resource: Resource) -> bool:

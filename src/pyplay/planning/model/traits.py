@@ -8,6 +8,7 @@ from the action's *traits* in `language.playbook.action_table`. Their `name` is 
 from __future__ import annotations
 
 import posixpath
+import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.shapes import is_list
@@ -22,6 +23,9 @@ if TYPE_CHECKING:
 
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""
+PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
+"""Finds the absolute paths in a command line."""
+
 _REFRESH_OPTIONS = frozenset({
     "allow_unauthenticated", "cache_valid_time", "expire-cache", "force_apt_get", "lock_timeout",
     "update-cache", "update_cache", "update_cache_retries", "update_cache_retry_max_delay", "use", "use_backend",
@@ -157,3 +161,9 @@ def _tree_of(pattern: str) -> str:
 
 def _is_path(value: Any) -> bool:
     return isinstance(value, str) and value.startswith("/") and "\n" not in value
+
+
+def restarts(args: ModuleOptions) -> bool:
+    """Whether a task acts on its service in whatever state that is."""
+    state = args.get("state")
+    return isinstance(state, str) and state in ("restarted", "reloaded")

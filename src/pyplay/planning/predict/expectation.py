@@ -27,10 +27,10 @@ from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.conditions import any_of
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN
+from pyplay.planning.model.read_only_tasks import is_declared, suggested_declaration
 from pyplay.planning.model.steps import WHOLE_TASK, Expectation, Step
 from pyplay.planning.predict.predicted_results import facts_changed_by
 from pyplay.planning.predict.present_values import present_result, with_loop_variables
-from pyplay.planning.predict.read_only_tasks import is_declared, suggested_declaration
 from pyplay.planning.predict.reevaluation import Outcome, Reach, Reevaluation, facts_of
 from pyplay.planning.record.claiming import may_destroy
 
@@ -76,7 +76,7 @@ class ExpectedItem:
             step,
             assumed=assumptions.is_used,
             follows=self._followed_task(cause) if step.is_expected_idle else "",
-            removes=step.is_uncertain and not step.harmless and self._may_remove(step),
+            removes=step.is_uncertain and (step.unseen or not step.harmless) and self._may_remove(step),
             declaration=self._declaration(step),
         )
 

@@ -10,16 +10,19 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.blocking import BlockingLookup, without_blocking
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.model import traits
-from pyplay.planning.model.forecast import UNSEEN
+from pyplay.planning.model.forecast import GUESSED, UNSEEN, Effect
+from pyplay.planning.model.read_only_tasks import is_declared, leaves_nothing
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
 from pyplay.planning.predict.effects import Effects
 from pyplay.planning.predict.forecast_log import variables_of
 from pyplay.planning.predict.predicted_results import ResultShape
 from pyplay.planning.predict.present_values import value_before
-from pyplay.planning.predict.read_only_tasks import is_declared, is_reading_command
+from pyplay.planning.record.claiming import may_destroy
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables
@@ -71,13 +74,20 @@ class ItemDraft:
     def new_step(self, verdict: Verdict, **fields: Any) -> Step:
         """Return a step for the item, with the module calls that have been recorded for it."""
         self.probe.machine()  # the forecast log must know the location of every machine that has a step
-        return self.recorder.step(verdict, **fields)
+        ran = self.probe.is_read_only_run and not self.recorder.is_check_mode
+        guessed = bool(self.probe.forecast.task_with_mark(UNSEEN))
+        return self.recorder.step(verdict, guessed=guessed, ran=ran, **fields)
 
     def is_harmless(self, args: ModuleOptions) -> bool:
         """Whether running the task counts as no change, as for a command with `changed_when: false`."""
         if traits.is_temporary(self.item.task, args) and self.probe.temporary_paths.may_lead_out(args):
             return False
-        return traits.is_harmless(self.item.task, args) or is_declared(self.item.task, self.item.context.settings)
+        task = self.item.task
+        if is_declared(task, self.item.context.settings):
+            return True
+        if may_destroy(args) and traits.never_changed(task) and not traits.is_read(task):
+            return task.check_mode is True or traits.is_temporary(task, args)
+        return traits.is_harmless(task, args)
 
     def try_rendering_arguments(self) -> None:
         """Set `item.arguments`, before it is known whether the item runs.
@@ -96,13 +106,17 @@ class ItemDraft:
         `shell: make > /tmp/log` with `changed_when: false` counts as harmless, yet a later `cat /tmp/log` needs it.
         """
         task = self.item.task
-        if contacts_host(task) and not (
-            traits.is_read(task)
-            or traits.is_temporary(task, args)
-            or is_reading_command(task, args)
-            or is_declared(task, self.item.context.settings)
-        ):
+        if contacts_host(task) and not leaves_nothing(task, args, self.item.context.settings):
             self.effects.mark(self.probe.machine(), UNSEEN)
+            if self.step and traits.never_changed(task) and task.check_mode is not True:
+                self.step = replace(self.step, unseen=not traits_of(task.resolved_action).waits)
+
+    def mark_guessed(self, cause: str) -> None:
+        """Tell later tasks that the variables which the item sets may be wrong, if the task `cause` writes."""
+        task = self.item.task
+        names = [task.register, *(task.args if traits_of(task.resolved_action).is_set_fact else ())]
+        if marks := tuple(GUESSED + name for name in names if isinstance(name, str)):
+            self.probe.journal.add(variables_of(self.item.host), Effect(task=cause, marks=marks))
 
     def mark_variables(self, mark: str) -> None:
         """Tell later tasks that the host may get variables or facts of unknown names, so an undefined one may exist."""

@@ -22,6 +22,7 @@ from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.planning.git import git_of
 from pyplay.planning.model.basis import compare_with_ledger
+from pyplay.planning.model.read_only_tasks import declaration_warnings
 from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
@@ -29,7 +30,6 @@ from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.lookups import planned_in_scheduler
 from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
-from pyplay.planning.predict.read_only_tasks import declaration_warnings
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView

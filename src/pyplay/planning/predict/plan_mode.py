@@ -27,8 +27,9 @@ from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.language.playbook.model import LoopControl
 from pyplay.language.templating.unknowns.present import Present
 from pyplay.language.templating.unknowns.value import Unknown, expected_value
+from pyplay.language.variables.read_watch import watched
 from pyplay.planning.model.conditions import any_of
-from pyplay.planning.model.forecast import REGROUPS
+from pyplay.planning.model.forecast import GUESSED, REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
 from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.forecast_log import ForecastLog, variables_of
@@ -53,6 +54,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ResultView
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.read_hook import Call
+    from pyplay.language.templating.scope import Scope
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.record.ledger_view import LedgerView
     from pyplay.tasks.context import TaskContext
@@ -163,6 +165,13 @@ class _PlannedTask(TaskHooks):
         if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the groups after '{cause}'", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
+        self._guessed_after = ""  # a task that may have made a variable wrong which this one has read
+        self._variables = setup.journal.forecast(variables_of(run.host))
+        if self._variables.has_marks:
+            run.base = watched(run.base, self._note_read)
+
+    def _note_read(self, _scope: Scope, name: str, _raw: object) -> None:
+        self._guessed_after = self._guessed_after or self._variables.task_with_mark(GUESSED + name)
 
     def skipped(self) -> TaskResult | None:
         return self._recorder.skipped()
@@ -180,7 +189,10 @@ class _PlannedTask(TaskHooks):
         uncertainty = self._conditions.uncertainty
         is_expected = None if self._conditions.may_break else self._is_expected  # `break_when` may have ended the loop
         reach = Reach(is_certain=uncertainty is None, expected=is_expected)
-        return PlannedItem(probe, uncertainty, reach, guarded=self._guarded, action_run=setup.action_run).run()
+        guarded, action_run = self._guarded, setup.action_run
+        return PlannedItem(
+            probe, uncertainty, reach, lambda: self._guessed_after, guarded=guarded, action_run=action_run
+        ).run()
 
     def item_ended(self) -> None:
         """Wake the next item, if it has been started ahead of its turn."""
@@ -217,7 +229,7 @@ class _PlannedTask(TaskHooks):
     def _uncertainty_after(self, error: AuthorError) -> Uncertainty | None:
         """Return why the real run may not hit `error`, or None if it is certain to."""
         return self._conditions.uncertainty or uncertainty_about(
-            error, self._setup.journal.forecast(variables_of(self._run.host))
+            error, self._setup.journal.forecast(variables_of(self._run.host)), self._guessed_after
         )
 
     def _for_controller(self, finished: TaskResult) -> TaskResult:

@@ -16,8 +16,9 @@ The *forecast* holds what earlier tasks will change. A step is *settled* if none
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import (
@@ -33,8 +34,9 @@ from pyplay.language.templating.unknowns.value import Unknown, find_causing_unkn
 from pyplay.planning.calls.examine import find_unchanged
 from pyplay.planning.model import traits
 from pyplay.planning.model.conditions import truth_of
-from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, Forecast
-from pyplay.planning.model.steps import Step, Verdict
+from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, UNSEEN, Forecast
+from pyplay.planning.model.read_only_tasks import leaves_nothing
+from pyplay.planning.model.steps import Step, Verdict, only_refreshes
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.expectation import ExpectedItem
 from pyplay.planning.predict.forecast_log import variables_of
@@ -55,12 +57,13 @@ from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.uncertainty import Uncertainty
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.includes import INCLUDES, note_included_file
+from pyplay.tasks.keywords import lenient_flag
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts, RunItem
 from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Iterable
+    from collections.abc import Awaitable, Callable, Iterable
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
@@ -68,6 +71,7 @@ if TYPE_CHECKING:
     from pyplay.planning.predict.reevaluation import Reach
     from pyplay.tasks.contract.messages import IncludeCall
     from pyplay.tasks.item_outcome import ItemOutcome
+    from pyplay.tasks.remote import TaskRemote
 
 
 class PlannedItem:
@@ -75,7 +79,8 @@ class PlannedItem:
 
     `uncertainty` is the reason why the real run may not reach the item, if there is one, and `reach` says whether it
     is expected to. `guarded` means that a `rescue` section would handle its failure. `action_run` runs the actions of
-    lifecycle rules; it is None if the item needs no lifecycle handling.
+    lifecycle rules; it is None if the item needs no lifecycle handling. `guessed_after` names an `UNSEEN` task that may
+    have made a variable wrong which the item has read so far.
     """
 
     def __init__(
@@ -83,6 +88,7 @@ class PlannedItem:
         probe: ItemProbe,
         uncertainty: Uncertainty | None,
         reach: Reach,
+        guessed_after: Callable[[], str],
         *,
         guarded: bool,
         action_run: TaskRunFactory | None,
@@ -90,7 +96,7 @@ class PlannedItem:
         self._probe, self._recorder, self._item = probe, probe.recorder, probe.recorder.item
         self._draft = ItemDraft(probe, guarded=guarded)
         self._conditions = PlannedConditions(uncertainty)  # an unknown `when` sets its `uncertainty`, too
-        self._reach = reach
+        self._reach, self._guessed_after = reach, guessed_after
         self._lifecycle: PlannedLifecycle | None = None
         if action_run is not None:
             self._lifecycle = PlannedLifecycle(probe, self._conditions, action_run, lambda: self._draft.step)
@@ -136,8 +142,11 @@ class PlannedItem:
                 result = await proceed()
                 if self._item.task.kind in INCLUDES and not self._conditions.skips:
                     self._check_include()
+                self._pass_on_guess(result)
         except AuthorError as error:
-            uncertainty = self._conditions.uncertainty or uncertainty_about(error, self._variables_forecast)
+            uncertainty = self._conditions.uncertainty or uncertainty_about(
+                error, self._variables_forecast, self._guessed_after()
+            )
             if uncertainty is None:
                 return author_failure(error)
             result = self._leave_undecided(uncertainty)
@@ -151,7 +160,38 @@ class PlannedItem:
             self._draft.effects.add_listed(step, args)
             self._draft.effects.add_unlisted_files(step, args)
             self._probe.temporary_paths.add_work(self._item.task, args)
+            self._draft.step = replace(step, lasting=self._is_lasting(step, args))
         return result
+
+    def _pass_on_guess(self, result: Result) -> None:
+        """If `result` holds only as long as an `UNSEEN` task writes nothing, mark the variables that the item sets.
+
+        Raises UnknownUseError if it is a failure, since that would keep the apply from ever running the task.
+        """
+        step, cause = self._draft.step, self._guessed_after()
+        if step and step.guessed and self._draft.answer is not None:
+            cause = cause or self._probe.forecast.task_with_mark(UNSEEN)
+        if not cause or result.get("skipped"):
+            return
+        is_read = step is not None and step.verdict is Verdict.READ
+        is_test = is_read and lenient_flag(self._item.templar(), self._item.task.ignore_errors, "ignore_errors")
+        if result.get("failed") and not is_test:
+            Unknown(f"what '{cause}' does; currently: {result.get('msg')}").refuse()
+        self._draft.mark_guessed(cause)
+
+    def _is_lasting(self, step: Step, args: ModuleOptions) -> bool:
+        """Whether no undo could take back the work of `step`. One that reverts a change runs its handlers again."""
+        task, context = self._item.task, self._item.context
+        action = traits_of(task.resolved_action)
+        if step.handler or only_refreshes(step.resources) or leaves_nothing(task, args, context.settings):
+            return False
+        if action.is_third_party and contacts_host(task):
+            with suppress(AuthorError):
+                remote = cast("TaskRemote", context.remote(self._recorder.probe_request()))
+                if declaration := remote.declaration(task.resolved_action):
+                    return not declaration.can_undo(args, {each.change for each in step.managed if each.changes})
+            return not any(each.id.kind == "path" for each in step.managed)
+        return step.verdict is Verdict.ACTION or action.runs_command or traits.restarts(args)
 
     async def _add_expectation(self, predicted: Unknown | None) -> None:
         """Add what the item does if the host stays as it is now. This decides only what the plan's reader is shown.
@@ -332,14 +372,16 @@ def _is_listed_work(step: Step) -> bool:
     return step.verdict is not Verdict.NONE or not step.settled
 
 
-def uncertainty_about(error: AuthorError, forecast: Forecast) -> Uncertainty | None:
+def uncertainty_about(error: AuthorError, forecast: Forecast, guessed_after: str) -> Uncertainty | None:
     """Return why the real run may not hit `error`, or None if it is certain to.
 
     `forecast` describes the host's variables. For example, an undefined variable may yet be set by a task that the plan
-    could not run.
+    could not run. `guessed_after` names such a task that may have made another variable wrong.
     """
     unknown = find_causing_unknown(error)
     if unknown is not None:
         return Uncertainty(unknown.reason, unknown.decided_by)
+    if guessed_after:
+        return Uncertainty(f"what '{guessed_after}' does; currently: {error}")
     cause = forecast.task_with_mark(OPEN_ENDED, NEW_FACTS) if isinstance(error, UndefinedError) else ""
     return Uncertainty(f"the variables that '{cause}' sets; currently: {error}") if cause else None

@@ -30,9 +30,9 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model import traits
 from pyplay.planning.model.conditions import truth_of
+from pyplay.planning.model.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.probed_item import run_with_known_content
 from pyplay.planning.predict.probes import without_known_content
-from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.undecided_probes import can_ask_host, extra_call, tolerating_errors
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract.outcome import add_standard_keys
@@ -53,8 +53,7 @@ if TYPE_CHECKING:
 # Without these options, a task still changes the same files in the same places.
 _OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serole", "setype", "seuser", "validate")
 _WITHOUT_PREVIEW = ("synchronize", "tempfile", "uri")
-# In `grep app /etc/passwd`, the first pattern finds `/etc/passwd`, and the second `grep` and `app`.
-_PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
+# In `grep app /etc/passwd`, this finds `grep` and `app`.
 _NAME_IN_COMMAND = re.compile(r"(?<![\w/.@+-])\w[\w/.@+-]*")
 _MAX_READ_SECONDS = 30  # a command may wait for something that only the apply will bring about
 
@@ -97,7 +96,7 @@ class Previewer:
                 answer = await self._read(templar, args, check_mode=not must_run) if runs and is_needed else None
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-            if traits.always_runs(task, args) or restarts(args) or traits.is_reloading_handler(task, args):
+            if traits.always_runs(task, args) or traits.restarts(args) or traits.is_reloading_handler(task, args):
                 return Preview(changes=True)
             if runs and action.is_command_or_shell and unknown_in(args) is None and self._can_ask():
                 return await self._check(templar, args)  # it has `creates` or `removes`
@@ -204,7 +203,7 @@ def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> boo
         line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv"))
         if forecast.expected.changes_named(set(_NAME_IN_COMMAND.findall(line))):
             return True
-        args = {**args, "paths": _PATH_IN_COMMAND.findall(line)}
+        args = {**args, "paths": traits.PATH_IN_COMMAND.findall(line)}
     return bool(traits.interfering_task(task, args, forecast.expected))
 
 
@@ -217,12 +216,6 @@ def may_appear(answer: Result, forecast: Forecast) -> bool:
     is_missing = (is_map(stat) and not stat.get("exists")) or answer.get("matched") == 0  # `stat` or `find`
     has_failed = answer.get("rc") or answer.get("failed")
     return bool((is_missing or has_failed) and forecast.expected.changes_kind("package"))
-
-
-def restarts(args: ModuleOptions) -> bool:
-    """Whether a task acts on its service in whatever state that is."""
-    state = args.get("state")
-    return isinstance(state, str) and state in ("restarted", "reloaded")
 
 
 def _reaches_further(task: Task, args: ModuleOptions) -> bool:

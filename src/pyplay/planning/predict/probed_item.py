@@ -28,13 +28,13 @@ from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.calls.transfers import is_transfer
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Author, Effect, Forecast, first_cause
+from pyplay.planning.model.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.model.steps import CONTROLLER, may_keep_content
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.in_turn import InTurn, in_turn
 from pyplay.planning.predict.planned_transfers import probe_transfer
 from pyplay.planning.predict.probes import content_diffs
-from pyplay.planning.predict.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.predict.temporary_paths import TemporaryPaths
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
 from pyplay.tasks.actions import fetch

@@ -21,7 +21,7 @@ from pyplay.base.source.shapes import ResultView, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
-from pyplay.planning.model.forecast import OPAQUE, Forecast, first_cause
+from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Forecast, first_cause
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.model.traits import interfering_task, is_read, is_really_skipped, is_reloading_handler
 from pyplay.planning.model.values import to_stored
@@ -116,7 +116,7 @@ def _task_that_provides(lacks: Any, forecast: Forecast) -> str:
 
 def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId | None:
     """Return a resource that one of `resources` needs but that will not exist, or None if there is none."""
-    if forecast.task_with_mark(OPAQUE):  # an earlier task may create anything
+    if forecast.task_with_mark(OPAQUE, UNSEEN):  # an earlier task may create anything
         return None
     managed_by_task = {resource.id for resource in resources}
     may_be_created = cache(partial(_may_be_created, forecast=forecast))

@@ -19,8 +19,9 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.steps import WHOLE_TASK, Step, Verdict
+from pyplay.planning.model.traits import restarts
 from pyplay.planning.predict.forecast_log import unlisted_files_of
-from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear, restarts
+from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear
 from pyplay.planning.predict.probes import has_new_source
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.tasks.arguments import render_arguments

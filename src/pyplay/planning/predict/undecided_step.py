@@ -19,9 +19,9 @@ from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
+from pyplay.planning.model.read_only_tasks import is_declared
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, altered_facts
-from pyplay.planning.predict.read_only_tasks import is_declared
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.tasks.keywords import notifications_of
 

@@ -16,11 +16,15 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
-from pyplay.ledger.model import ENVIRONMENT
+from pyplay.ledger.location import path_in_project
+from pyplay.ledger.model import ENVIRONMENT, SENT_FILES
 from pyplay.planning.calls.secrecy import Secrecy, holds_secret, without_diff
 from pyplay.planning.drift.file_texts import SentText
-from pyplay.planning.model.traits import never_changed
+from pyplay.planning.model.read_only_tasks import leaves_nothing
+from pyplay.planning.model.steps import only_refreshes
+from pyplay.planning.model.traits import is_harmless, never_changed
 from pyplay.planning.model.values import to_stored
 from pyplay.tasks.keywords import notifications_of
 from pyplay.transport.shipping.call_status import CallState
@@ -34,16 +38,18 @@ if TYPE_CHECKING:
     from pyplay.tasks.item_run import ItemRun
 
 
-def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call]) -> dict[str, Any]:
+def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call], *, has_run: bool) -> dict[str, Any]:
     """Return the ledger's fields for the `Step` that sums up the `calls` of `item`.
 
     `key` names the item in its loop, and `route` has variables such as `ansible_become_user`. Both are stored, so both
-    are searched for secrets: a loop may be over passwords.
+    are searched for secrets: a loop may be over passwords. In a plan, `has_run` is false.
     """
     task = item.task
-    if any(call.resources for call in calls):
+    action = _action_fields(item, calls) if has_run else {}
+    if action or any(call.resources for call in calls):
         secrets = item.base.environment.secrets
-        fields = {
+        fields: dict[str, Any] = {
+            **action,
             "secret": holds_secret([task.address, task.label, key, route], secrets),
             **_title_and_notifications(item),
         }
@@ -53,6 +59,28 @@ def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call
     if any(status.state is CallState.BROKEN_OFF for status in item.sent):
         return _title_and_notifications(item)  # it may have made a change, so its handlers stay pending
     return {}
+
+
+def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
+    """Return `lasting` if the item has made a change that its resources do not show, and `unseen` if it may have.
+
+    A handler has neither, since an undo either runs it again or names the task that has notified it.
+    """
+    task, args, result = item.task, item.arguments, item.outcome.result
+    action, resources = traits_of(task.resolved_action), [each for call in calls for each in call.resources]
+    if args is None or task.kind is TaskKind.HANDLER or result.get("skipped") or only_refreshes(resources):
+        return {}
+    if changed := [each for each in resources if each.changes]:
+        return {"unseen": True} if any(each.opaque and each.id.kind == "path" for each in changed) else {}
+    has_acted = (
+        any(call.changed for call in calls)
+        or (result.get("changed") and not task.changed_when)
+        or (action.runs_command and not calls and "rc" in result)
+        or (action.name == "uri" and "status" in result and not is_harmless(task, args))
+    )
+    if not has_acted or leaves_nothing(task, args, item.context.settings):
+        return {}
+    return {"unseen" if task.changed_when and not result.get("changed") else "lasting": True}
 
 
 def _title_and_notifications(item: ItemRun) -> dict[str, Any]:
@@ -91,6 +119,9 @@ def with_secrets_marked(
     secrets = item.base.environment.secrets
     secrecy = Secrecy(task.args, secrets, private=item.outcome.private, shows_diff=task.diff is not False)
     sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
+    if sent_files and "checksum" not in call.args:  # the arguments alone cannot repeat the call
+        paths = {name: path_in_project(file) if isinstance(file, str) else None for name, file in sent_files.items()}
+        call = replace(call, args={**call.args, SENT_FILES: paths})
     call = secrecy.mark_secrets(call, declared_secrets, sent_files.get("src"))
     return call if _allows_diff(item) else without_diff(call)
 

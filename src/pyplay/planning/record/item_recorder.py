@@ -177,7 +177,8 @@ class ItemRecorder:
         if self.only_shown:
             fields["secret"] = True  # the safe value, which saves the search for secrets
         elif self.ledger_view is not None:
-            fields |= step_fields(item, key, self.claimant.route, fields["calls"])
+            has_run = self.ledger_view.records and not self.is_check_mode
+            fields |= step_fields(item, key, self.claimant.route, fields["calls"], has_run=has_run)
         return Step(
             arguments=to_stored(item.arguments),
             route=self.claimant.route,

@@ -25,6 +25,7 @@ from pyplay.base.source.read_log import LOG, ReadLog
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
+from pyplay.ledger.model import ACTION
 from pyplay.planning.calls.routes import identity_key
 from pyplay.planning.record.attachments import notes_of, steps_of
 from pyplay.scheduler.forwarding import ForwardingObserver
@@ -231,7 +232,8 @@ class LedgerRecorder(MachineTracker):
             # The resource belongs to the task that started the job, and not to the one that has polled it.
             report = replace(report, claim=replace(job_claim, binding=report.claim.binding), blob=b"")
         self._pending_reports.append(report)
-        self.reported.add(report.key)
+        if report.key.kind != ACTION:
+            self.reported.add(report.key)
         if report.resource.changes:
             self.changed += 1
             if job_claim:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.machines import bindings_of
+from pyplay.planning.model.reports import action_report, reports_of
 from pyplay.planning.record.attachments import LedgerNotes
 from pyplay.planning.record.known_claims import KnownClaims
 from pyplay.planning.record.seen_machines import SeenMachines
@@ -139,6 +140,8 @@ class LedgerView:
         """
         new_reports: list[Report] = []
         for step in steps:
+            if self.records and (step.lasting or step.unseen):
+                new_reports.append(action_report(self.stack, host, step))
             if self.records and not self.is_recorded(host, step):
                 step_reports = self.reports_of(host, step)
                 self._claims.invalidate(step_reports)
@@ -161,8 +164,6 @@ class LedgerView:
 
     def reports_of(self, host: str, step: Step) -> list[Report]:
         """Return what `step` reports to the ledger."""
-        from pyplay.planning.model.reports import reports_of  # noqa: PLC0415
-
         return list(reports_of(self.stack, host, step, self.ledger.codec, sources=self.sources))
 
     def is_recorded(self, host: str, step: Step) -> bool:
@@ -173,8 +174,6 @@ class LedgerView:
         if self.machines.is_replaced(_machine_of(step, host)) or any(resource.changes for resource in step.resources):
             return False
         codec = self.ledger.codec
-        from pyplay.planning.model.reports import reports_of  # noqa: PLC0415
-
         for report in reports_of(self.stack, host, step, codec, sources=self.sources, with_blobs=False):
             if not self._claims.holds(report):
                 return False

@@ -17,6 +17,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.old_secrets import adding_secrets
 from pyplay.ledger.projects import record_project
 from pyplay.planning.git import git_of
 from pyplay.planning.modes import plain_mode
@@ -75,6 +76,7 @@ class Recording:
         if basis and basis.project:
             origin = origin | {"project": basis.project}
         self._document = new_run(stack, operation, project.run_id, **origin)
+        self._secrets = project.secrets
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
         self.planned_serial = basis.serial if basis else 0  # the ledger's count of writes when the plan was made
         self._checkout = basis.checkout if basis and basis.checkout else git_of(project).checkout()
@@ -90,7 +92,7 @@ class Recording:
 
     def begin(self) -> None:
         """Record that the run has begun."""
-        self.ledger.write(Transaction(put=[self._document]))
+        update(self.ledger, lambda: Transaction(put=[self._document, *adding_secrets(self.ledger, self._secrets)]))
         record_sources(self.ledger, self._sources)
 
     def want(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> None:
@@ -114,7 +116,8 @@ class Recording:
         def build_batch() -> Transaction:
             document = self.ledger.document(RUN, self.run)  # another controller may trim the run at any time
             ended = replace(document, body={**(document.body or {}), **ending})
-            return Transaction(put=[ended, self._wanted(self.recorder.seen.keys())] if wants_all else [ended])
+            wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
+            return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
 
         update(self.ledger, build_batch)
 

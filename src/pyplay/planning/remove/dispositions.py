@@ -21,9 +21,10 @@ from typing import TYPE_CHECKING, TypeAlias
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kinds import KINDS
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.order import needs_of
+from pyplay.planning.remove.order import link_target, needs_of
 
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import ResourceId
@@ -139,6 +140,14 @@ def hand_over(removal: Removal, dependent: ResourceId, stack: str, reason: str) 
     return replace(removal, disposition=Disposition.KEEP, reason=reason, heir=heir)
 
 
+def holds_its_needs(removal: Removal) -> bool:
+    """Whether `removal` leaves a resource that is not to lose what it needs.
+
+    A file can do without its owner's account, but a server refuses to drop the owner of a database.
+    """
+    return removal.is_spared or (removal.remains and removal.key.kind not in KINDS)
+
+
 def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> None:
     """Change `removals` in place, so that the resources which the entries in `staying` need or imply are kept."""
     implied_by: defaultdict[object, list[Key]] = defaultdict(list)
@@ -148,6 +157,8 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
     while staying:
         dependent = staying.pop()
         needs = [Key(dependent.key.scope, *need) for need in needs_of(dependent.key.id, dependent.needs)]
+        if target := link_target(dependent):  # such as the release that is served
+            needs += (key for key in removals if target in needs_of(key.id, ()))
         for key in (*needs, *implied_by[dependent.key.scope, dependent.key.id]):
             if key in removals and removals[key].disposition is Disposition.REMOVE:
                 removals[key] = replace(

@@ -7,6 +7,7 @@ paths themselves, so no playbook is needed. `task_order` adds those that only a 
 from __future__ import annotations
 
 import heapq
+import posixpath
 from bisect import bisect
 from collections import Counter
 from typing import TYPE_CHECKING
@@ -14,13 +15,17 @@ from typing import TYPE_CHECKING
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId
+from pyplay.planning.model.removals import Disposition
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import Key
+    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.planning.model.removals import Removal
+
+
+_UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
 
 
 def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:
@@ -42,6 +47,14 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
             needs.update((ResourceId("path", ancestor), ResourceId("checkout", ancestor)))
             ancestor = ancestor.rpartition("/")[0]
     return needs - {resource, ResourceId("checkout", resource.identity)}
+
+
+def link_target(entry: LedgerEntry) -> ResourceId | None:
+    """Return the path to which the link `entry` leads, or None if it is no link."""
+    target = (entry.attributes or {}).get("target")
+    if entry.key.kind != "path" or not isinstance(target, str):
+        return None
+    return ResourceId("path", posixpath.normpath(posixpath.join(entry.key.identity, "..", target)))
 
 
 def users_of(route: JsonObject) -> list[ResourceId]:
@@ -86,3 +99,44 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
             if not dependent_count[need] and need not in placed:
                 heapq.heappush(ready, need)
     return [ranked[number] for number in placed]
+
+
+class Failures:
+    """The removals that have failed on one machine. Their resources stay, and so must all that those need."""
+
+    def __init__(self) -> None:
+        self._needed: dict[ResourceId, Removal] = {}
+        self._kinds: dict[str, Removal] = {}  # those that need unknown resources of a kind
+        self._trees: dict[ResourceId, Removal] = {}  # by the target of a link
+        self._failed: dict[ResourceId, Removal] = {}
+
+    def __bool__(self) -> bool:
+        return bool(self._failed)
+
+    def add(self, removal: Removal, cause: Removal | None = None) -> None:
+        """Note that `removal` was not made, through its own failure or that of `cause`."""
+        cause = self._failed[removal.key.id] = cause or removal
+        needs = needs_of(removal.key.id, (*removal.entry.needs, *users_of(removal.claim.route)))
+        if removal.key.kind == "service":
+            needs.update(ResourceId("path", f"{folder}/{removal.key.identity}") for folder in _UNIT_FOLDERS)
+            self._kinds["package"] = cause
+        if may_need_server(removal):
+            self._kinds.update(service=cause, package=cause)
+        if target := link_target(removal.entry):
+            self._trees[target] = cause
+        self._needed.update(dict.fromkeys(needs, cause))
+
+    def holding_up(self, removal: Removal) -> str:
+        """Return why `removal` has to wait, and then count it as failed. Return "" if it can be made."""
+        if not self._failed or removal.disposition is not Disposition.REMOVE:
+            return ""
+        causes = (
+            self._needed.get(removal.key.id),
+            self._kinds.get(removal.key.kind),
+            *map(self._failed.get, removal.claim.along),
+            *map(self._trees.get, needs_of(removal.key.id, ())),
+        )
+        if (cause := next(filter(None, causes), None)) is None:
+            return ""
+        self.add(removal, cause)
+        return f"it waits for {cause.key.kind} {cause.entry.shown.identity}"

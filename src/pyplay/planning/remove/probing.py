@@ -5,20 +5,22 @@ The ledger can only propose a removal. The host knows whether the resource has b
 
 from __future__ import annotations
 
+from collections import defaultdict
 from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
-from pyplay.planning.remove.order import may_need_server
+from pyplay.planning.remove.order import Failures, may_need_server
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.remove.remover import Remover
 
@@ -40,6 +42,8 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     probed = (apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
     units = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
     probed = [_stopped(each) if each.key in units else each for each in probed]
+    stopping = {each.key for each in probed if each.changes}
+    probed = [_with_running(each, outcomes[each.key].units, stopping) if each.changes else each for each in probed]
     # `destroy --only` will not reach a database whose server has gone.
     without_server = {each.machine for each in probed if each.changes and each.key.kind == "service"}
     without_server.update(scope for scope, _, _ in units)
@@ -47,14 +51,36 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
         replace(each, removable_with=None) if each.machine in without_server and may_need_server(each) else each
         for each in probed
     )
-    return tuple(_with_shown_diff(remover, removal) for removal in probed)
+    return tuple(_with_shown_diff(remover, removal) for removal in _with_held_up(probed))
+
+
+def _with_held_up(removals: Iterable[Removal]) -> Iterator[Removal]:
+    """Yield `removals`, of which those fail, too, that have to wait for a failed one."""
+    failures: defaultdict[str, Failures] = defaultdict(Failures)
+    for removal in removals:
+        if reason := failures[removal.machine].holding_up(removal):
+            yield replace(removal, disposition=Disposition.FAIL, reason=reason)
+            continue
+        if removal.disposition is Disposition.FAIL:
+            failures[removal.machine].add(removal)
+        yield removal
+
+
+def _with_running(removal: Removal, units: Iterable[str], stopping: Collection[Key]) -> Removal:
+    """Return the `removal` of a unit file with a note on those of its running `units` that nothing stops."""
+    running = " ".join(unit for unit in units if Key(removal.key.scope, "service", unit) not in stopping)
+    if removal.key.kind != "path" or not running:
+        return removal
+    return replace(
+        removal, runs_on=True, reason=f"its service runs on without it; end that with `systemctl stop {running}`"
+    )
 
 
 def _stopped(service: Removal) -> Removal:
-    """Return the removal of a service whose package goes. It is stopped first, which records its state for an undo."""
+    """Return the removal of a service whose unit goes. It is stopped first, which records its state for an undo."""
     if not service.remains:
         return service
-    rule, reason = replace(service.rule, remove={"state": "stopped"}), "it goes with its package"
+    rule, reason = replace(service.rule, remove={"state": "stopped"}), "it goes with its unit"
     return replace(service, disposition=Disposition.REMOVE, rule=rule, reason=reason, former=None, remains=False)
 
 

@@ -5,8 +5,8 @@ call (see `undo_module`). Any other resource is undone by the module that manage
 
 This code runs in a worker, and calls modules without a playbook (see `direct_calls`).
 
-A real run stops at the first resource that is not removed, because that one may need those that come after it.
-Resources that an undo brings back are different: one that fails is tried again when others have returned.
+A removal that fails holds up only those of the resources that it needs. A resource that an undo fails to bring back is
+tried again when others have returned.
 
 A claim's *route* has the variables that chose the task's user, such as `ansible_become_user`.
 """
@@ -31,7 +31,7 @@ from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.by_module import ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.order import users_of
+from pyplay.planning.remove.order import Failures, users_of
 from pyplay.planning.remove.outcomes import batch_of, save_changes
 from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.remove.safe_routes import safe_route, untrusted_creator
@@ -72,12 +72,20 @@ class RemovalCall:
     """Carries out `removals`. If `check` is set, it only predicts their outcomes, with their `diff` if wanted.
 
     A removal is sent only to the machine that has reported its resource. With a `run`, it is first recorded as a
-    change of that run.
+    change of that run. With `stops`, the first failure ends them all.
     """
 
     def __init__(
-        self, ledger: Ledger, removals: Sequence[Removal], run: str = "", *, check: bool, diff: bool = False
+        self,
+        ledger: Ledger,
+        removals: Sequence[Removal],
+        run: str = "",
+        *,
+        check: bool,
+        diff: bool = False,
+        stops: bool = False,
     ) -> None:
+        self._stops, self._failures = stops, Failures()
         self._diff, self._run = diff, "" if check else run
         self._returning = {
             removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
@@ -91,7 +99,7 @@ class RemovalCall:
         self._state: Any = None
 
     async def __call__(self, connect: DirectAccess) -> list[RemovalAnswer]:
-        """Return the outcomes in order. Unless `check` is set, stop at the first resource that is not removed."""
+        """Return the outcomes in order. There are fewer than removals if the machine had to stop."""
         outcomes = await self._attempt(connect, self._removals)
         if self._check:
             return _with_undecided(self._removals, outcomes)
@@ -106,18 +114,27 @@ class RemovalCall:
 
     async def _attempt(self, connect: DirectAccess, due: Sequence[Removal]) -> list[RemovalAnswer]:
         outcomes: list[RemovalAnswer] = []
-        for removals, items in self._calls(due):
-            try:
-                answers = await self._remove_with_actions(connect, removals, items)
-            except HostUnreachable as error:
-                return [*outcomes, failure({"msg": error})]
-            except (AuthorError, BadEntryError, BecomeError, RunnerError) as error:
-                answers = [failure({"msg": error})] * len(removals)
-            outcomes += answers
-            answered = zip(removals, answers, strict=False)
-            stops = any(answer.halts or not (answer.is_complete or removal.returns) for removal, answer in answered)
-            if len(answers) < len(removals) or (stops and not self._check):
-                break
+        while rest := due[len(outcomes) :]:
+            if reason := self._failures.holding_up(rest[0]):
+                outcomes.append(RemovalAnswer(Status.FAILED, reason))
+                continue
+            # After a failure, each removal has to be judged in its turn.
+            for removals, items in self._calls(rest[:1] if self._failures else rest):
+                try:
+                    answers = await self._remove_with_actions(connect, removals, items)
+                except HostUnreachable as error:
+                    return [*outcomes, failure({"msg": error})]
+                except (AuthorError, BadEntryError, BecomeError, RunnerError) as error:
+                    answers = [failure({"msg": error})] * len(removals)
+                outcomes += answers
+                answered = zip(removals, answers, strict=False)
+                failed = [each for each, answer in answered if not (self._check or answer.is_complete or each.returns)]
+                if (failed and self._stops) or any(answer.halts for answer in answers):
+                    return outcomes
+                for removal in failed:
+                    self._failures.add(removal)
+                if failed or len(answers) < len(removals):
+                    break
         return outcomes
 
     async def _remove_with_actions(
@@ -345,7 +362,7 @@ async def remove_replaced(
             return RemovalAnswer(Status.LEFT, f"{describe(then)} has been recorded again since the plan")
     if obstacle := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
         return obstacle
-    outcomes = await RemovalCall(ledger, changing, run, check=False)(connect)
+    outcomes = await RemovalCall(ledger, changing, run, check=False, stops=True)(connect)
     answered = zip(changing, outcomes, strict=False)
     completed = [(removal, outcome) for removal, outcome in answered if outcome.is_complete]
     if len(completed) == len(changing):

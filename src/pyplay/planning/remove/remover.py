@@ -249,15 +249,17 @@ class Remover:
     def carry_out(self, removals: Sequence[Removal]) -> None:
         """Carry out and record `removals`, within `as_run`. Raises AuthorError.
 
-        If any removal on a machine failed its probe, all removals on that machine are skipped. The resource that could
-        not be removed may still need the others.
+        Those that have failed their probe are skipped, and so are those of a machine with a failure in an earlier call.
         """
+        due = [
+            each for each in removals if each.machine not in self._stopped and each.disposition is not Disposition.FAIL
+        ]
         for removal in removals:
             if removal.disposition is Disposition.FAIL:
                 self.code = max(self.code, FAILED)
                 self._stopped.add(removal.machine)
                 self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it cannot be reverted")
-        by_machine = _by_machine(removal for removal in removals if removal.machine not in self._stopped)
+        by_machine = _by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
         for group in by_machine.values():
             if not any(removal.changes for removal in group):  # this machine needs no call
                 self.record(group)
@@ -275,19 +277,17 @@ class Remover:
         requested: Sequence[Removal],
         answers: Sequence[RemovalAnswer],
     ) -> None:
-        """Record a machine's completed removals in the ledger, and report the first incomplete one."""
+        """Record a machine's completed removals in the ledger, and report the others."""
         machine = requested[0].machine
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
         completed = {key for key, outcome in outcomes.items() if outcome.is_complete}
         # A resource that does not come back stops no others.
         missing = {each.key: each for each in requested[: len(answers)] if each.returns and each.key not in completed}
-        first_incomplete = next(
-            (each for each in requested if each.key not in completed and each.key not in missing), None
-        )
+        failed = [each for each in requested if each.key not in completed and each.key not in missing]
         done = [removal for removal in requested if removal.key in completed]
         # Removals that change only the ledger are recorded only if the machine has completed all the others.
         all_but_missing = (removal for removal in by_machine[machine] if removal.key not in missing)
-        self.record(all_but_missing if first_incomplete is None else done, outcomes)
+        self.record(done if failed else all_but_missing, outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         self._history.add_changes(changed)
         for outcome in answers:
@@ -305,15 +305,20 @@ class Remover:
                 self.print_line(
                     f"Only partly back on {machine}: {describe(removal.entry)}: {shown_reason(removal, reason)}"
                 )
-        if first_incomplete is not None:
+        answered = [removal for removal in failed if removal.key in outcomes]
+        for removal in answered or failed[:1]:
             self._stopped.add(machine)
-            outcome = outcomes.get(first_incomplete.key, RemovalAnswer(Status.FAILED, "it was not reached"))
-            self._report_stop(first_incomplete, outcome)
+            self._report_failure(removal, outcomes.get(removal.key, RemovalAnswer(Status.FAILED, "it was not reached")))
 
-    def _report_stop(self, removal: Removal, outcome: RemovalAnswer) -> None:
-        """Report that a machine has stopped at `removal`, and set the exit code."""
+    def report_left(self, removals: Iterable[Removal]) -> None:
+        """Tell the status that an undo leaves the changes of `removals`."""
+        for removal in {removal.claim.host: removal for removal in reversed([*removals])}.values():
+            self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it is not undone")
+
+    def _report_failure(self, removal: Removal, outcome: RemovalAnswer) -> None:
+        """Report that `removal` was not made, and set the exit code."""
         if outcome.status is Status.LEFT:
-            code, problem = StaleError.exit_code, "no longer matches the plan, and stopped"
+            code, problem = StaleError.exit_code, "no longer matches the plan"
             reason = shown_reason(removal, outcome.reason)
         else:
             code, problem = FAILED, "failed"

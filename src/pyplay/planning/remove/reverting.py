@@ -6,15 +6,17 @@ get approval, and carry them out. The locks are held throughout, so no apply com
 
 from __future__ import annotations
 
+from collections import defaultdict
 from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.locks import scope_lock
+from pyplay.ledger.model import ACTION
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.opening import locks_of, open_ledger
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.remover import FAILED, Remover
+from pyplay.planning.remove.remover import FAILED, Remover, by_scope
 from pyplay.planning.remove.unfinished import unsettled
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
@@ -105,11 +107,11 @@ def confirm(remover: Remover, orphans: Orphans, operation: str, *, ask: bool) ->
     for line in cause_lines(console.output, document):
         console.output.line(line)
     console.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
-    if left_changed := _left_changed(removals, operation):
+    if left := not_undone(removals) if operation == "undo" else ():
         console.output.line(
-            f"The undo is incomplete: it leaves {pluralize(left_changed, 'resource')} changed, and exits with {FAILED}."
+            f"The undo is incomplete: it leaves {pluralize(len(left), 'change')}, and exits with {FAILED}."
         )
-    is_incomplete = left_changed or _has_undecryptable(removals)
+    is_incomplete = left or _has_undecryptable(removals)
     if project.request.check or not removals:
         has_only_unknown_hosts = remover.unknown_hosts and not removals
         return FAILED if is_incomplete or orphans.has_failures or has_only_unknown_hosts else 0
@@ -118,8 +120,16 @@ def confirm(remover: Remover, orphans: Orphans, operation: str, *, ask: bool) ->
 
 def conclude(remover: Remover, removals: Sequence[Removal], operation: str) -> int:
     """Print the totals of `removals`, which have been carried out, and return the exit code."""
+    left = not_undone(removals) if operation == "undo" else ()
+    quiet = [removal for removal in removals if removal.key.kind == ACTION and not _is_named_change(removal)]
+    for heading, named in ("Not undone", left), ("Perhaps not undone", quiet):
+        hosts: defaultdict[str, list[str]] = defaultdict(list)
+        for scope, group in by_scope(named).items():
+            hosts[join_names([*dict.fromkeys(map(_name_of, group))], 20)].append(scope)
+        for names, scopes in hosts.items():
+            remover.print_line(f"{heading} on {join_names(scopes)}: {names}.")
     remover.print_line(f"Done: {remover.totals}.")
-    is_incomplete = _left_changed(removals, operation) or _has_undecryptable(removals)
+    is_incomplete = left or _has_undecryptable(removals)
     return remover.code or (FAILED if is_incomplete else 0)
 
 
@@ -128,15 +138,23 @@ def _has_undecryptable(removals: Sequence[Removal]) -> bool:
     return any(removal.sealed for removal in removals)
 
 
-def _left_changed(removals: Sequence[Removal], operation: str) -> int:
-    """Return how many resources an undo does not bring back, or only in part, to what they were before the run.
+def _name_of(removal: Removal) -> str:
+    return f"the task '{removal.claim.shown_name}'" if removal.key.kind == ACTION else describe(removal.entry)
 
-    A kept resource that no task named, such as a package's dependency, does not by itself make an undo incomplete,
-    unless it is missing.
+
+def not_undone(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the changes that an undo does not take back, or only in part.
+
+    Those that no task has named or reported, such as a package's dependency, do not by themselves make it incomplete.
     """
-    if operation != "undo":
-        return 0
-    kept = [removal for removal in removals if removal.disposition is Disposition.KEEP and not removal.gone]
-    named = [removal for removal in kept if removal.returns or not (removal.claims and removal.is_implied)]
-    partly_restored = [removal for removal in removals if removal.disposition is Disposition.RESTORE and removal.reason]
-    return len(kept) + len(partly_restored) if named or partly_restored else 0
+    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
+    partial = [each for each in removals if each.reason and (each.disposition is Disposition.RESTORE or each.runs_on)]
+    if not partial and not any(map(_is_named_change, kept)):
+        return []
+    return [each for each in kept if each.key.kind != ACTION or _is_named_change(each)] + partial
+
+
+def _is_named_change(kept: Removal) -> bool:
+    if kept.key.kind == ACTION:
+        return bool((kept.entry.attributes or {}).get("reported"))
+    return kept.returns or not (kept.claims and kept.is_implied)

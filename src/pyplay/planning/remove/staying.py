@@ -23,10 +23,12 @@ from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.planning.model.removals import NO_NEIGHBOURS, Disposition, Neighbours, Removal
 from pyplay.planning.remove.dispositions import (
+    FORCE,
     Rules,
     describe,
     forced,
     hand_over,
+    holds_its_needs,
     left_in_place,
     other_claims,
     own_disposition,
@@ -95,18 +97,17 @@ def decide(
 def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
     """Return `removals`, adjusted for the resources that are forgotten, and so stay on the host.
 
-    The dependencies of a resource with `destroy: false` are forgotten, too. So are the implied resources that came with
-    any forgotten resource.
+    The dependencies of a database, or of a resource with `destroy: false`, stay too. So do the implied resources that
+    came with any forgotten resource.
     """
     result = dict(removals)
-    pending = [removal for removal in removals.values() if removal.is_spared]
+    pending = [removal for removal in removals.values() if holds_its_needs(removal)]
     while pending:
-        dependent = pending.pop().entry
-        for name in needs_of(dependent.key.id, dependent.needs):
+        holder = pending.pop()
+        for name in needs_of(holder.key.id, holder.entry.needs):
             if name in result and result[name].disposition is Disposition.REMOVE:
-                result[name] = replace(
-                    result[name], disposition=Disposition.FORGET, reason=f"{describe(dependent)} needs it"
-                )
+                left = left_in_place(result[name], f"{describe(holder.entry)} needs it", (FORCE,))
+                result[name] = replace(left, remains=holder.remains)
                 pending.append(result[name])
     for name, removal in result.items():
         only_came_along = all(claim.along and claim.implied for claim in removal.claims)

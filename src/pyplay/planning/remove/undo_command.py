@@ -29,6 +29,7 @@ from pyplay.planning.remove.reverting import (
     confirm,
     end_command,
     lock_scopes,
+    not_undone,
     open_command,
     report_unsettled,
 )
@@ -67,24 +68,28 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
         with lock_scopes(remover, changes.scopes, changes.claims_in, stack, "undo", takes=not request.check) as covered:
             check_can_be_undone(ledger, ledger.document(RUN, run.name), is_last=False)  # it may have been trimmed
             removals = _undo_removals(remover, changes, covered, with_data=request.with_data)
-            remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}. Commands cannot be undone.")
+            remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}.")
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
             probed = with_actions(with_all_handlers(map(changes.as_shown, probed)), undoing=True)
+            actions = (each for scope in covered for each in changes.actions_in(scope) if remover.covers(each.claim))
+            shown = (*probed, *(() if run.body.get("undone") else actions))
             notes = (*remover.notes(), *[_UNTRIED] * any(each.returns and each.changes for each in probed))
             notes += interrupted_before(ledger, run)
             if not run_handlers and not auto_approve and any(removal.handlers for removal in probed):
                 notes += ("To run the handlers at once, give this command --run-handlers instead.",)
-            orphans = Orphans(removals=tuple(probed), prunes=True, notes=notes, defers_handlers=not playbooks)
+            orphans = Orphans(removals=shown, prunes=True, notes=notes, defers_handlers=not playbooks)
             code = confirm(remover, orphans, "undo", ask=not auto_approve)
             is_approved, handlers_code = code is None, 0
             if code is None:
-                with remover.as_run(stack, "undo", probed, run.name):
+                with remover.as_run(stack, "undo", shown, run.name):
                     handlers_code = RemovalHandlers(remover, stack, playbooks).around(probed)
-                code = conclude(remover, probed, "undo")
+                    remover.report_left(not_undone(shown))
+                code = conclude(remover, shown, "undo")
             unsettled_code = report_unsettled(remover, stack, run.name)
             code = code or unsettled_code
             claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
-            if is_approved and code == 0 and all(map(remover.covers, claims)):
+            has_reverted_all = not (remover.code or unsettled_code or not_undone(probed))
+            if is_approved and has_reverted_all and all(map(remover.covers, claims)):
                 record_undone(ledger, stack, run.name)
             return end_command(history, code or handlers_code)
 

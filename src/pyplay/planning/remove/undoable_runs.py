@@ -10,9 +10,11 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.location import is_other_project
+from pyplay.ledger.model import ACTION
 from pyplay.ledger.projects import other_projects
 from pyplay.planning.record.opening import project_of
 from pyplay.planning.remove.undoing import changes_among
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -102,6 +104,14 @@ def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None
         hint = "apply the previous version of the playbook"
     elif is_last and not run.body.get("changed", True) and not changes_among(ledger.changes(run.name)):
         message = f"the last run, {run.name}, changed no resource; commands and handlers cannot be undone"
+        if tasks := [
+            *dict.fromkeys(
+                record.entry.claims[0].shown_name
+                for record in ledger.changes(run.name)
+                if record.entry.key.kind == ACTION
+            )
+        ]:
+            message += f": {join_names(tasks)}"
         hint = ""
     else:
         return

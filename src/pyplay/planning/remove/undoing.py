@@ -2,7 +2,8 @@
 
 The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
 removed or pruned is restored. A resource that a later run has changed again is kept, since undoing would lose that
-change, too.
+change, too. The run's *actions*, such as commands, cannot be undone. They are listed, and what they are built
+on stays.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
@@ -15,14 +16,15 @@ from itertools import groupby
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Attributes, Change
+from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
-from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, keep_needed, own_disposition
-from pyplay.planning.remove.order import in_order
+from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, holds_its_needs, keep_needed, own_disposition
+from pyplay.planning.remove.order import in_order, needs_of
 from pyplay.planning.remove.undo_data import undo_data_of
 
 if TYPE_CHECKING:
@@ -31,6 +33,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim
     from pyplay.ledger.store.sql import Ledger
 
+_MAY_HAVE_ACTED = "whatever else it may have changed stays"
 _ACCOUNTS = {"group": -2, "user": -1}  # the order in which they come back
 
 
@@ -43,12 +46,44 @@ class RunUndo:
     def __init__(self, ledger: Ledger, run: str, changes: Iterable[ChangeRecord]) -> None:
         self._ledger, self._run = ledger, run
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
+        self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
+        self._built_on: dict[Key, LedgerEntry] = {}  # what the run has created, with a later action that names it
         for record in changes:
-            self.scopes[record.entry.key.scope][record.entry.key].append(record)
+            key = record.entry.key
+            in_scope = self.scopes[key.scope]
+            if key.kind == ACTION:
+                self._add_action(record.entry, in_scope)
+            else:
+                in_scope[key].append(record)
+
+    def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
+        """Note `action`, and those of the `earlier` changes that it names, or names a directory above.
+
+        A task that reports no change may be a mere test of a file. So it counts only for a directory of this run.
+        """
+        removal, tasks = _left_action(action), self._actions[action.key.scope]
+        if removal.reason != _MAY_HAVE_ACTED or removal.claim.claimant not in tasks:
+            tasks[removal.claim.claimant] = removal
+        named = set(action.needs)
+        if removal.reason == _MAY_HAVE_ACTED:
+            made = (key.id for key, records in earlier.items() if _has_made_directory(records[0]))
+            named = (
+                named.intersection(made)
+                if named and traits_of(removal.claim.action).runs_command
+                else set[ResourceId]()
+            )
+        for key in earlier if named else ():
+            if key.id in named or not named.isdisjoint(needs_of(key.id, ())):
+                self._built_on[key] = action
 
     def claims_in(self, scope: str) -> list[Claim]:
         """Return the claims of the tasks that have made the changes, or whose resources were removed."""
-        return [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
+        claims = [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
+        return claims + [action.claim for action in self._actions[scope].values()]
+
+    def actions_in(self, scope: str) -> list[Removal]:
+        """Return the actions of a scope, as removals that keep everything as it is."""
+        return list(self._actions[scope].values())
 
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
         """Return the removals of a scope, in order. Changes that were already undone are skipped."""
@@ -64,6 +99,10 @@ class RunUndo:
         for entry in entries.values():
             if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
                 removals[entry.key] = own_disposition(entry, entry.last_claims, rules, with_data=with_data)
+        for key in removals.keys() & self._built_on.keys():
+            if removals[key].disposition is Disposition.REMOVE:
+                reason = f"the task '{self._built_on[key].claims[0].shown_name}' is not undone, and may need it"
+                removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
         # What went last comes back first. Accounts lead, since whatever is restored may belong to them.
@@ -92,7 +131,7 @@ class RunUndo:
     def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
         if removal is not None:
-            return removal.disposition is Disposition.KEEP
+            return removal.disposition is Disposition.KEEP or holds_its_needs(removal)
         is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
         return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
@@ -193,6 +232,24 @@ class RunUndo:
         claims = () if previous.ended else claims
         secret = entry.secret or previous.secret
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+
+
+def _left_action(action: LedgerEntry) -> Removal:
+    """Return the removal that names `action`, and says why it is not undone."""
+    attributes, claim = action.attributes or {}, action.claims[0]
+    if not attributes.get("reported"):
+        return Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP, reason=_MAY_HAVE_ACTED)
+    if attributes.get("restarts"):
+        reason = "it still runs with what is now reverted; restart it"
+    else:
+        reason = "cannot be undone, since pyplay does not know what it has changed"
+    if claim.notify:
+        reason += f"; it has notified {', '.join(claim.notify)}"
+    return Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP, reason=reason)
+
+
+def _has_made_directory(record: ChangeRecord) -> bool:
+    return record.before is None and (record.entry.attributes or {}).get("type") == "directory"
 
 
 def changes_among(records: Iterable[ChangeRecord]) -> list[ChangeRecord]:

@@ -33,7 +33,7 @@ from pyplay.planning.render.quiet_steps import (
 from pyplay.planning.render.removals_text import cause_lines, removal_lines, totals_text, write_removals
 from pyplay.planning.render.sections import Sections
 from pyplay.report.secret_files import HOW_TO_REVEAL
-from pyplay.report.shown import one_line
+from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -48,7 +48,6 @@ _SIGNS = {  # by kind of step: the sign, its colour, and its description in the 
     "replace": ("-/+", "diff-", "remove, then create"),
     "create_then_remove": ("+/-", "diff-", "create, then remove"),
     "remove": ("-", "diff-", "remove"),
-    "unsettled": ("+/~", "changed", "create or update"),
     "none": ("=", "", "already as desired"),
     "read": ("<=", "skip", "read"),
     "undecided": ("?", "warn", "undecided"),
@@ -58,7 +57,7 @@ _SIGNS = {  # by kind of step: the sign, its colour, and its description in the 
     "tolerated": ("*", "warn", "error that is rescued or ignored"),
 }
 _TOTALS = {
-    "create": "to create", "update": "to update", "unsettled": "to create or update", "replace": "to replace",
+    "create": "to create", "update": "to update", "replace": "to replace",
     "remove": "to remove", "may_change": "may change", "undecided": "undecided", "rechecked": "to check again",
 }  # fmt: skip
 _COLUMNS = {name: label for name, label in _TOTALS.items() if name != "rechecked"} | {"actions": "actions"}
@@ -102,7 +101,8 @@ class PlanText:
         for line in _advice_lines(document):
             self._output.line(line)
         table = _role_table(document) if sections.is_long else []
-        return [*table, *sections.odd_host_lines(), *cause_lines(self._output, orphans), summary(document)]
+        causes = cause_lines(self._output, orphans)
+        return [*table, *sections.odd_host_lines(), *causes, *_irreversible_lines(document), summary(document)]
 
     def _write_hosts(self, sections: Sections, groups: Sequence[JsonObject]) -> None:
         """Write the entries of all hosts. Those that apply skips come last, and share no entry with the others."""
@@ -139,6 +139,7 @@ class PlanText:
             steps, lambda step: self._is_shown(step) or (uses_temporary and _fills_temporary_file(step))
         )
         told = set[str]()  # the reasons that an earlier entry has given
+        doubts = {step["reason"] for step in listed if step["verdict"] in ("none", "change")}
         if self._output.verbosity:
             for step in listed:
                 yield from self._step_lines(step, set())
@@ -150,9 +151,12 @@ class PlanText:
                 continue
             for step in adjacent:
                 yield from self._step_lines(step, told)
+                doubt = f"what '{step['task']}' does"
+                if doubt in doubts and doubt not in told:
+                    yield remark("later entries are shown as the host is now; this task may change them first")
                 if step["rechecked"]:
                     yield remark(f"after it, {_rechecked_text(step['rechecked'])}")
-                    told.add(f"what '{step['task']}' does")
+                told.add(doubt)
         if rechecked:
             yield self._title("none", _rechecked_text(rechecked))
 
@@ -168,7 +172,7 @@ class PlanText:
         if step["verdict"] == "action":
             return traits.name != "tempfile"
         # A task such as `assert` changes nothing, but is listed because it may stop the host.
-        return not step["harmless"] or (traits.may_stop and step["verdict"] != "contingent")
+        return not step["harmless"] or "may_write" in step or (traits.may_stop and step["verdict"] != "contingent")
 
     def _step_lines(self, step: JsonObject, told: set[str]) -> Iterator[Line]:
         """Yield the entry of `step`. `told` holds the reasons that need no repeating, and gets that of `step`."""
@@ -204,8 +208,6 @@ class PlanText:
         name = _resource_name(resource) + _CAUSES.get(resource["cause"], "")
         if not settled and kind == "none":
             name += ", may change"
-        elif not settled and kind in ("create", "update"):  # an earlier step may create or remove it first
-            kind = "unsettled"
         return self._title(kind, name, task_label)
 
     def _shown_resources(self, step: JsonObject) -> list[JsonObject]:
@@ -310,6 +312,13 @@ def _undecided_lines(step: JsonObject) -> Iterator[Line]:
             yield from _resource_details(resource, step)
     for resource in step.get("may_remove", ()):
         yield Line(f"{INDENT}if it runs, it removes {_format_loss(resource['loss'])}", exact=True)
+
+
+def _irreversible_lines(document: JsonObject) -> Iterator[str]:
+    """Yield a line with the tasks whose work no undo takes back, if there are any."""
+    steps = (step for group in document["groups"] if group["status"] == "planned" for step in group["steps"])
+    if tasks := list(dict.fromkeys(step["task"] for step in steps if step.get("irreversible"))):
+        yield one_line(f"No undo takes back the work of: {join_names(tasks)}.")
 
 
 def has_planned_hosts(document: JsonObject) -> bool:

@@ -88,20 +88,20 @@ def previewed_resources(step: JsonObject) -> list[JsonObject]:
 
 def _shown_totals_of(step: JsonObject) -> Counter[str]:
     """Like `_totals_of`, but under the names by which the text lists `step`."""
-    totals = _totals_of(step)
+    totals = _totals_of(step, as_signs=True)
     if is_expected_handler(step):
         return Counter(actions=totals.total())
     if step.get("quiet"):
         return Counter(rechecked=totals.total())
     if totals and step["verdict"] in ("none", "change") and not step["replacement"]:
-        totals = _totals_of({**step, "resources": previewed_resources(step)})
+        totals = _totals_of({**step, "resources": previewed_resources(step)}, as_signs=True)
         if totals.total() > totals["may_change"]:  # of five packages, only the new one is listed
             totals["rechecked"] = totals.pop("may_change", 0)
     return totals
 
 
-def _totals_of(step: JsonObject) -> Counter[str]:
-    """Return what a `step` that is not settled adds to the totals of the document."""
+def _totals_of(step: JsonObject, *, as_signs: bool = False) -> Counter[str]:
+    """Return what a `step` that is not settled adds to the totals of the document, or with `as_signs`, of its text."""
     if step["harmless"] or step["settled"] or step["verdict"] == "read":
         return Counter()
     if step["verdict"] == "undecided":
@@ -109,4 +109,4 @@ def _totals_of(step: JsonObject) -> Counter[str]:
     if step["verdict"] == "action":
         return Counter(actions=1)
     changes = [resource["change"] for resource in step["resources"]] or ["none"]
-    return Counter(total_of(Change(change), settled=False) for change in changes)
+    return Counter(total_of(Change(change), settled=as_signs and change != "none") for change in changes)

@@ -49,6 +49,11 @@ _UNPROBED_STYLES = _STYLES | {  # only the host knows whether a removal is safe
     "remove": _Style("-", "diff-", ", may be removed", "may be removed"),
     "restore": _Style("~", "changed", ", may be restored", "may be restored"),
 }
+_MEANINGS = {
+    "restore": "~ restored: it gets back what it had before",
+    "keep": "= kept: it stays as it is, and pyplay still manages it",
+    "left": ". left in place: it stays as it is, and pyplay no longer manages it",
+}
 _UNPROBED_NOTE = "An orphan stays if it was edited or holds other files. A plan with --prune checks this on the hosts."
 _HANDLERS = (  # the key under which a removal lists them, their sign, their colour, and a note
     ("handlers", "!", "changed", "runs after the removals"),
@@ -70,6 +75,10 @@ def write_removals(output: Output, document: JsonObject, heading: str = "", *, i
         for group in document["groups"]
     ]
     Sections(output, document).write(texts, heading=heading)
+    used = {_style_of(removal) for group in document["groups"] for removal in group["removals"]}
+    for style, meaning in _MEANINGS.items():
+        if style in used:
+            output.line(meaning)
     if not is_probed and (document["totals"]["remove"] or document["totals"]["restore"]):
         output.line(_UNPROBED_NOTE + "\n")
     for note in document["notes"]:

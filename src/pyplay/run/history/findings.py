@@ -14,6 +14,7 @@ The log states the others as they are, in its `notes`:
 
 - `ERROR` with the result `error`: the run might have been meant for the host, or without one, for its inventory;
 - `DRIFT`: the number of resources that have drifted;
+- `DRIFTED` and a task's address: 1 until a run has looked at the task's drifted resource. The result says if it loops;
 - `PROBE`: 1 if a check for drift could not reach the host;
 - `HANDLER` and a handler's key: its name as the result, and a count of 1 while it is pending;
 - `UPDATE`: 1 while a `pull` cannot update its checkout;
@@ -32,7 +33,7 @@ A finding without a playbook counts for all playbooks of its project, or without
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.run.history.attempts import BEGUN, FINISHED, INTENDED, REVERTED, WITHDRAWN
@@ -40,13 +41,14 @@ from pyplay.run.history.journal import results_by_playbook
 from pyplay.run.history.old_logs import UNTOLD, upgraded
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.run.history.journal import Tables
 
 START, RUN, SUCCESS, FAILURE, ERROR, CHECK = "start", "run", "success", "failure", "error", "check"
 DRIFT, HANDLER, UPDATE, IDLE, RETIRED, MOVED = "drift", "handler ", "update", "idle", "retired", "moved"
 UNDO, PROBE, SELECTS, EXPECTS, STACK, SHARED = "undo", "probe", "selects", "expects", "stack", "shared"
+DRIFTED, IN_LOOP = "drifted ", "item"
 NOT_REACHED, UNREAD = "not reached", "unread source"
 _BAD_RESULTS = ("unreachable", "failed", "interrupted")
 _STAGES = (BEGUN, INTENDED, UNTOLD, REVERTED, FINISHED, WITHDRAWN)
@@ -79,6 +81,25 @@ def findings_of(tables: Tables, outcome: str) -> Iterator[Finding]:
             yield note._replace(host=log.name(note.host))
 
 
+def drift_looked_at(
+    tables: Tables, runs: Iterable[Finding], open_drift: Mapping[tuple[str, str], str]
+) -> Iterator[Finding]:
+    """Yield a finding that ends each `open_drift`, by host and aspect, whose task this run has carried out.
+
+    `runs` are its findings of the aspect RUN. A loop may have skipped the item, and `--no-refresh` the whole task.
+    There, only a change is evidence.
+    """
+    log, aspects = _Log(tables, ""), {row[0]: DRIFTED + row[3] for row in tables.get("tasks", ())}
+    ended: defaultdict[str, set[str]] = defaultdict(set)
+    for _, task, name, status, *_ in tables.get("results", ()):
+        host, aspect = log.name(name), aspects[task]
+        if (host, aspect) in open_drift:
+            has_looked = status == "ok" and open_drift[host, aspect] != IN_LOOP and "unrefreshed" not in tables
+            ended[host].update([aspect] if has_looked or status == "changed" else ())
+    for run in runs:
+        yield from (run._replace(aspect=aspect, result="", number=0) for aspect in ended[run.host])
+
+
 class _Log:
     def __init__(self, tables: Tables, outcome: str) -> None:
         self._tables, self._outcome, self._is_check = tables, outcome, bool(tables["run"][0][7])
@@ -105,6 +126,8 @@ class _Log:
                 yield host, ERROR, NOT_REACHED, 1
                 continue
             result = failures.get(host) or self._results.get(stage, "interrupted")
+            if result == "ok" and "unrefreshed" in self._tables and not changed[host]:
+                result = "partial"  # it may have taken all its answers from the plan
             yield host, RUN, result, changed[host]
             if result == "reverted" and self._tables["run"][0][1] == "undo":
                 yield host, UNDO, result, changed[host]

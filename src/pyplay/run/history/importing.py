@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.run.history.findings import RUN, SHARED, Finding, findings_of
+from pyplay.run.history.findings import DRIFTED, RUN, SHARED, Finding, drift_looked_at, findings_of
 from pyplay.run.history.schema import COUNTS, UPDATE_LATEST, WIDTHS
 from pyplay.run.history.trimming import drop, drop_running
 
@@ -55,7 +55,12 @@ def _add_findings(
     database: sqlite3.Connection, run: int, tables: Tables, outcome: str, *, is_shared: bool = False
 ) -> None:
     findings = [*findings_of(tables, outcome)]
-    playbooks = {(finding.project, finding.playbook) for finding in findings if finding.aspect == RUN}
+    runs = [finding for finding in findings if finding.aspect == RUN]
+    query = "SELECT host, aspect, result FROM latest WHERE aspect GLOB ? AND number"
+    open_drift = {(host, aspect): result for host, aspect, result in database.execute(query, (f"{DRIFTED}*",))}
+    if open_drift and runs and "version" in tables:
+        findings += drift_looked_at(tables, runs, open_drift)
+    playbooks = {(finding.project, finding.playbook) for finding in runs}
     findings += [Finding(*playbook, "", "", SHARED, "", is_shared) for playbook in playbooks]
     numbers: dict[tuple[str, str], int] = {}
     for names in {finding[:2] for finding in findings}:

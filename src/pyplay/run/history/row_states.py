@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.run.history.findings import (
     CHECK,
     DRIFT,
+    DRIFTED,
     ERROR,
     FAILURE,
     HANDLER,
@@ -98,11 +99,14 @@ def row_document(
     if failure and last and success and last["id"] == success["id"]:
         last = failure
     succeeded = success["began"] if success else 0
-    # A complete success has made the planned changes, and put back what had drifted.
+    # A complete success has made the planned changes. It ends drift only if it has looked at all that had drifted.
     planned, drift, undo = (
         finding if finding and finding["began"] > succeeded else None
         for finding in (aspects.get(CHECK), aspects.get(DRIFT), aspects.get(UNDO))
     )
+    unseen = {row["id"] for aspect, row in aspects.items() if aspect.startswith(DRIFTED) and row["number"]}
+    if DRIFT in aspects and aspects[DRIFT]["id"] in unseen:
+        drift = aspects[DRIFT]
     pending = [aspect for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"]]
     reported, probe = _newest(aspects, *pending), _newest(aspects, PROBE, RUN)
     unprobed = probe if probe and probe["aspect"] == PROBE and probe["number"] else None

@@ -41,6 +41,7 @@ _COLUMNS: dict[str, tuple[Any, ...]] = {
     "unfinished": (str,),
     "unreached": (str,),
     "concluded": (),
+    "unrefreshed": (),
     "end": (_TIME, str, (int, NoneType), str),
 }
 _MAX_BYTES = 256 * 1024 * 1024

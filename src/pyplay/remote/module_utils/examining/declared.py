@@ -31,7 +31,7 @@ class DeclaredResources:
         self.file = None
         if self.desired and self.desired["file"]:
             try:
-                real = self.paths.real(os.path.expandvars(self.desired["file"]))
+                real = self.paths.real(os.path.expandvars(self.desired["file"]), follow=not self.desired["link"])
                 if not check:
                     edit_lock.hold(real)  # or another call's edit could be taken for this one's
                 self.file = path.path_target(self.paths, real, {} if self.desired["present"] else None)
@@ -48,7 +48,8 @@ class DeclaredResources:
         elif desired is None or result.get("skipped"):
             return []
         elif desired["kind"] == "path":
-            self.file.unknown.append("content")
+            self.file.unknown.append("target" if desired["link"] else "content")
+            self.file.opaque = desired["link"]  # a module that switches a link may do more, such as delete old targets
             entries = make_entries([self.file], result, check)
         elif result.get("failed") and not check:
             return []
@@ -62,7 +63,13 @@ class DeclaredResources:
         change = self._infer_change(result)
         after = desired["attributes"] if desired["present"] else None
         before = {"create": None, "none": after}.get(change, {})
-        common = {"kind": desired["kind"], "change": change, "before": before, "after": after}
+        common = {
+            "kind": desired["kind"],
+            "change": change,
+            "before": before,
+            "after": after,
+            "needs": desired["needs"],
+        }
         if file is None:
             return [dict(common, id=name, reads=_ANYTHING, opaque=True) for name in desired["names"]]
         now = {} if check else file.observe() or {}

@@ -12,7 +12,6 @@ from pyplay.remote.module_utils.resources.survey import Survey, UnobservableErro
 from pyplay.remote.module_utils.resources.target import Target
 
 _DEFAULTS = {"scope": "system", "no_block": False, "force": False}
-_PLAIN_STATES = {"enabled": True, "static": True, "disabled": False, "masked": False}
 
 
 def _has_systemd():
@@ -25,7 +24,7 @@ def _attributes(manager, status):
     file_state = status.get("UnitFileState")
     return {
         "state": "started" if systemd.is_running(status) else "stopped",
-        "enabled": _PLAIN_STATES[file_state] if file_state in _PLAIN_STATES else systemd.is_enabled(manager),
+        "enabled": systemd.is_enabled(manager),  # `status` has what systemd read at its last reload
         "masked": "masked" in (status.get("LoadState"), file_state),
     }
 

@@ -29,6 +29,8 @@ def undo(context, item):
         outcome = _remove(target, item) if item["former"] is None else _restore_all(target, item)
         if snapshot is not None:
             snapshot.report(item)
+            running = units.running(context.module, [target.path]) if item["former"] is None else []
+            context.reports.setdefault(item["id"], {})["units"] = running
         return outcome
 
 

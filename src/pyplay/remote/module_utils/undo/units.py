@@ -31,6 +31,14 @@ def defined_by(paths: list) -> list:
     return sorted(name for name in names if set() < _files_of(name) <= removed)
 
 
+def running(module: object, paths: list) -> list:
+    """Return the units that have no other file than some of `paths`, and are active."""
+    names = defined_by(paths)
+    if not names or not os.path.isdir("/run/systemd/system"):
+        return []
+    return [name for name in names if module.run_command(["systemctl", "is-active", "--quiet", "--", name])[0] == 0]
+
+
 def needed_by_service(item, paths):
     """Return a LeftInPlace if removing `paths` would leave a service without any unit file, else None.
 

@@ -21,7 +21,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.planning.model import traits
-from pyplay.planning.predict.read_only_commands import only_reads
+from pyplay.planning.model.read_only_commands import only_reads
 from pyplay.tasks.keywords import flag
 
 if TYPE_CHECKING:
@@ -57,6 +57,12 @@ def is_reading_command(task: Task, args: ModuleOptions) -> bool:
         and unknown_in(args) is None
         and only_reads(traits_of(task.resolved_action).name, args)
     )
+
+
+def leaves_nothing(task: Task, args: ModuleOptions, settings: Settings) -> bool:
+    """Whether there is evidence that `task` leaves nothing behind but temporary files."""
+    is_reader = unknown_in(args) is None and only_reads(traits_of(task.resolved_action).name, args)
+    return is_reader or traits.is_read(task) or traits.is_temporary(task, args) or is_declared(task, settings)
 
 
 def suggested_declaration(task: Task) -> str:

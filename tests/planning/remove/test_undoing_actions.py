@@ -1,0 +1,47 @@
+"""What an undo does about changes that it cannot take back, and what the status says afterwards."""
+
+import json
+
+import pytest
+
+pytestmark = pytest.mark.long
+APPLY, UNDO = ("apply", "site.yml", "--auto-approve"), ("undo", "last", "--auto-approve")
+
+
+def write_play(pyplay, tasks):
+    play = {"hosts": "localhost", "gather_facts": False, "vars": {"at": "{{ playbook_dir }}/host"}, "tasks": tasks}
+    pyplay.write({"site.yml": json.dumps([play]), "host/keep": ""})
+
+
+def test_a_command_is_named_and_keeps_what_it_was_built_on(pyplay):
+    write_play(
+        pyplay,
+        [
+            {"copy": {"dest": "{{ at }}/certificate", "content": "a"}},
+            {"copy": {"dest": "{{ at }}/other", "content": "b"}},
+            {"name": "Switch", "command": "ln -s {{ at }}/certificate {{ at }}/live"},
+        ],
+    )
+    assert "No undo takes back the work of: Switch." in pyplay(*APPLY).out
+    undone = pyplay(*UNDO)
+    assert undone.code == 2
+    assert "the task 'Switch'" in undone.out.partition("Not undone on localhost")[2]
+    assert {path.name for path in (pyplay.root / "host").iterdir()} == {"keep", "certificate", "live"}
+
+
+def test_a_command_that_reports_no_change_is_only_mentioned(pyplay):
+    tasks = [{"copy": {"dest": "{{ at }}/new", "content": "a"}}]
+    tasks += [{"name": "Test", "command": "sh {{ at }}/keep", "changed_when": False}]
+    tasks += [{"name": "Read", "command": "cat {{ at }}/new", "changed_when": False}]
+    write_play(pyplay, tasks)
+    assert pyplay(*APPLY).code == 0
+    undone = pyplay(*UNDO)
+    assert (undone.code, (pyplay.root / "host/new").exists()) == (0, False)
+    assert "Perhaps not undone on localhost: the task 'Test'.\n" in undone.out
+
+
+def test_an_incomplete_undo_is_a_problem_in_the_status(pyplay):
+    write_play(pyplay, [{"copy": {"dest": "{{ at }}/keep", "content": "broken"}}])
+    assert pyplay(*APPLY).code == 0
+    pyplay.write({"host/keep": "broken, and edited"})
+    assert [pyplay(*UNDO).code, pyplay("status", "--exit-code", "-i", "localhost,").code] == [2, 2]
