@@ -262,7 +262,9 @@ class Applier(Observer):
                 or _is_performed_action(task, result, step)
                 or any(each.changes for each in step.resources)
             ):
-                planned = () if is_unplanned else self._approvals.own_steps(result.host, step.address, step.item)
+                planned = self._approvals.own_steps(result.host, step.address, step.item)
+                if is_unplanned:  # nothing has checked the values that the plan has shown
+                    planned = [each for each in planned if any(resource.unknown for resource in each.resources)]
                 name = task.titled(result.name) if result.name and step.address == task.address else step.name
                 self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
 
