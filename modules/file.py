@@ -357,7 +357,10 @@ def ensure_link(task, file_stat):
     target = os.path.join(base, task.src)
     if has_src and not task.force and not os.path.exists(target):
         msg = "%s: %s; set force to create the link anyway" % (phrases.NO_LINK_TARGET, target)
-        _fail_missing_target(task, msg, kind, target)
+        is_reachable = os.path.isabs(task.src) or os.path.isdir(
+            base or "."
+        )  # a relative target is found through `base`
+        _fail_missing_target(task, msg, kind, os.path.normpath(target) if is_reachable else base)
     if kind == "link":
         old = os.readlink(task.path)
         if old != task.src:

@@ -61,7 +61,7 @@ def stamped(rng, top):
     source, stamp = rng.choice(
         [
             (None, "now().strftime('%s%f')"),
-            (None, "10**12 | random"),
+            (None, "(10**12) | random"),
             (None, "lookup('pipe', 'date +%s%N')"),
             ({"setup": {"gather_subset": "min"}}, "ansible_facts.date_time.iso8601_basic"),
             (command, "r.stdout"),
@@ -76,6 +76,7 @@ def stamped(rng, top):
         {"set_fact": {"stamp": f"{{{{ {stamp} }}}}"}},
         make | (QUIET if rng.random() < 0.3 else {}),
         {"copy": {"dest": release + "/settings", "content": "{{ value }}"}},
+        {"file": {"path": release + "/shared", "src": "../keep", "state": "link"}},
         {"file": {"path": top + "/current", "src": release, "state": "link", "follow": False}},
     ]
 

@@ -247,3 +247,14 @@ def test_an_undo_goes_on_after_a_failure_and_names_the_restart(lab: Any) -> None
 
     lab.exec(HOST, "rm /etc/systemd/system/multi-user.target.wants/served.service", check=True)
     assert "served.service" in lab.pyplay("drift", *inventory).out
+
+
+def test_an_undo_does_not_claim_to_restore_what_a_command_has_set(lab: Any) -> None:
+    lab("reset", HOST)
+    words = ("--auto-approve", "-i", lab.inventory(hosts=HOST))
+    tasks = "[user: {name: dora, shell: '{{ shell }}'}, command: 'chage -M {{ days }} dora']"
+    lab.write("site.yml", f"[{{hosts: all, become: true, gather_facts: false, tasks: {tasks}}}]")
+    for values in ("shell=/bin/bash days=9", "shell=/bin/sh days=30"):
+        assert lab.pyplay("apply", "site.yml", "-e", values, *words).code == 0
+    shown = lab.pyplay("undo", "last", *words).out
+    assert ("shell: /bin/sh -> /bin/bash" in shown, "password_expire_max" in shown) == (True, False)

@@ -1,15 +1,20 @@
 """What an undo does about changes that it cannot take back, and what the status says afterwards."""
 
 import json
+import os
+import signal
+import subprocess
+import sys
 
 import pytest
+from waiting import wait_until
 
 pytestmark = pytest.mark.long
 APPLY, UNDO = ("apply", "site.yml", "--auto-approve"), ("undo", "last", "--auto-approve")
 
 
-def write_play(pyplay, tasks):
-    play = {"hosts": "localhost", "gather_facts": False, "vars": {"at": "{{ playbook_dir }}/host"}, "tasks": tasks}
+def write_play(pyplay, tasks, **play):
+    play |= {"hosts": "localhost", "gather_facts": False, "vars": {"at": "{{ playbook_dir }}/host"}, "tasks": tasks}
     pyplay.write({"site.yml": json.dumps([play]), "host/keep": ""})
 
 
@@ -45,3 +50,24 @@ def test_an_incomplete_undo_is_a_problem_in_the_status(pyplay):
     assert pyplay(*APPLY).code == 0
     pyplay.write({"host/keep": "broken, and edited"})
     assert [pyplay(*UNDO).code, pyplay("status", "--exit-code", "-i", "localhost,").code] == [2, 2]
+
+
+@pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGKILL])
+def test_an_undo_names_the_command_that_was_cut_off(pyplay, how):
+    tasks = [{"copy": {"dest": "{{ at }}/new", "content": "a"}}]
+    tasks += [{"name": "Migrate", "shell": "touch {{ at }}/begun; while [ -e {{ at }}/begun ]; do sleep 0.05; done"}]
+    write_play(pyplay, tasks)
+    argv = [sys.executable, "-m", "pyplay", *APPLY]
+    with subprocess.Popen(argv, cwd=pyplay.root, env=pyplay.environ, start_new_session=True) as apply:
+        assert wait_until((pyplay.root / "host/begun").exists)
+        os.killpg(apply.pid, how)
+    (pyplay.root / "host/begun").unlink()
+    assert pyplay(*UNDO).out.count("Not undone, if they have begun: Migrate.") == 2
+
+
+def test_a_plan_lists_the_handler_that_an_undo_has_left_pending(pyplay):
+    tasks = [{"copy": {"dest": "{{ at }}/conf", "content": "{{ v }}"}, "notify": "Restart"}, {"command": "true"}]
+    tasks += [{"copy": {"dest": "{{ at }}/other", "content": "x"}, "notify": "Restart"}]
+    write_play(pyplay, tasks, handlers=[{"name": "Restart", "command": "true"}])
+    assert [pyplay(*APPLY, "-ev=1").code, pyplay(*APPLY, "-ev=2").code, pyplay(*UNDO).code] == [0, 0, 2]
+    assert "Restart" in pyplay("plan", "site.yml", "-ev=1").out.partition("! runs")[0]

@@ -28,7 +28,7 @@ from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import DeviceCheck
 from pyplay.planning.apply.observations import is_forced
 from pyplay.planning.apply.removing_first import after_removal, begin_replacement
-from pyplay.planning.apply.rereads import Reread, reread_of
+from pyplay.planning.apply.rereads import Reread, reads_clock, reread_of
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
 from pyplay.planning.apply.temporary_files import without_temporary_files
 from pyplay.planning.apply.transfers import transfer_differences
@@ -154,6 +154,8 @@ class AppliedItem:
         paths = differing_paths(reread.planned, reread.stored)
         if not paths or self._call is None or (step.answer is None and reread.read.is_builtin):
             return False
+        if reads_clock(reread.fresh):
+            return True
         call = self._checking(self._call, check_mode=not step.ran)
         await asyncio.sleep(1)
         with suppress(ActionFailed):

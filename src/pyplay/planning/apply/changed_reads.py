@@ -14,7 +14,7 @@ import base64
 import json
 import re
 from contextlib import suppress
-from itertools import islice
+from itertools import islice, zip_longest
 from os.path import commonprefix
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -91,8 +91,12 @@ def differences_of(
 
 
 def differing_paths(one: object, other: object) -> set[str]:
-    """Return the paths of the innermost values in which two results differ."""
-    return {path for path, _, _ in _differing(one, other, "")}
+    """Return the paths of the innermost values in which two results differ, and in a text those of the words."""
+    paths: set[str] = set()
+    for path, old, new in _differing(one, other, ""):
+        words = zip_longest(old.split(), new.split()) if isinstance(old, str) and isinstance(new, str) else ()
+        paths.update([f"{path} {number}" for number, (first, second) in enumerate(words) if first != second] or [path])
+    return paths
 
 
 def _differing(planned: Any, now: Any, path: str) -> Iterator[tuple[str, Any, Any]]:

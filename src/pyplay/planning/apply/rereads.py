@@ -46,6 +46,13 @@ _BOOKKEEPING = re.compile(
     r"_ansible_.*|discovered_.*|.*exception|.*_when_result|attempts|deprecations|diff|invocation|warnings"
 )
 """Matches the keys of a result that say how the task ran, and not what it found."""
+_CLOCK = re.compile(r"""(/usr)?(/bin/)?date( +(-u|--utc|-I\w*|--iso-8601\S*|-R|['"]?\+[^;|&$`<>\n]*))*""")
+
+
+def reads_clock(result: Mapping[str, Any]) -> bool:
+    """Whether `result` is that of a command which only prints the time. A name with the minute may last a while."""
+    command = result.get("cmd")
+    return bool(_CLOCK.fullmatch(" ".join(map(str, command)) if is_list(command) else str(command).strip()))
 
 
 def completed(planned: Mapping[str, Any], now: Mapping[str, Any]) -> dict[str, Any]:

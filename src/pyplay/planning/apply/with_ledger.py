@@ -115,7 +115,8 @@ def record_apply(
         owner = plan.ledger.project if plan.ledger else project_of(project)
         join_stack(project, ledger, stack, owner)
         recording = ApplyRecording(project, ledger, stack, held_locks, plan.ledger)
-        recording.begin()
+        steps = (step for _, host in planned_hosts(plan) for step in host.steps)
+        recording.begin(step.name for step in steps if step.lasting or step.unseen)
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         if plan.ledger is not None:

@@ -140,6 +140,7 @@ class LedgerRecorder(MachineTracker):
         self.changed = 0
         self.reported: set[Key] = set()
         self.is_partial = False
+        self.has_all_results = True  # false if a task was cut off, whose work may then be missing from the ledger
         self.on_waking: Callable[[], None] = lambda: None
         self.before_closing: Callable[[], None] = lambda: None
         self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
@@ -168,6 +169,7 @@ class LedgerRecorder(MachineTracker):
     def result_received(self, result: TaskResult) -> None:
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
         self.seen[result.host] += 0 if result.skipped else 1  # a host is listed even if it skips every task
+        self.has_all_results &= not result.in_doubt
         if (notes := notes_of(result)) is None:
             return
         for name, identity in notes.machines:
@@ -189,6 +191,7 @@ class LedgerRecorder(MachineTracker):
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
         """Note which items never started. Hosts that have not answered count as disconnected. Raises LedgerError."""
+        self.has_all_results = False
         if self._locks is None:
             return
         for task in stopped:

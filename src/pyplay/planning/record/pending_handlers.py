@@ -21,6 +21,7 @@ from pyplay.planning.record.attachments import steps_of
 from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_digest
 from pyplay.run.resume.pending_store import NOTIFY, StoredHandlers
 from pyplay.run.stack_names import declared_moves, playbooks_of_command
+from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
@@ -34,7 +35,6 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
 
 PENDING = "owed"
 """The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.
@@ -71,6 +71,11 @@ class PendingNotifications(PendingHandlers):
         for host in hosts:
             self._resolve_names(host)
         super().meta_reached(iterator, task, hosts, handlers)
+
+    def _notify_due(self, iterator: PlayIterator, host: str, handler: Task) -> None:
+        """Tell a plan, too, that `handler` runs whatever the tasks report."""
+        super()._notify_due(iterator, host, handler)
+        self._observer.notified(TaskResult(host=host, task_id=handler.id, result={}), (handler,))
 
     def _resolve_names(self, host: str) -> None:
         notified_keys = [key for key in self._carried_over.get(host, ()) if key.startswith(NOTIFY)]

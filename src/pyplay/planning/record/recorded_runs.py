@@ -41,7 +41,7 @@ from pyplay.run.console import write_err
 from pyplay.run.runs import run_playbooks
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Sequence
+    from collections.abc import Collection, Generator, Iterable, Sequence
 
     from pyplay.executor.zygote import Zygote
     from pyplay.ledger.store.sql import Ledger
@@ -50,6 +50,9 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.run import LoadedPlaybook
+
+OPEN_ACTIONS = "open_actions"
+"""The key in a run's document for the tasks without an undo that may have run, although the ledger has no result."""
 
 
 class Recording:
@@ -90,9 +93,11 @@ class Recording:
             renewals=Renewals(project, ledger, stack, self.run, self._checkout),
         )
 
-    def begin(self) -> None:
-        """Record that the run has begun."""
-        update(self.ledger, lambda: Transaction(put=[self._document, *adding_secrets(self.ledger, self._secrets)]))
+    def begin(self, actions: Iterable[str] = ()) -> None:
+        """Record that the run has begun. Its `actions`, by name, count as begun until it ends with all its results."""
+        names = sorted(set(map(self._secrets.mask, actions)))
+        document = replace(self._document, body=self._document.body | ({OPEN_ACTIONS: names} if names else {}))
+        update(self.ledger, lambda: Transaction(put=[document, *adding_secrets(self.ledger, self._secrets)]))
         record_sources(self.ledger, self._sources)
 
     def want(self, hosts: Collection[str], unwanted: Collection[ClaimId] = ()) -> None:
@@ -116,6 +121,8 @@ class Recording:
         def build_batch() -> Transaction:
             document = self.ledger.document(RUN, self.run)  # another controller may trim the run at any time
             ended = replace(document, body={**(document.body or {}), **ending})
+            if self.recorder.has_all_results:
+                ended.body.pop(OPEN_ACTIONS, None)
             wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
             return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
 

@@ -16,10 +16,12 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.ledger.documents import MOVES, RUN
 from pyplay.ledger.location import root_of
+from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import Move, apply_moves, move_change
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
+from pyplay.planning.record.recorded_runs import OPEN_ACTIONS
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.notifying import RemovalHandlers, with_all_handlers
 from pyplay.planning.remove.probing import probe
@@ -37,6 +39,7 @@ from pyplay.planning.remove.undoable_runs import check_can_be_undone, check_own_
 from pyplay.planning.remove.undoing import RunUndo
 from pyplay.planning.remove.undone_sources import record_undone
 from pyplay.planning.remove.unfinished import settle_applies
+from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
 
@@ -74,7 +77,8 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             actions = (each for scope in covered for each in changes.actions_in(scope) if remover.covers(each.claim))
             shown = (*probed, *(() if run.body.get("undone") else actions))
             notes = (*remover.notes(), *[_UNTRIED] * any(each.returns and each.changes for each in probed))
-            notes += interrupted_before(ledger, run)
+            cut_off = _cut_off_lines(run, shown)
+            notes += (*interrupted_before(ledger, run), *cut_off)
             if not run_handlers and not auto_approve and any(removal.handlers for removal in probed):
                 notes += ("To run the handlers at once, give this command --run-handlers instead.",)
             orphans = Orphans(removals=shown, prunes=True, notes=notes, defers_handlers=not playbooks)
@@ -84,6 +88,8 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
                 with remover.as_run(stack, "undo", shown, run.name):
                     handlers_code = RemovalHandlers(remover, stack, playbooks).around(probed)
                     remover.report_left(not_undone(shown))
+                for line in cut_off:
+                    remover.print_line(line)
                 code = conclude(remover, shown, "undo")
             unsettled_code = report_unsettled(remover, stack, run.name)
             code = code or unsettled_code
@@ -92,6 +98,13 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             if is_approved and has_reverted_all and all(map(remover.covers, claims)):
                 record_undone(ledger, stack, run.name)
             return end_command(history, code or handlers_code)
+
+
+def _cut_off_lines(run: Document, shown: Iterable[Removal]) -> list[str]:
+    """Return a line with the actions that `run` may have begun without recording them, if there are any."""
+    recorded = {removal.claim.name for removal in shown if removal.key.kind == ACTION}
+    names = [name for name in run.body.get(OPEN_ACTIONS, ()) if name not in recorded]
+    return [f"The run was cut off. Not undone, if they have begun: {join_names(names, 20)}."] if names else []
 
 
 def _find(ledger: Ledger, name: str) -> tuple[Document, str, list[Move]]:

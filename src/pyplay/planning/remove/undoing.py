@@ -177,10 +177,11 @@ class RunUndo:
     def _state_after(self, change: ChangeRecord) -> Attributes | None:
         """Return how `change` has left its resource. An entry lacks a `chown` by hand that no task cares about."""
         recorded, found = change.entry.attributes, change.before
-        if change.is_removal or change.entry.key.kind != "path" or recorded is None or found is None:
+        if change.is_removal or recorded is None or found is None:
             return recorded
         altered = json.loads(self._ledger.content(change.kept) or "{}").get("altered", recorded)
-        untouched = {"owner", "group", "mode"}.intersection(found, recorded).difference(altered)
+        names = {"owner", "group", "mode"} if change.entry.key.kind == "path" else set(found)
+        untouched = names.intersection(found, recorded).difference(altered)
         return {**recorded, **{name: found[name] for name in untouched}}
 
     def _with_saved_data(self, removal: Removal, *, was_pruned: bool) -> Removal:

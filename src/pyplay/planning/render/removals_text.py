@@ -13,6 +13,7 @@ import json
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.ledger.model import ACTION
 from pyplay.planning.render.host_names import HostNames
 from pyplay.planning.render.lines import INDENT, Line, detail, diff_lines, title
 from pyplay.planning.render.merging import HostLines
@@ -75,7 +76,7 @@ def write_removals(output: Output, document: JsonObject, heading: str = "", *, i
         for group in document["groups"]
     ]
     Sections(output, document).write(texts, heading=heading)
-    used = {_style_of(removal) for group in document["groups"] for removal in group["removals"]}
+    used = {_style_of(each) for group in document["groups"] for each in group["removals"] if each["kind"] != ACTION}
     for style, meaning in _MEANINGS.items():
         if style in used:
             output.line(meaning)

@@ -178,8 +178,11 @@ class PendingHandlers(ForwardingObserver):
             for name, notifier in list(self._carried_over[host].items()):
                 is_reached = notifier.partition(" ")[0] in self._reached_tasks[host]
                 if name in named and (task is self._last_flush or is_reached):
-                    iterator.notify((host,), (named[name],))
+                    self._notify_due(iterator, host, named[name])
                     del self._carried_over[host][name]
+
+    def _notify_due(self, iterator: PlayIterator, host: str, handler: Task) -> None:
+        iterator.notify((host,), (handler,))
 
     def _renumber(self, host: str, keys: Iterable[str]) -> None:
         """Give the play's `keys` to its carried-over handlers, in case other plays with their names have come or gone.
