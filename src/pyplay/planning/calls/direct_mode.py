@@ -20,7 +20,7 @@ from pyplay.language.playbook.model import Task
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.machines import bindings_of, is_reached, may_use
-from pyplay.ledger.model import ENVIRONMENT, SENT_FILES
+from pyplay.ledger.model import ENVIRONMENT
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.calls.routes import anchor_of, machine_identity_of
@@ -183,7 +183,7 @@ class DirectAccess:
 
     def again(self, route: JsonObject, recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
         """Return the Remote and the module arguments that repeat a call with the `recorded` arguments."""
-        args = {name: value for name, value in recorded.items() if name != SENT_FILES}
+        args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
         return self._identified_remote(task, route, check_mode=check_mode), args
 

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.model import SENT_FILES
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
 from pyplay.planning.calls.protocol import (
@@ -155,6 +156,8 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
     unchanged: _Unchanged | None = call_options.pop(PREFETCHED, None)
     if unchanged is not None and unchanged.args is args and (finding := unchanged.finding(terms)):
         return finding
+    if SENT_FILES in args:  # a recorded call, whose files are in `blobs`
+        args = {option: value for option, value in args.items() if option != SENT_FILES}
     if call_options.pop("identify", False):
         terms = replace(terms, identify=True)
     task_remote = cast("TaskRemote", remote)

@@ -11,13 +11,16 @@ A removed resource *returns* in the same way: with its former version or attribu
 
 from __future__ import annotations
 
+import hashlib
 import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.drift import groups_of
-from pyplay.ledger.model import Unreadable
+from pyplay.ledger.location import project_directory
+from pyplay.ledger.model import SENT_FILES, Unreadable
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId, text_digest
 from pyplay.planning.calls.examine import Finding, Terms, examine
@@ -73,7 +76,11 @@ class ModuleUndo:
         self._is_absent = removal.returns and removal.entry.attributes is None
         # What the host must still show. Any other value is somebody's later change, which is not reverted.
         self._expected = {name: applied[name] for name in rule.same if name in applied}
-        self._original_args = arguments
+        self._sent: dict[str, str | None] = dict(arguments.get(SENT_FILES, {}))
+        if blob := arguments.get("_content"):  # older releases did not record its file
+            self._sent.setdefault(blob, None)
+        self._blobs = {name: str(project_directory() / path) for name, path in self._sent.items() if path} or None
+        self._original_args = arguments = {name: value for name, value in arguments.items() if name != SENT_FILES}
         self._unrestorable: list[str] = []
         if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
             self._undo_options = self._fill_placeholders(rule.remove)
@@ -154,9 +161,12 @@ class ModuleUndo:
         note = f"cannot be undone: its {', '.join(self._unrestorable)}" if self._unrestorable else ""
         if not self._undo_options:
             return RemovalAnswer(Status.LEFT if note else Status.GONE, note)
+        for blob, path in self._sent.items():
+            if reason := _why_not_sendable(blob, path):
+                return RemovalAnswer(Status.FAILED, reason, obstacle=Obstacle.REFUSED)
         if self._granted is not None:
             await self._keep_other_groups(remote, self._granted)
-        probe = await examine(remote, self._module, self._args, Terms(), check_mode=True)
+        probe = await self._call(remote, self._args)
         outcome = self._reason_to_skip(probe, leaving)
         if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
             outcome = await self._reason_if_changed(remote)
@@ -171,7 +181,7 @@ class ModuleUndo:
         save(self._change_among(probe.resources))
         # The host makes the real call only if it still does what the probe has shown.
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
-        finding = await examine(remote, self._module, self._args, Terms(approved=approved), check_mode=False)
+        finding = await self._call(remote, self._args, approved)
         if finding.contradicted:
             return _CHANGED
         if finding.result.get("failed"):
@@ -183,8 +193,13 @@ class ModuleUndo:
 
     async def repeat(self, remote: Remote, **options: Any) -> RemovalAnswer:
         """Make the call whether or not it changes an attribute, with further `options`."""
-        result = await remote.module(self._module, self._args | options, check_mode=False)
+        result = await remote.module(self._module, self._args | options, check_mode=False, blobs=self._blobs)
         return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE)
+
+    async def _call(self, remote: Remote, args: ModuleOptions, approved: Call | None = None) -> Finding:
+        """Call the module, and offer it the files of the recorded call. Only an `approved` call changes anything."""
+        terms = Terms(approved=approved)
+        return await examine(remote, self._module, args, terms, check_mode=approved is None, blobs=self._blobs)
 
     def _loss(self) -> str:
         removal = self._removal
@@ -201,7 +216,7 @@ class ModuleUndo:
 
     async def _keep_other_groups(self, remote: Remote, granted: set[str]) -> None:
         """Make the call take the user out of the `granted` groups, and leave all other memberships as they are now."""
-        probe = await examine(remote, self._module, {**self._args, "groups": []}, Terms(), check_mode=True)
+        probe = await self._call(remote, {**self._args, "groups": []})
         for resource in probe.resources:
             if resource.id == self._removal.key.id and resource.before and "groups" in resource.before:
                 self._args["groups"] = sorted(groups_of(resource.before) - granted)
@@ -209,7 +224,7 @@ class ModuleUndo:
 
     async def _reason_if_changed(self, remote: Remote) -> RemovalAnswer | None:
         """Try the original call in check mode. Return None if the resource is still as that call left it."""
-        result = (await examine(remote, self._module, self._original_args, Terms(), check_mode=True)).result
+        result = (await self._call(remote, self._original_args)).result
         if result.get("failed") or result.get("skipped"):
             return failure(result)
         return _CHANGED if result.get("changed") else None
@@ -250,6 +265,22 @@ class ModuleUndo:
                 args = {"name": resource.id.identity, "gid": resource.before.get("gid")}
                 return await remote.module("ansible.builtin.group", args, check_mode=False)
         return {}
+
+
+def _why_not_sendable(blob: str, path: str | None) -> str:
+    """Return why the file of the project at `path` cannot be sent again as `blob`, or "" if it can."""
+    if path is None:
+        return "the file that its task has sent was encrypted, or is not recorded; revert it with a task"
+    try:
+        with inputs.open_bytes(project_directory() / path) as stream:
+            if not blob.startswith("sha1:"):
+                return ""
+            content = inputs.read_rest(stream)
+    except OSError as error:
+        return f"it needs {path}, which cannot be read: {error.strerror or error}; put that file back"
+    if blob != f"sha1:{hashlib.sha1(content, usedforsecurity=False).hexdigest()}":
+        return f"it needs {path}, which has changed since it was applied; put that version back"
+    return ""
 
 
 def _not_yet(reason: str) -> RemovalAnswer:

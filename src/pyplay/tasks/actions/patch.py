@@ -21,8 +21,6 @@ TRAITS = {
     "touches": {"writes": ("dest",), "reads": ("src",)},
 }
 
-_BLOB_NAME = "patch"
-
 
 async def run(call: ActionCall) -> Result:
     """Run the patch module with the content of `src`, decrypted if it is a vault file."""
@@ -35,5 +33,6 @@ async def run(call: ActionCall) -> Result:
     except ActionFailed as error:
         raise ActionFailed(error.msg, changed=False) from error
     content = await call.render(partial(read_content, call, path, decrypt=True))
-    module_args = {**call.args, "_content": _BLOB_NAME}
-    return await call.remote.module(name, module_args, blobs={_BLOB_NAME: content.source}, main=True)
+    # The name is recorded, and tells a removal whether the file is still the same. Decrypted content gets no digest.
+    blob = f"sha1:{content.checksum}" if isinstance(content.source, str) else "patch"
+    return await call.remote.module(name, {**call.args, "_content": blob}, blobs={blob: content.source}, main=True)
