@@ -145,3 +145,34 @@ def test_force_replaces_what_the_command_or_its_lock_names(project: InProcess) -
         notes.touch()
         project(*words)
         assert notes.exists() == is_kept
+
+
+@pytest.mark.parametrize(
+    ("kind", "source"), [("collections", "."), ("collections", ".."), ("roles", "."), ("roles", "inner")]
+)
+def test_not_even_force_replaces_the_source(project: InProcess, kind: str, source: str) -> None:
+    directory = project.root / PLACES[kind]
+    for place in ("tasks", "meta", "inner/tasks", "inner/meta"):
+        (directory / place).mkdir(parents=True)
+        (directory / place / "main.yml").write_text("")
+    (directory / "galaxy.yml").write_text("{namespace: acme, name: app, version: 1.0.0, readme: R, authors: [a]}")
+    path = (directory / source).resolve()
+    project.require(f"roles: [{{src: {path}, name: acme.app}}]")
+    words = FILE if kind == "roles" else (str(path),)
+    assert "and so delete the source" in project(*words, "--force", code=1)
+    assert (directory / "galaxy.yml").exists()
+
+
+def test_a_broken_archive_is_called_by_its_name(project: InProcess) -> None:
+    (project.root / "mine.tar.gz").write_bytes(b"\x1f\x8b\x08")
+    assert "mine.tar.gz is not a complete tar archive" in project("./mine.tar.gz", code=1)
+    assert "mine.tar.gz is not a complete tar archive" in project("--role", "./mine.tar.gz,,other", code=1)
+
+
+def test_force_is_not_advised_if_it_was_given(project: InProcess) -> None:
+    project("--role", "acme.app,1.0.0", "--no-lock")
+    (project.root / "top/meta").mkdir(parents=True)
+    (project.root / "top/meta/main.yml").write_text("dependencies: [{src: acme.app, version: 2.0.0}]")
+    project.require("roles: [{src: ./top, name: top}]")
+    output = project.run(project.words(*FILE, "--force", "--no-lock"), 1)
+    assert "it is a dependency: use --force-with-deps" in output

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.galaxy.context import StagedContent, check_listed_hashes
+from pyplay.galaxy.context import StagedContent, archive_name, check_listed_hashes
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.lock import COMMIT_SEPARATOR, LockEntry
 from pyplay.galaxy.metadata import (
@@ -108,13 +108,12 @@ class CollectionFetcher:
         return collections
 
     def _fetch_archive(self, requirement: Requirement, position: tuple[int, int]) -> Path:
-        match = _ARCHIVE_NAME.fullmatch(requirement.location.rpartition("/")[2])
+        name = archive_name(requirement)
+        match = _ARCHIVE_NAME.fullmatch(name)
         stored = None
         if match and requirement.type is SourceType.URL:
             stored = self._context.find_stored(ContentKind.COLLECTION, f"{match[1]}.{match[2]}", match[3])
-        return stored or self._context.get(
-            requirement, self._new_path(match[0] if match else "collection.tar.gz"), position
-        )
+        return stored or self._context.get(requirement, self._new_path(name), position)
 
     def _build_from_source(self, requirement: Requirement, locked: Sequence[LockEntry]) -> list[StagedContent]:
         source, root = self._context.source_of(requirement), Path(requirement.location)

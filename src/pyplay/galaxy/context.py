@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Protocol, TypeVar
+from urllib.parse import urlsplit
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError
@@ -35,6 +36,7 @@ if TYPE_CHECKING:
 _Item = TypeVar("_Item")
 _Result = TypeVar("_Result")
 _URL_CREDENTIALS = re.compile(r"^(https?://)[^/]*@")
+_MAX_NAME_BYTES = 128
 MAX_CONCURRENT_DOWNLOADS = 4
 """How many downloads run concurrently."""
 
@@ -242,3 +244,10 @@ def map_in_threads(function: Callable[[_Item, tuple[int, int]], _Result], items:
     """Return `function(item, (number, count))` for each item, called in threads."""
     with ThreadPoolExecutor(MAX_CONCURRENT_DOWNLOADS) as pool:
         return list(pool.map(function, items, [(number + 1, len(items)) for number in range(len(items))]))
+
+
+def archive_name(requirement: Requirement) -> str:
+    """Return the file name of the archive of `requirement`, which messages show. A URL's query may hold a token."""
+    is_url = requirement.type is SourceType.URL
+    name = (urlsplit(requirement.location).path if is_url else requirement.location).rpartition("/")[2]
+    return name if name.strip(".") and len(name.encode(errors="replace")) <= _MAX_NAME_BYTES else "archive.tar.gz"

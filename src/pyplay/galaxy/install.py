@@ -6,9 +6,11 @@ hand, unless the install is forced.
 
 from __future__ import annotations
 
+import os
 import tempfile
 from contextlib import ExitStack, suppress
 from functools import partial
+from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -19,7 +21,7 @@ from pyplay.galaxy import installed
 from pyplay.galaxy.choice import select_content
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.lock import INSTALLED
-from pyplay.galaxy.metadata import read_collection
+from pyplay.galaxy.metadata import GALAXY, read_collection
 from pyplay.galaxy.names import ContentKind, Requirement, SourceType
 from pyplay.galaxy.ownership import collection_loss, role_loss
 from pyplay.galaxy.place import publish_all, stage
@@ -27,7 +29,7 @@ from pyplay.galaxy.roles import RoleSelector, write_info
 from pyplay.galaxy.versions import Range
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
     from pyplay.galaxy.choice import Selection
     from pyplay.galaxy.context import FetchContext, StagedContent
@@ -64,6 +66,7 @@ class Installer:
                 self._context, requirements, locks, {kind: stages[root] for kind, root in roots.items()}, present
             )
             targets = {staged.directory: self._prepare(staged) for staged in choice.fetched}
+            _check_sources(requirements, targets.values())
             self._check_losses(choice, targets, partial(self._is_published, requirements, locks, present))
             publish_all(targets)
         for staged in choice.fetched:
@@ -129,6 +132,22 @@ class Installer:
             fetched, _ = RoleSelector(context, Path(scratch), {}, {}).choose([replace(requirement, version=version)])
             return content_hash in fetched[0].locked.hashes
         return False
+
+
+def _check_sources(requirements: Sequence[Requirement], targets: Collection[Path]) -> None:
+    """Raise ContentError if replacing one of the `targets` would delete a source, which not even --force may do."""
+    for requirement, target in product(requirements, targets):
+        location = requirement.location.removeprefix("file://")
+        if requirement.type is SourceType.GALAXY or target.is_symlink() or not os.path.exists(location):  # noqa: PTH110
+            continue
+        source, place = Path(location, requirement.subdirectory).resolve(), target.resolve()
+        # A directory of collections is searched two levels deep. A repository's other checkouts are no part of it.
+        is_below = requirement.kind is ContentKind.COLLECTION and requirement.type is not SourceType.GIT
+        is_found = is_below and source in place.parents[:2] and (place / GALAXY).exists()
+        if source.is_relative_to(place) or is_found:
+            message = f"installing {requirement.location} would replace {target}, and so delete the source"
+            hint = "nothing was installed: use it where it is, move it away, or use -p to install elsewhere"
+            raise ContentError.of("not-ours", message, requirement.origin, help=hint)
 
 
 def _broken_dependencies(

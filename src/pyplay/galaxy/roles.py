@@ -5,11 +5,13 @@ from __future__ import annotations
 import datetime as dt
 import json
 import shutil
+import tempfile
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.galaxy.context import Commit, StagedContent, check_listed_hashes, map_in_threads
+from pyplay.galaxy.context import Commit, StagedContent, archive_name, check_listed_hashes, map_in_threads
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.installed import ROLE_INFO_FILE
 from pyplay.galaxy.lock import COMMIT_SEPARATOR, INSTALLED, NO_VERSION, LockEntry
@@ -22,7 +24,6 @@ from pyplay.galaxy.unpack import unpack
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
-    from pathlib import Path
 
     from pyplay.galaxy.context import FetchContext
     from pyplay.galaxy.installed import InstalledContent
@@ -93,6 +94,8 @@ class RoleSelector:
                 f"the role {requirement.name} is already installed at version {installed_copy.version or 'unknown'}"
             )
             hint = "use --force to replace it, or --force-with-deps for a dependency"
+            if self._context.options.force:
+                hint = "it is a dependency: use --force-with-deps to replace it"
             if not self._context.options.as_galaxy:
                 raise ContentError.of("other-version", message, requirement.origin, help=hint)
             self._context.print_line(f"warning: {message}, not {requirement.version}; {hint}")
@@ -156,7 +159,8 @@ class RoleSelector:
                 if requirement.type is SourceType.URL
                 else None
             )
-            archive = stored or self._context.get(requirement, target, position)
+            copy = Path(tempfile.mkdtemp(dir=scratch), archive_name(requirement))
+            archive = stored or self._context.get(requirement, copy, position)
         staged = _stage_role(requirement.name, version, source, directory, archive)
         return replace(staged, commit=Commit(requirement.version, depth, is_tip=not (locked and locked.commit)))
 

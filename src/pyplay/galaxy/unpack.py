@@ -26,7 +26,7 @@ def unpack(archive: Path, directory: Path, *, max_bytes: int = MAX_BYTES, max_fi
     try:
         with tarfile.open(archive, "r|*") as tar:
             _Unpacker(archive.name, directory, max_bytes, max_files).unpack_all(tar)
-    except (tarfile.TarError, EOFError, UnicodeError, ValueError) as error:
+    except (tarfile.TarError, EOFError, UnicodeError, ValueError, TypeError) as error:  # TypeError: a cut gzip header
         raise ContentError.of(
             "bad-archive", f"{archive.name} is not a complete tar archive: {error}", help="download or build it again"
         ) from error
