@@ -139,3 +139,9 @@ def test_templates_are_translated_or_noted(theirs, ours):
 def test_other_files_are_refused(text):
     with pytest.raises(PlaysetError):
         convert(text, "a")
+
+
+@pytest.mark.parametrize(("template", "is_noted"), [("{{.path}}", True), ("{{.path.path}}", False), ("{{path}}", False)])  # fmt: skip
+def test_the_path_of_a_git_generator_is_noted_as_a_mapping(template, is_noted):
+    text = convert(MANIFEST.replace("{{.path.path}}", template), "a")
+    assert ("`path` is a mapping; for the directory, use `path.path`" in text) is is_noted

@@ -59,10 +59,22 @@ def convert(text: str, name: str) -> str:
         manifest.used.update((".apiVersion", ".kind", ".status", ".spec.goTemplate", ".spec.goTemplateOptions"))
         playsets.append(_playset(manifest))
         manifest.note_unused()
+        _note_path_mappings(manifest)
         notes += [f"{playsets[-1].get('name')}: {note}" for note in dict.fromkeys(manifest.notes)]
     notes += [f"{problem.message}: {problem.help}" for problem in FILE.errors({"playsets": playsets}, name, None)]
     comments = "".join(f"#   {' '.join(note.split())}\n" for note in notes)
     return f"# Check these by hand:\n{comments}" + yaml.safe_dump({"playsets": playsets}, sort_keys=False, width=116)
+
+
+def _note_path_mappings(manifest: Node) -> None:
+    """Note each Go template that uses a git generator's `path` as a text."""
+    generators = repr(manifest["spec"]["generators"].raw)
+    if "'git':" in generators:
+        prefixes = re.findall(r"'pathParamPrefix': '(\w+)'", generators)
+        names = [f"{prefix}.path" for prefix in prefixes] + ["path"] * (generators.count("'git':") > len(prefixes))
+        for name in names:
+            if re.search(rf"\{{\{{ *\.{re.escape(name)} *(\}}\}}|\|(?! *to[JY]))", repr(manifest.raw)):
+                manifest["spec"].note(f"a git generator's `{name}` is a mapping; for the directory, use `{name}.path`")
 
 
 def _playset(manifest: Node) -> dict[str, Any]:
