@@ -140,7 +140,11 @@ class Zones:
 def check_served(server: Server, nodes: Sequence[Node], hosts_by_zone: Mapping[str, list[str]]) -> None:
     """Raise OptionsError if there are no `nodes`, or none for a zone that has hosts."""
     if not nodes:
-        hint = "start one with `celery -A pyplay.executor.cluster.app worker`, with PYPLAY_EXECUTOR set to its URL"
+        queues = f" --queues {','.join(sorted(hosts_by_zone))}" if hosts_by_zone.keys() - {DEFAULT_ZONE} else ""
+        hint = (
+            f"start one with `celery -A pyplay.executor.cluster.app worker{queues}`, "
+            "with PYPLAY_EXECUTOR set to its URL"
+        )
         raise OptionsError.of("no-worker", f"the cluster at {server} has no worker", help=hint)
     served, problems = {zone for node in nodes for zone in node.zones}, list[Diagnostic]()
     for zone, hosts in hosts_by_zone.items():

@@ -74,7 +74,7 @@ def test_an_action_plugin_is_planned_and_applied_and_later_commands_take_that_wa
     run("apply", "plan")
     assert (home / "made").read_text() == "word item red\n"
     assert "using the cluster of the last run" in run("drift")
-    run("undo", "last", "--auto-approve")
+    assert run("undo", "last", "--auto-approve").count("using the cluster of the last run") == 1
     assert not (home / "made").exists()
 
 

@@ -73,17 +73,20 @@ def call_hosts(
     return {name: answers[name] for name in direct_calls}
 
 
-def follow_recorded_way(project: Project, ledger: Ledger, machines: Collection[str]) -> None:
+def follow_recorded_way(
+    project: Project, ledger: Ledger, machines: Collection[str], copy_of: Project | None = None
+) -> None:
     """Have `project` reach `machines` through the cluster and zones of their last run.
 
     Behind a zone's NAT, a host's address may be that of another machine here. A zone in the inventory comes first.
+    If `project` is a `copy_of` another, that one warns, so that a command with several copies warns only once.
     """
     clusters = sorted({_executor_for(project, ledger, name) for name in machines} - {"local"})
     if not clusters:
         return
     if project.settings.executor == "local":
         message = f"using the cluster of the last run, {clusters[0].partition('?')[0]}; --executor chooses another way"
-        project.warn(Diagnostic("recorded-executor", message, severity=Severity.WARNING))
+        (copy_of or project).warn(Diagnostic("recorded-executor", message, severity=Severity.WARNING))
     project.settings, variables = project.settings.changed(executor=clusters[0]), project.new_variables([])
     basedir = project.directories[0] if project.directories else project.directory
     for name in filter(project.inventory.hosts.__contains__, machines):
@@ -112,7 +115,7 @@ def _call_on_one_executor(
 ) -> dict[str, Any]:
     direct_project, console = _quiet_project(project)
     names = {_add_host(direct_project, ledger, name): name for name in direct_calls}  # by name in the inventory
-    follow_recorded_way(direct_project, ledger, direct_calls)
+    follow_recorded_way(direct_project, ledger, direct_calls, copy_of=project)
     basedir = project.directories[0] if project.request.playbooks and project.directories else project.directory
     plays = direct_project.loader.load_text(_dummy_playbook(names), AD_HOC, basedir=basedir)
     collector = _AnswerCollector(names, on_answer)

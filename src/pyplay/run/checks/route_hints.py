@@ -1,4 +1,4 @@
-"""Quickly find the hosts that may have a connection or become method that needs ansible-core.
+"""Quickly find the hosts that may have a connection or become method that needs ansible-core, or a zone.
 
 The module `connections` then checks only those hosts in full. Every run does this scan, so it must be cheap. It only
 looks for those names in variables that are already loaded, and in the raw text of `group_vars` and
@@ -30,13 +30,13 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.model import Play
     from pyplay.run.project import Project
 
-_CONNECTION, _METHOD = "ansible_connection", "ansible_become_method"
+_CONNECTION, _METHOD, _ZONE = "ansible_connection", "ansible_become_method", "pyplay_zone"
 _FOR_CORE = CORE_KINDS + CORE_METHODS
 _ASSIGNMENT = rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_FOR_CORE)})"
 
 
 def suspected_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
-    """Return the hosts of `plays` for which such a connection or become method is mentioned anywhere.
+    """Return the hosts of `plays` for which such a connection or become method, or a zone, is mentioned anywhere.
 
     The `host_vars` files of hosts outside `plays` are not opened.
     """
@@ -79,7 +79,7 @@ def _is_such(name: object) -> bool:
 
 
 def _mentions_such(variables: Variables) -> bool:
-    return _is_such(variables.get(_CONNECTION)) or _is_such(variables.get(_METHOD))
+    return _ZONE in variables or _is_such(variables.get(_CONNECTION)) or _is_such(variables.get(_METHOD))
 
 
 def _names_with_mention(project: Project, folder: str, names: Callable[[], Collection[str]]) -> Iterator[str]:
@@ -101,4 +101,4 @@ def _file_mentions_such(path: str) -> bool:
     text = ""
     with suppress(OSError), open(path, "rb", buffering=0) as file:
         text = file.read().decode("latin-1")
-    return (_CONNECTION in text or _METHOD in text) and re.search(_ASSIGNMENT, text) is not None
+    return _ZONE in text or ((_CONNECTION in text or _METHOD in text) and re.search(_ASSIGNMENT, text) is not None)

@@ -181,11 +181,25 @@ class _PlayInfo:
 
             check = RouteCheck(self._project, self._variables, hosts_of).check
         if self._project.settings.executor == "local":
+            if suspects and not self._project.request.executor:
+                self._warn_of_zones(plays, suspects)
             return check
         from pyplay.run.checks.cluster import ClusterCheck  # noqa: PLC0415  # only on a cluster
 
         on_cluster = ClusterCheck(self._project, plays, self._hosts_of).check
         return lambda play, task: (check and check(play, task)) or on_cluster(play, task)
+
+    def _warn_of_zones(self, plays: Sequence[Play], suspects: set[str]) -> None:
+        """Warn once if a run without a cluster has hosts in a zone."""
+        from pyplay.executor.cluster.zones import DEFAULT_ZONE, zone_of  # noqa: PLC0415  # few runs have suspects
+
+        for play, host in ((each, name) for each in plays for name in self._hosts_of(each) if name in suspects):
+            with suppress(AuthorError):
+                if (zone := zone_of(self._variables.templar(host, play, None))) != DEFAULT_ZONE:
+                    message = f"{host} is in the zone '{zone}', but no cluster is set, so zones are reached directly"
+                    hint = "here, that address may be another machine's; use --executor URL, or else --executor local"
+                    self._project.warn(Diagnostic("zone", message, severity=Severity.WARNING, help=hint))
+                    return
 
     def _hosts_of(self, play: Play) -> Sequence[str]:
         if play.id not in self._hosts:
