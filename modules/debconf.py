@@ -66,13 +66,13 @@ def read_password(module):
     return None
 
 
-def format_answer(module):
-    """Return the answer as debconf stores it."""
+def format_answer(module, is_answered):
+    """Return the answer as debconf stores it. As in ansible-core, a list is sorted unless it is the first answer."""
     value, kind = module.args["value"], module.args["vtype"]
     if kind == "boolean":
         return str(value).lower()
     if kind == "multiselect" and isinstance(value, (list, tuple)):
-        return ", ".join(str(item) for item in value)
+        return ", ".join(sorted(map(str, value)) if is_answered else map(str, value))
     if isinstance(value, (list, tuple, dict)):
         module.fail("value must be a string when vtype is %s" % kind)
     return str(value)
@@ -95,7 +95,7 @@ def run(module):
     question = args["question"]
     if question is None:
         return result
-    wanted = format_answer(module)
+    wanted = format_answer(module, question in previous)
     stored = previous.get(question)
     if args["vtype"] == "password":
         module.hide(wanted)

@@ -71,9 +71,9 @@ def debconf(programs: Path) -> None:
     ("kind", "value", "stored", "same"),
     [
         ("string", "a b", "a b", "a b"),
-        ("boolean", True, "true", "yes"),
-        ("boolean", "no", "false", False),
-        ("multiselect", ["b", "a"], "a, b", ["a", "b"]),
+        ("boolean", True, "true", "True"),
+        ("boolean", "no", "no", "No"),
+        ("multiselect", ["b", "a"], "b, a", ["a", "b"]),
         ("password", "secret", None, "secret"),
     ],
 )

@@ -19,6 +19,7 @@ cases:
   - ["", {<<: *string, vtype: boolean, value: "yes", unseen: true}, &twice {runs: [first, again]}]
   - ["", {<<: *string, vtype: multiselect, value: [b, a]}, *twice]
   - ["answer multiselect a, b", {<<: *string, vtype: multiselect, value: "b, a"}, &once {runs: [first]}]
+  - ["answer multiselect a", {<<: *string, vtype: multiselect, value: [c, b]}, *once]
   - ["answer multiselect a", {<<: *string, vtype: multiselect, value: [1, a]}, *once]
   - ["", {<<: *string, vtype: multiselect, value: [1, 2]}, *once]
   - ["", {<<: *string, value: 5}, *once]
