@@ -27,7 +27,10 @@ class Debconf(Survey):
         database = ["/var/cache/debconf/"]
         if args["question"] is None:
             return [Target.read("debconf", args["name"], reads=database)]
-        wanted = self._attributes(self.code["format_answer"](self.module))
+        stored = self.code["read_answers"](self.module).get(args["question"])
+        answer = self.code["format_answer"](self.module, stored is not None)
+        is_same = args["vtype"] == "multiselect" and self.code["is_same_answer"](self.module, answer, stored)
+        wanted = self._attributes(stored if is_same and stored is not None else answer)  # it may have another order
         return [Target("debconf", "%s#%s" % (args["name"], args["question"]), self._observe, wanted, writes=database)]
 
     def _observe(self):
