@@ -188,18 +188,15 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_a_recorded_run_loads_the_recording_code_only_for_new_calls(
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setenv("PYPLAY_LEDGER", "always")
+def test_only_a_recorded_run_loads_the_recording_code(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYPLAY_LEDGER_URL", str(tmp_path / "ledger.db"))
     monkeypatch.setenv("PYPLAY_KEY_FILE", str(tmp_path / "key"))
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + f"    - ansible.builtin.copy: {{content: hello, dest: {tmp_path}/greeting}}\n")
     recording = {"pyplay.planning.calls.examine", "pyplay.planning.model.steps", "pyplay.ledger.claims"}
-    assert recording <= imported("-i", "localhost,", "-c", "local", str(path))
     assert not recording & imported("-i", "localhost,", "-c", "local", str(path))
+    monkeypatch.setenv("PYPLAY_LEDGER", "always")
+    assert recording <= imported("-i", "localhost,", "-c", "local", str(path))
 
 
 @pytest.mark.long
