@@ -348,7 +348,8 @@ def path_inside(module, top, name):
 
 def fail_outside(module, name):
     """Fail because the member `name` would be unpacked outside the destination."""
-    module.fail("the archive member %r is outside %s" % (name, module.args["dest"]))
+    text = "the archive member %r is outside %s: its name, or a link among its directories there, leads out"
+    module.fail(text % (name, module.args["dest"]))
 
 
 class Destination:

@@ -48,7 +48,7 @@ def processes_in(directory: Path) -> list[str]:
 
 @pytest.mark.sample
 @both
-def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core) -> None:
+def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core, tmp_path_factory) -> None:
     pyplay.write({
         "ansible.cfg": "[defaults]\nvault_password_file = ask\ncallbacks_enabled = junit\nfact_caching = jsonfile\nfact_caching_connection = facts\n",
         "ask": "#!/bin/sh\necho asked >>asked; echo open-sesame\n",
@@ -84,13 +84,13 @@ def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core) -
                   - "'serve.yml' in there.stdout and 'serve.yml' not in here.stdout and 'sesame' not in there.stdout"
         """.replace('"ANCESTORS"', json.dumps(ANCESTORS)),
         "data": "{{ 6 * 7 }}",
-        "tmp/.keep": "",
     })  # fmt: skip
     passes(pyplay("vault", "encrypt", "roles/r/files/locked"))
+    temporary = tmp_path_factory.mktemp("tmp")  # ansible-core puts a socket there, whose path must be short
     passes(
         pyplay(
             *project(pyplay, [], core, roles=["r"], vars={"ansible_async_dir": f"{pyplay.root}/jobs"}),
-            TMPDIR=f"{pyplay.root}/tmp",
+            TMPDIR=str(temporary),
         )
     )
     data = "{{ 6 * 7 }}"
@@ -98,7 +98,7 @@ def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core) -
     assert made == {"locked": "the hidden text\n", "t.j2": f"home {data}\n", "said": data}
     assert (pyplay.root / "back/box/out/said").read_text() == data
     assert ((pyplay.root / "asked").read_text().count("asked"), (pyplay.root / "needless").exists()) == (2, False)
-    assert os.listdir(pyplay.root / "tmp") == [".keep"]  # noqa: PTH208
+    assert not list(temporary.iterdir())
     assert wait_until(lambda: not processes_in(pyplay.root))  # the watcher of a job ends some seconds after it
 
 
