@@ -28,7 +28,7 @@ from pyplay.planning.apply.changed_reads import ReadTrail, are_own, explanation,
 from pyplay.planning.apply.first_check import FirstCheck
 from pyplay.planning.apply.task_checks import OWN_WORK, ApplyOptions
 from pyplay.planning.apply.unplanned import UnplannedTasks
-from pyplay.planning.apply.unshown_changes import unshown_changes
+from pyplay.planning.apply.unshown_changes import has_come_true, unshown_changes
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.reports import key_of
@@ -264,7 +264,7 @@ class Applier(Observer):
             ):
                 planned = self._approvals.own_steps(result.host, step.address, step.item)
                 if is_unplanned:  # nothing has checked the values that the plan has shown
-                    planned = [each for each in planned if any(resource.unknown for resource in each.resources)]
+                    planned = [each for each in planned if has_come_true(each, step)]
                 name = task.titled(result.name) if result.name and step.address == task.address else step.name
                 self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
 

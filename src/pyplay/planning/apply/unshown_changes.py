@@ -25,6 +25,18 @@ if TYPE_CHECKING:
 _SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
 
 
+def has_come_true(planned: Step, done: Step) -> bool:
+    """Whether the resources of `done` have all the values that `planned` has shown for them."""
+    results = {each.id: each.after or {} for each in done.resources}
+    return all(
+        results[each.id].get(name) == value
+        for each in planned.resources
+        if each.id in results
+        for name, value in (each.after or {}).items()
+        if name not in each.unknown
+    )
+
+
 def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
     """Yield a plan's line, such as `~ path /etc/motd`, for each change of `done` that none of `planned` has shown."""
     if any(step.replacement and step.replacement.sure for step in planned):  # the plan has shown a replacement

@@ -43,7 +43,7 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     units = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
     probed = [_stopped(each) if each.key in units else each for each in probed]
     stopping = {each.key for each in probed if each.changes}
-    probed = [_with_running(each, outcomes[each.key].units, stopping) if each.changes else each for each in probed]
+    probed = [_with_running(each, outcomes, stopping) for each in probed]
     # `destroy --only` will not reach a database whose server has gone.
     without_server = {each.machine for each in probed if each.changes and each.key.kind == "service"}
     without_server.update(scope for scope, _, _ in units)
@@ -66,10 +66,11 @@ def _with_held_up(removals: Iterable[Removal]) -> Iterator[Removal]:
         yield removal
 
 
-def _with_running(removal: Removal, units: Iterable[str], stopping: Collection[Key]) -> Removal:
-    """Return the `removal` of a unit file with a note on those of its running `units` that nothing stops."""
+def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopping: Collection[Key]) -> Removal:
+    """Return the `removal` of a unit file with a note on those of its running units that nothing stops."""
+    units = outcomes[removal.key].units if removal.changes and removal.key.kind == "path" else ()
     running = " ".join(unit for unit in units if Key(removal.key.scope, "service", unit) not in stopping)
-    if removal.key.kind != "path" or not running:
+    if not running:
         return removal
     return replace(
         removal, runs_on=True, reason=f"its service runs on without it; end that with `systemctl stop {running}`"

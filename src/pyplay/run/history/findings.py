@@ -36,6 +36,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.run.history.attempts import BEGUN, FINISHED, INTENDED, REVERTED, WITHDRAWN
 from pyplay.run.history.journal import results_by_playbook
 from pyplay.run.history.old_logs import UNTOLD, upgraded
@@ -87,13 +88,19 @@ def drift_looked_at(
     """Yield a finding that ends each `open_drift`, by host and aspect, whose task this run has carried out.
 
     `runs` are its findings of the aspect RUN. A loop may have skipped the item, and `--no-refresh` the whole task.
-    There, only a change is evidence.
+    There, only a change is evidence. An address that starts with no playbook of this run has that one's former name.
     """
     log, aspects = _Log(tables, ""), {row[0]: DRIFTED + row[3] for row in tables.get("tasks", ())}
+    playbooks = {aspect.partition(SEPARATOR)[0] for aspect in aspects.values()}
+    today: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+    for host, aspect in open_drift:
+        playbook, _, rest = aspect.partition(SEPARATOR)
+        for each in [playbook] if playbook in playbooks else playbooks:
+            today[host, each + SEPARATOR + rest].append(aspect)
     ended: defaultdict[str, set[str]] = defaultdict(set)
     for _, task, name, status, *_ in tables.get("results", ()):
-        host, aspect = log.name(name), aspects[task]
-        if (host, aspect) in open_drift:
+        host = log.name(name)
+        for aspect in today.get((host, aspects[task]), ()):
             has_looked = status == "ok" and open_drift[host, aspect] != IN_LOOP and "unrefreshed" not in tables
             ended[host].update([aspect] if has_looked or status == "changed" else ())
     for run in runs:
