@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import marshal
 import subprocess
 import sys
 from contextlib import asynccontextmanager
@@ -16,10 +15,10 @@ from standins import SHEBANG
 from pyplay.remote.bootstrap import BOOTSTRAP
 from pyplay.remote.sources import Sources
 from pyplay.transport.connection.local import LocalConnection
-from pyplay.transport.shipping.bytecode import BYTECODE
 from pyplay.transport.shipping.client import RunnerClient
 from pyplay.transport.shipping.interpreter import parse_hello
 from pyplay.transport.shipping.payload import runner_payload
+from pyplay.transport.shipping.prepared import BYTECODE, compile_pyc
 from pyplay.transport.shipping.result import parse_result
 
 if TYPE_CHECKING:
@@ -184,5 +183,17 @@ def test_a_part_is_loaded_in_the_form_that_arrived_last() -> None:
     for text, compiled in (("a = 1", True), ("a = 2", False), ("a = 3", True)):
         code = compile(text, "part", "exec")
         sources.codes.clear()
-        sources.add_part("digest", marshal.dumps(code) if compiled else text.encode(), compiled)
+        sources.add_part("digest", compile_pyc(text.encode(), "part") if compiled else text.encode(), compiled)
         assert sources.code("digest", "part").co_consts[0] == code.co_consts[0]
+
+
+def test_a_package_can_be_imported_by_the_name_of_its_file(tmp_path):
+    write_module(tmp_path / "module_utils" / "pack", "__init__.py", "ANSWER = '{\"answer\": 42}'\n")
+    text = "from ansible.module_utils.pack.__init__ import ANSWER\nprint(ANSWER)\n"
+    module = builder().build_file(write_module(tmp_path / "library", "theirs.py", text))
+
+    async def go():
+        async with client_on(sys.executable) as client:
+            return parse_result(await client.call(module, {}))
+
+    assert drive(go())["answer"] == 42

@@ -199,7 +199,7 @@ def run_python(runner, call, module, pipes):
         sys.stdin = io.open(0, "r", encoding="utf-8", closefd=False)  # noqa: SIM115  # stays open
     else:
         sys.stdin = io.TextIOWrapper(io.BytesIO(arguments), "utf-8")
-    main = sys.modules["__main__"] = new_main("__main__", module, sources)
+    main = sys.modules["__main__"] = new_main("__main__", module)
     MODULE_GLOBALS.append(vars(main))
     if module.package:
         __import__(module.package)
@@ -208,11 +208,11 @@ def run_python(runner, call, module, pipes):
     return 0
 
 
-def new_main(name, module, sources):
+def new_main(name, module):
     """Return an empty Python module object called `name`. The main file of `module` is then executed in it."""
     main = type(sys)(name)
     main.__file__ = module.path
-    main.__loader__ = sources
+    main.__loader__ = module
     return main
 
 
@@ -222,7 +222,7 @@ def prepare_module(module, sources):
     This is safe because a built-in module has only definitions and the `__main__` guard at its top level.
     Returns the module object, or None if executing it raised an exception.
     """
-    main = new_main("__prepared__", module, sources)
+    main = new_main("__prepared__", module)
     try:
         exec(sources.code(module.main, module.path), main.__dict__)
         __import__(API)
@@ -285,7 +285,7 @@ def run_program(call, module, sources, pipes):
     plain = call.body[call.header["args"] :] if call.header.get("plain") else arguments
     if module.style in ("pyplay", "python"):
         path = os.path.join(call.folder, "module.pyz")
-        write_zip(path, module, sources)
+        module.write_zip(path)
         command = [sys.executable, "-Xutf8", path]
         if 3 in pipes:
             os.environ["PYPLAY_CHANNEL"] = "%d,%d" % (pipes[4][0], pipes[3][1])
@@ -341,30 +341,3 @@ def write_file(path, data, mode):
     fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
     with io.open(fd, "wb") as file:
         file.write(data)
-
-
-def zip_member(path, digest, sources):
-    """Return the file name and the content under which a part is stored in a zip. Bytecode gets a .pyc header."""
-    data = sources.parts[digest]
-    if digest not in sources.compiled:
-        return path, data
-    from importlib.util import MAGIC_NUMBER  # noqa: PLC0415  # imported on demand
-
-    return path[: -len(".py")] + ".pyc", MAGIC_NUMBER + bytes(12) + data
-
-
-def write_zip(path, module, sources):
-    """Write the module and its parts as a zip that Python can run."""
-    import zipfile  # noqa: PLC0415  # imported on demand
-
-    with zipfile.ZipFile(path, "w") as archive:
-        for name, entry in module.table.items():
-            if name != "__main__":
-                archive.writestr(*zip_member(entry[1], entry[0], sources))
-        if not module.package:
-            archive.writestr(*zip_member("__main__.py", module.main, sources))
-            return
-        name = "%s.%s" % (module.package, module.path[: -len(".py")])
-        archive.writestr(name.replace(".", "/") + ".py", sources.parts[module.main])
-        start = "import runpy\nrunpy.run_module('%s', run_name='__main__', alter_sys=True)\n" % name
-        archive.writestr("__main__.py", start)

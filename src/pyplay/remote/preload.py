@@ -24,13 +24,16 @@ class Module:
     - `preloaded`: whether `preload` has been called.
     - `has_version_conflict`: whether the Runner has already imported a different version of one of the parts.
     - `prepared`: for a built-in module, the module object with its top-level code already executed.
+
+    This is also the `__loader__` of the running module.
     """
 
-    def __init__(self, description: dict) -> None:
+    def __init__(self, description: dict, sources: "Any") -> None:
+        self._sources = sources
         self.style = description["style"]
         self.main = description["main"]
         self.path = description["path"]
-        self.table = description["parts"]
+        self.table = sources.table_of(description["files"])
         self.imports = description["imports"]
         self.needs_site = description["needs_site"]
         self.finish = description["finish"]
@@ -40,6 +43,18 @@ class Module:
         self.has_version_conflict = False
         self.preloaded = False
         self.description = description
+
+    def get_source(self, _name: str) -> "str | None":
+        """Return the source of the main file, for tracebacks."""
+        return self._sources.text(self.main)
+
+    def write_zip(self, file: "Any") -> None:
+        """Write the whole zip to a path or an open file, for a new Python to run."""
+        import zipfile  # noqa: PLC0415  # imported on demand
+
+        with zipfile.ZipFile(file, "w") as archive:
+            for path, digest in self.description["files"].items():
+                archive.writestr(path + "c" if digest in self._sources.compiled else path, self._sources.parts[digest])
 
 
 def preload(module: Module, sources: "Any", imported: dict) -> None:
@@ -60,9 +75,9 @@ def preload(module: Module, sources: "Any", imported: dict) -> None:
             except BaseException:  # the child will hit the same error and report it
                 continue
         imported.update((name, entry[0]) for name, entry in table.items() if name in sys.modules and name != "__main__")
-    for name in ("__main__", *module.description["compiles"]):
+    for entry in [(module.main, module.path)] + [table[name] for name in module.description["compiles"]]:
         try:
-            sources.code(*table[name][:2])
+            sources.code(*entry)
         except Exception:  # likewise
             continue
     if module.builtin and not module.has_version_conflict and not module.needs_site:

@@ -28,7 +28,6 @@ import errno
 import os
 import select
 import time
-import zlib
 
 from pyplay.remote import terminal
 from pyplay.remote.child import become_module, make_streams
@@ -431,17 +430,18 @@ class Runner:
     # -- modules ------------------------------------------------------------------------------------------------
 
     def store_parts(self, header, body):
-        """Store the parts and description that came with a call; return the rest of the body."""
-        offset = 0
-        for digest, size, compiled in header.get("new", ()):
-            self.sources.add_part(digest, zlib.decompress(body[offset : offset + size]), compiled)
-            offset += size
-        self.sources.runner_table.update(header.get("own", ()))
-        if "describe" in header:
+        """Store the zips and the description that came with a call; return the rest of the body."""
+        description, own = header.pop("describe", None), header.pop("own", None)
+        for archive in filter(None, (description, own)):
+            self.sources.add_zip(body[: archive["size"]], archive["files"])
+            body = body[archive["size"] :]
+        if own:
+            self.sources.runner_table.update(self.sources.table_of(own["files"]))
+        if description:
             from pyplay.remote.preload import Module  # noqa: PLC0415  # it arrives with the first call
 
-            self.modules[header["module"]] = Module(header["describe"])
-        return body[offset:] if offset else body
+            self.modules[header["module"]] = Module(description, self.sources)
+        return body
 
     def preload(self, module):
         """Import and compile what the module needs, before forking."""

@@ -61,7 +61,7 @@ class SharedChild:
 
         After a failure, the Runner must make the child exit (`Runner.dismiss`).
         """
-        header = {key: value for key, value in call.header.items() if key not in ("describe", "new")}
+        header = call.header
         new_module = None
         if header["module"] not in self.modules:
             missing = {entry[0] for entry in call.module.table.values()} - self.parts
@@ -139,7 +139,7 @@ def serve(runner, call, pipes):
         call.number, call.header, call.body, new_module = marshal.loads(read(source, int.from_bytes(length, "big")))
         call.parsed_args = None
         if new_module:
-            runner.modules[call.header["module"]] = type(module)(new_module[0])
+            runner.modules[call.header["module"]] = type(module)(new_module[0], runner.sources)
             for part in new_module[1]:
                 runner.sources.add_part(*part)
         inputs = json_text.read(call.body[: call.header["args"]].decode())["ANSIBLE_MODULE_ARGS"]

@@ -1,14 +1,15 @@
 """The importer for Python files that the controller sends, and the entry point of the Runner.
 
-Each of those files is called a *part*. Parts are kept in memory and never written to the host's disk.
+Each of those files is called a *part*. Parts arrive in zips, and are kept in memory.
 
-`bootstrap` executes this file first, with a global `PARTS` that holds the Runner's own files. `PARTS` maps each module
-name to (digest, path, is_package, data, is_bytecode). The last lines of this file then start the Runner, the process
-that runs modules on the host. `transport.shipping.payload` builds all this on the controller. Python 3.6 and up.
+`bootstrap` executes this file first, with a global `PARTS` that holds the Runner's own files. `PARTS` maps each path to
+(digest, data, is_bytecode). The last lines of this file then start the Runner, the process that runs modules on the
+host. `transport.shipping.payload` builds all this on the controller. Python 3.6 and up.
 """
 
 import marshal
 import sys
+import zlib
 
 
 class Sources:
@@ -16,8 +17,8 @@ class Sources:
 
     Attributes:
         parts: The content of each part, by digest.
-        compiled: The digests of the parts whose content is marshalled bytecode and not source.
-        table: The parts of the module that is being run, as {name: [digest, path, is_package]}.
+        compiled: The digests of the parts whose content is a `.pyc` file and not source.
+        table: The parts of the module that is being run, as {name: (digest, path)}.
         runner_table: The Runner's own parts, in the same form.
     """
 
@@ -38,12 +39,31 @@ class Sources:
             # A part that was sent as bytecode is sent again as source if a module needs that.
             self.compiled.discard(digest)
 
+    def add_zip(self, data: bytes, files: dict) -> None:
+        """Store the members of a zip from `shipping.archive`. `files` has their digests, by the path of the source.
+
+        `zipimport` needs a file, and importing `zipfile` takes longer than starting the Runner.
+        Source: PKWARE's APPNOTE.TXT, section 4.3.7 (local file header).
+        """
+        at = 0
+        while data[at : at + 4] == b"PK\3\4":
+            start = at + 30 + int.from_bytes(data[at + 26 : at + 28], "little")
+            path = data[at + 30 : start].decode()
+            at = start + int.from_bytes(data[at + 18 : at + 22], "little")
+            self.add_part(files[path.rstrip("c")], zlib.decompress(data[start:at], -15), path.endswith(".pyc"))
+
+    @staticmethod
+    def table_of(files: dict) -> dict:
+        """Return a `table` for the digests in `files`, which are listed by path."""
+        table = {path[:-3].replace("/", "."): (digest, path) for path, digest in files.items()}
+        return {**table, **{name[:-9]: table[name] for name in table if name.endswith(".__init__")}}
+
     def find_spec(self, name, path=None, target=None):  # noqa: ARG002  # the protocol's argument
         """Return the spec of a part of the current module, or None."""
         entry = self.entry(name)
         if entry is None:
             return None
-        spec = self.spec(name, self, origin=entry[1], is_package=entry[2])
+        spec = self.spec(name, self, origin=entry[1], is_package=bool(self.entry(name + ".__init__")))
         spec.has_location = True
         return spec
 
@@ -65,16 +85,21 @@ class Sources:
         code = self.codes.get(digest)
         if code is None:
             data = self.parts[digest]
-            code = marshal.loads(data) if digest in self.compiled else compile(data, path, "exec", dont_inherit=True)
+            if digest in self.compiled:
+                code = marshal.loads(data[16:])
+            else:
+                code = compile(data, path, "exec", dont_inherit=True)
             self.codes[digest] = code
         return code
 
     def get_source(self, name):
         """Return the source of a part, for tracebacks; None if it was sent as bytecode."""
         entry = self.entry(name)
-        if entry is None or entry[0] in self.compiled:
-            return None
-        return self.parts[entry[0]].decode("utf-8", "replace")
+        return entry and self.text(entry[0])
+
+    def text(self, digest: str) -> "str | None":
+        """Return the source of a part, or None."""
+        return None if digest in self.compiled else self.parts[digest].decode("utf-8", "replace")
 
 
 # This exit status tells the interpreter discovery script not to try another Python, because Python is not the problem.
@@ -99,7 +124,6 @@ def restart_in_utf8(parts):
     """
     import _locale  # noqa: PLC0415
     import os  # noqa: PLC0415
-    import zlib  # noqa: PLC0415
 
     for name in ("C.UTF-8", "en_US.UTF-8") if sys.version_info < (3, 7) and "old" not in globals() else ():
         try:
@@ -121,9 +145,9 @@ def restart_in_utf8(parts):
 def serve(parts):
     """Import the Runner from its parts, and run it."""
     sources = Sources()
-    for name, (digest, path, package, data, compiled) in parts.items():
-        sources.add_part(digest, data, compiled)
-        sources.runner_table[name] = [digest, path, package]
+    for part in parts.values():
+        sources.add_part(*part)
+    sources.runner_table = sources.table_of({path: part[0] for path, part in parts.items()})
     sys.meta_path.insert(0, sources)
     from pyplay.remote.runner import Runner  # noqa: PLC0415  # importable only now
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import zipfile
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -11,10 +12,8 @@ if TYPE_CHECKING:
 EPOCH = (1980, 1, 1, 0, 0, 0)  # the earliest zip timestamp
 
 
-def make_zip(files: Iterable[tuple[str, bytes]]) -> bytes:
+def make_zip(files: Iterable[tuple[str, bytes]], level: int = 6) -> bytes:
     """Return a zip of these (path, content) pairs, ordered by path, without times or owners."""
-    import zipfile  # noqa: PLC0415  # slow to import, and most runs make no zip
-
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
         for path, content in sorted(files):
@@ -22,5 +21,5 @@ def make_zip(files: Iterable[tuple[str, bytes]]) -> bytes:
             entry.compress_type = zipfile.ZIP_DEFLATED
             entry.external_attr = 0o644 << 16
             entry.create_system = 3
-            archive.writestr(entry, content, compresslevel=9)
+            archive.writestr(entry, content, compresslevel=level)
     return buffer.getvalue()

@@ -1,6 +1,6 @@
 """Turn a module's file into a `BuiltModule`, which has everything that a host needs to run it.
 
-A module is sent as *parts*: its own source, and each `module_utils` file that it imports. The builder also works out
+A module is a zip of *parts*: its own source, and each `module_utils` file that it imports. The builder also works out
 how the module is run, and which of its imports the Runner (pyplay's process on the host) can load ahead of time. Each
 worker process builds a module once and reuses it for all its hosts.
 """
@@ -46,6 +46,7 @@ Modules import it lazily, inside functions, so the builder has to add it to the 
 """
 KEPT_LIBRARIES = ("cryptography", "idna", "yaml")
 """The libraries that `remote.libraries` can keep."""
+_MAIN = "__main__.py"
 _INERT_IMPORTS = frozenset({
     "__future__", "abc", "argparse", "ast", "atexit", "base64", "binascii", "bz2", "calendar", "codecs", "collections",
     "configparser", "contextlib", "copy", "csv", "ctypes", "dataclasses", "datetime", "decimal", "difflib", "email",
@@ -133,31 +134,29 @@ class BuiltModule:
         return tuple(name for names in secret for name in names)
 
     @cached_property
-    def zip_bytes(self) -> bytes:
-        """The module as a zip that can be run with `python3 module.pyz < args.json`.
+    def files(self) -> dict[str, Part]:
+        """The members of the module's zip, by path. A script or binary is the only member of its zip."""
+        files = {part.path: part for part in self.parts}
+        if not self.package:
+            return {**files, _MAIN: self.main}
+        # Relative imports work only from the module's own package.
+        name = f"{self.package}.{self.main.path.removesuffix('.py')}"
+        start = f"import runpy\nrunpy.run_module({name!r}, run_name='__main__', alter_sys=True)\n".encode()
+        return {**files, name.replace(".", "/") + ".py": self.main, _MAIN: Part.of("__main__", _MAIN, start)}
 
-        For a script or binary, this is just the file's content.
-        """
-        if self.style not in ("pyplay", "python"):
-            return self.main.source
-        entries = [(part.path, part.source) for part in self.parts]
-        if self.package:  # relative imports work only from the module's own package
-            name = f"{self.package}.{self.main.path.removesuffix('.py')}"
-            entries.append((name.replace(".", "/") + ".py", self.main.source))
-            start = f"import runpy\nrunpy.run_module('{name}', run_name='__main__', alter_sys=True)\n".encode()
-            return make_zip([("__main__.py", start), *entries])
-        return make_zip([("__main__.py", self.main.source), *entries])
+    @cached_property
+    def zip_bytes(self) -> bytes:
+        """The whole zip, with the sources as they are written. `python3 module.pyz < args.json` runs it."""
+        return make_zip((path, part.source) for path, part in self.files.items())
 
     @cached_property
     def description(self) -> dict[str, Any]:
         """The JSON data that describes the module to a Runner; `remote.preload.Module` reads it."""
-        table = {part.name: [part.digest, part.path, part.package] for part in self.parts}
-        table["__main__"] = [self.main.digest, self.main.path, False]
         return {
             "style": self.style,
             "main": self.main.digest,
             "path": self.main.path,
-            "parts": table,
+            "files": {path: part.digest for path, part in self.files.items()},
             "imports": self.imports,
             "compiles": self.compiles,
             "libraries": self.libraries,

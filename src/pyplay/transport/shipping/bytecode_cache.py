@@ -1,4 +1,4 @@
-"""A disk cache for data that is derived from pyplay's own source files, such as their compressed bytecode.
+"""A disk cache for data that is derived from pyplay's own source files, such as their bytecode.
 
 The data for `NAME.py` is stored next to Python's own bytecode, as `NAME.cpython-311.opt-pyplay.pyc` in `__pycache__` or
 under `PYTHONPYCACHEPREFIX`. Like Python, this module writes nothing if the directory is read-only or

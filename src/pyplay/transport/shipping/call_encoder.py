@@ -1,10 +1,12 @@
-"""Encode the calls to one Runner. A call carries only the code that this Runner does not have yet."""
+"""Encode the calls to one Runner. A call carries its module's zip, less the files that this Runner has."""
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source import inputs
+from pyplay.transport.shipping.archive import make_zip
 from pyplay.transport.shipping.frames import FrameKind, encode_frame
 from pyplay.transport.shipping.payload import CALL_PARTS, JOB_PARTS, LIBRARY_PARTS, LOGIN_PARTS, later_parts
 
@@ -12,9 +14,11 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.transport.shipping.module_call import Blob, ModuleCall
+    from pyplay.transport.shipping.parts import Part
 
 MAX_ATTACHED_BLOB = 1 << 16
 BLOB_CREDIT = 8  # blobs are attached until this many calls in a row have not needed theirs
+_shared_zip = lru_cache(maxsize=64)(make_zip)  # hosts that run the same tasks lack the same files
 
 
 class CallEncoder:
@@ -39,33 +43,23 @@ class CallEncoder:
         self._blob_credit = BLOB_CREDIT if needed else max(0, self._blob_credit - 1)
 
     def encode(self, number: int, request: ModuleCall, options: Mapping[str, Any]) -> bytes:
-        """Return the frame of a call, including any module parts that this Runner does not have yet."""
+        """Return the frame of a call."""
         module, args, plain = request.module, request.args, request.plain
         header: dict[str, Any] = {"module": module.digest, "args": len(args), **options}
         body: list[bytes] = []
-        new: list[list[Any]] = []
         if module.digest not in self._sent:
             # A module that may restart under another Python cannot use the parts that were sent as bytecode.
             on_host = self._sent - self._sent_as_code if module.may_respawn else self._sent
-            new_parts = {part.digest: part for part in (module.main, *module.parts) if part.digest not in on_host}
-            header["describe"] = module.description
-            for part in new_parts.values():
-                as_code = self._compiled and bool(part.code) and not module.may_respawn
-                (self._sent_as_code.add if as_code else self._sent_as_code.discard)(part.digest)
-                body.append(part.code if as_code else part.packed)
-                new.append([part.digest, len(body[-1]), as_code])
-            self._sent.update(new_parts, (module.digest,))
+            missing = {path: part for path, part in module.files.items() if part.digest not in on_host}
+            body.append(self._zip(missing, compiled=self._compiled and not module.may_respawn))
+            header["describe"] = {**module.description, "size": len(body[-1])}
+            self._sent.add(module.digest)
         own = self._first_parts + (LIBRARY_PARTS if module.libraries else ()) + (JOB_PARTS if "job" in options else ())
-        for part in later_parts(own):
-            if part.name not in self._sent:
-                self._sent.add(part.name)
-                header.setdefault("own", {})[part.name] = [part.digest, part.path, False]
-                # Modules import some of a job's parts too, and may need their source.
-                as_code = self._compiled and bool(part.code) and "job" not in options
-                body.append(part.code if as_code else part.packed)
-                new.append([part.digest, len(body[-1]), as_code])
-        if new:
-            header["new"] = new
+        if missing := {part.path: part for part in later_parts(own) if part.path not in self._sent}:
+            # Modules import some of a job's parts too, and may need their source.
+            body.append(self._zip(missing, compiled=self._compiled and "job" not in options))
+            header["own"] = {"files": {path: part.digest for path, part in missing.items()}, "size": len(body[-1])}
+            self._sent.update(missing)
         body.append(args)
         if plain:
             header["plain"] = True
@@ -76,6 +70,20 @@ class CallEncoder:
             header["blobs"] = [[name, len(content)] for name, content in attached.items()]
             body += attached.values()
         return encode_frame(FrameKind.CALL, number, header, b"".join(body))
+
+    def _zip(self, files: Mapping[str, Part], *, compiled: bool) -> bytes:
+        """Return a zip of `files`, and note that the Runner has them."""
+        members: dict[str, bytes] = {}
+        for path, part in files.items():
+            self._sent.add(part.digest)
+            if compiled and part.code:
+                self._sent_as_code.add(part.digest)
+                members[path + "c"] = part.code
+            else:
+                self._sent_as_code.discard(part.digest)
+                members[path] = part.prepared.stripped if part.prepared else part.source
+        # Only near hosts get bytecode. For them, time counts more than size.
+        return _shared_zip(tuple(members.items()), 1 if self._compiled else 6)
 
     def _blobs_to_attach(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
         """Return the blobs to send together with the call, before the module requests them.

@@ -19,7 +19,6 @@ from pyplay.remote.module_utils.scratch import places_in
 from pyplay.transport.connection.base import DEFAULT_SHELL
 from pyplay.transport.connection.become.start import NotStarted, start_program
 from pyplay.transport.connection.shells import command_line, with_arguments
-from pyplay.transport.shipping.bytecode import BYTECODE
 from pyplay.transport.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.transport.shipping.interpreter import (
     CANDIDATES,
@@ -36,6 +35,7 @@ from pyplay.transport.shipping.interpreter import (
 from pyplay.transport.shipping.login import describe_login, is_blind_to_shell
 from pyplay.transport.shipping.module_call import CallHeld, ModuleCall, RunnerStale
 from pyplay.transport.shipping.payload import runner_payload
+from pyplay.transport.shipping.prepared import BYTECODE
 from pyplay.transport.shipping.session import LIMITS, RunnerSession, SessionLimits
 
 if TYPE_CHECKING:

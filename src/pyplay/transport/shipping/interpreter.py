@@ -64,7 +64,7 @@ class Interpreter:
 
     path: str
     version: tuple[int, int, int]
-    bytecode: str  # see `bytecode.BYTECODE`
+    bytecode: str  # see `prepared.BYTECODE`
     discovered: bool
     last_resort: bool = False
     system: str = "Linux"

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import ast
 import os
-import zlib
 from hashlib import sha256
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -42,8 +41,7 @@ class Part:
         package: Whether it is the `__init__.py` of a package.
         source: Its content.
         digest: The shortened SHA-256 of `source`.
-        packed: The compressed source, which is what gets sent.
-        code: The compressed bytecode, for hosts that can use it. Only pyplay's own files have this.
+        code: Its `.pyc` file, for hosts that can use it. Only pyplay's own files have this.
         prepared: For pyplay's own files, cached data such as their imports.
     """
 
@@ -52,14 +50,13 @@ class Part:
     package: bool
     source: bytes
     digest: str
-    packed: bytes
     code: bytes = b""
     prepared: Prepared | None = None
 
     @classmethod
     def of(cls, name: str, path: str, source: bytes, *, package: bool = False) -> Part:
         """Create a part from `source`."""
-        return cls(name, path, package, source, sha256(source).hexdigest()[:32], zlib.compress(source, 9))
+        return cls(name, path, package, source, sha256(source).hexdigest()[:32])
 
     @classmethod
     def of_builtin(cls, name: str, path: str, file: str, *, package: bool = False) -> Part:
@@ -68,7 +65,7 @@ class Part:
         digest = sha256(source).hexdigest()[:32]
         prepared = prepare_source(file, source, digest, path, name if package else name.rpartition(".")[0])
         code = b"" if name == _FOR_ANOTHER_PYTHON else prepared.code
-        return cls(name, path, package, source, digest, prepared.packed, code, prepared)
+        return cls(name, path, package, source, digest, code, prepared)
 
 
 class PartLibrary:

@@ -11,15 +11,16 @@ import re
 import zlib
 from functools import cache
 from hashlib import sha256
-from typing import Any
+from typing import TYPE_CHECKING
 
-from pyplay.transport.shipping.bytecode import code_of
 from pyplay.transport.shipping.bytecode_cache import cached
 from pyplay.transport.shipping.parts import REMOTE_DIRECTORY, Part
-from pyplay.transport.shipping.prepared import FORMAT, LEVEL, strip_docs
+from pyplay.transport.shipping.prepared import FORMAT, compile_pyc, strip_docs
 
-INIT = "/__init__.py"
-EMPTY_PACKAGES = ("pyplay" + INIT, "pyplay/remote" + INIT)  # their contents are only for the controller
+if TYPE_CHECKING:
+    from types import CodeType
+
+EMPTY_PACKAGES = ("pyplay/__init__.py", "pyplay/remote/__init__.py")  # their contents are only for the controller
 PARTS = (
     "module_utils/__init__.py",
     "module_utils/json_text.py",
@@ -77,24 +78,22 @@ def compact(source: bytes) -> bytes:
 
 def _source_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
     parts = {path: (compact(source), False) for path, source in sources.items()}
-    return _pack(marshal.dumps((compact(entry_source), _table(sources, parts)), OLD_MARSHAL), 9)
+    return _pack(compact(entry_source), sources, parts, OLD_MARSHAL)
 
 
 def _bytecode_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
-    parts = {path: (marshal.dumps(code_of(strip_docs(source), path)), True) for path, source in sources.items()}
-    return _pack(marshal.dumps((code_of(strip_docs(entry_source), ENTRY_FILENAME), _table(sources, parts))), LEVEL)
+    parts = {path: (compile_pyc(strip_docs(source), path), True) for path, source in sources.items()}
+    entry = compile(strip_docs(entry_source), ENTRY_FILENAME, "exec", dont_inherit=True, optimize=0)
+    return _pack(entry, sources, parts, marshal.version)
 
 
-def _table(sources: dict[str, bytes], parts: dict[str, tuple[bytes, bool]]) -> dict[str, Any]:
-    """Return the `PARTS` table for `remote.sources`. `parts` maps each path to (data, whether the data is bytecode)."""
-    table: dict[str, Any] = {}
-    for path, data in {**dict.fromkeys(EMPTY_PACKAGES, (b"", False)), **parts}.items():
-        package = path.endswith(INIT)
-        name = path.removesuffix(INIT if package else ".py").replace("/", ".")
-        table[name] = (sha256(sources.get(path, b"")).hexdigest()[:32], path, package, *data)
-    return table
-
-
-def _pack(data: bytes, level: int) -> bytes:
-    packed = zlib.compress(data, level)
+def _pack(
+    entry: bytes | CodeType, sources: dict[str, bytes], parts: dict[str, tuple[bytes, bool]], version: int
+) -> bytes:
+    """Return `entry` and the `PARTS` of `remote.sources`. `parts` maps each path to (data, whether it is bytecode)."""
+    table = {
+        path: (sha256(sources.get(path, b"")).hexdigest()[:32], *data)
+        for path, data in {**dict.fromkeys(EMPTY_PACKAGES, (b"", False)), **parts}.items()
+    }
+    packed = zlib.compress(marshal.dumps((entry, table), version), 9)
     return b"%08x" % len(packed) + packed

@@ -6,10 +6,8 @@ import os
 import subprocess
 import sys
 import tempfile
-import zipfile
 
 _RESPAWNED_VARIABLE = "PYPLAY_RESPAWNED"
-_MAIN_TEMPLATE = "import runpy; runpy.run_module(%r, run_name='__main__', alter_sys=True)"
 
 
 def has_respawned():
@@ -40,29 +38,16 @@ def _open_module_archive():
     """Return an open file from which another Python can run the current module.
 
     The module's files normally exist only in memory, in the loader of `__main__`, so they are written to a zip archive.
-    The archive stays in memory too, if the kernel supports that. The loader's `table` maps each import name to an entry
-    that starts with the file's digest and its path. The loader's `parts` maps digests to file contents.
+    The archive stays in memory too, if the kernel supports that.
     """
-    main = sys.modules["__main__"]
-    parts = getattr(main.__loader__, "parts", None)
-    if parts is None:  # started by hand, from a file
-        return open(sys.argv[0], "rb")
+    loader = sys.modules["__main__"].__loader__
+    if not hasattr(loader, "write_zip"):  # started from a zip, or from a plain file
+        return open(getattr(loader, "archive", sys.argv[0]), "rb")
     if hasattr(os, "memfd_create"):
         file = io.open(os.memfd_create("module"), "wb")  # noqa: SIM115  # the caller closes it
     else:
         file = tempfile.NamedTemporaryFile(suffix=".pyz")  # noqa: SIM115  # the caller closes it
-    table = main.__loader__.table
-    with zipfile.ZipFile(file, "w") as archive:
-        for name, entry in table.items():
-            if name != "__main__":
-                archive.writestr(entry[1], parts[entry[0]])
-            elif main.__package__:  # relative imports work only from the module's own package
-                archive.writestr("%s/%s" % (main.__package__.replace(".", "/"), entry[1]), parts[entry[0]])
-                archive.writestr(
-                    "__main__.py", _MAIN_TEMPLATE % ("%s.%s" % (main.__package__, entry[1][: -len(".py")]))
-                )
-            else:
-                archive.writestr("__main__.py", parts[entry[0]])
+    loader.write_zip(file)
     return file
 
 
