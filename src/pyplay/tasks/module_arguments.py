@@ -52,7 +52,7 @@ def internal_arguments(
         "_ansible_target_log_info": start.target_log_info,
         "_ansible_selinux_special_fs": list(settings.special_context_filesystems),
         "_ansible_string_conversion_action": "warn",
-        "_ansible_keep_remote_files": False,
+        "_ansible_keep_remote_files": settings.keep_remote_files and not request.private,
         "_ansible_socket": None,
         "_ansible_shell_executable": destination.connection.shell_executable,
         "_ansible_tmpdir": None,

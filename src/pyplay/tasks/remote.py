@@ -56,6 +56,7 @@ if TYPE_CHECKING:
     from pyplay.transport.connection.base import BecomeOptions, Connection, Process
     from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.transport.shipping.client import RunnerClient
+    from pyplay.transport.shipping.module_call import ModuleCall
     from pyplay.transport.shipping.quota import Quota
     from pyplay.transport.shipping.result import CallResult
     from pyplay.transport.shipping.search import ModuleFile
@@ -143,7 +144,10 @@ class TaskRemote:
                 file.name, self._request, self._context, self.destination, check_mode=check_mode
             )
             return await device.run(file, for_json(args) | internal, main=main, terms=terms)
-        module = self.build(name, is_carrier=examiner is not None and name == _CARRIER)
+        is_carrier = examiner is not None and name == _CARRIER
+        module = self.build(name, is_carrier=is_carrier)
+        if keeps_files := self._context.settings.keep_remote_files and not is_carrier:
+            refuse_ahead()
         destination = await self._resolver.resolve()
         module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         runs_command = module.builtin and module.name == "command" and self._request.background is None
@@ -166,6 +170,19 @@ class TaskRemote:
                 if module.shebang_program
                 else None
             )
+            if keeps_files:
+                from pyplay.tasks.kept_files import keep_files  # noqa: PLC0415
+
+                module_args |= await keep_files(
+                    module,
+                    module_args,
+                    blobs=blobs or {},
+                    environment=self._resolver.environment,
+                    interpreters=interpreters or {},
+                    runner=runner,
+                    request=self._request,
+                    access=self._access,
+                )
             job = self._request.background.job() if main and self._request.background is not None else None
             if job is not None:
                 self._access.job_facts[job.jid] = fact_rule(self._request, self._access, name, module, args)
@@ -186,20 +203,7 @@ class TaskRemote:
             )
             if runs_command:  # the next item may be sent before this one's result is here
                 self._count_change()
-            await gate.hold()
-            self._access.before_call()
-            self._request.sent.append(call.status)
-            try:
-                with (
-                    self._access.calls.tracking(self._request.owner, self._request.task.id, call.status),
-                    self._reporting_activity(call.status),
-                    live or nullcontext(),
-                ):
-                    answer = await gate.call(runner, call)
-            except RunnerEnded as error:
-                raise await self._diagnose_ended_runner(error, destination) from error
-            call.status.result = None  # only an interrupt needs it, and the status outlives the call
-            result = await parse_answer(answer, self._secrets, self._context.evaluator)
+            result = await self._send(call, runner, destination, live)
             effect.update(changed=result.get("changed") or result.get("failed"))
         if result.get("changed") and not runs_command:
             self._count_change()
@@ -210,6 +214,25 @@ class TaskRemote:
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result
+
+    async def _send(
+        self, call: ModuleCall, runner: RunnerClient, destination: Destination, live: LiveOutput | None
+    ) -> Result:
+        """Send a call once the gate lets it pass, and return its result."""
+        await self._request.gate.hold()
+        self._access.before_call()
+        self._request.sent.append(call.status)
+        try:
+            with (
+                self._access.calls.tracking(self._request.owner, self._request.task.id, call.status),
+                self._reporting_activity(call.status),
+                live or nullcontext(),
+            ):
+                answer = await self._request.gate.call(runner, call)
+        except RunnerEnded as error:
+            raise await self._diagnose_ended_runner(error, destination) from error
+        call.status.result = None  # only an interrupt needs it, and the status outlives the call
+        return await parse_answer(answer, self._secrets, self._context.evaluator)
 
     def _core(self) -> CoreRemote:
         from pyplay.tasks.ansible_core.remote import CoreRemote  # noqa: PLC0415  # few tasks are handed over

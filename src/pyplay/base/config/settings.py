@@ -31,7 +31,6 @@ GROUP_PRECEDENCE = (
 
 # Reasons why a setting has no effect.
 _CONNECTION_REUSED = "one connection per host is kept open for the whole run anyway"
-_RUNS_FROM_MEMORY = "modules run from memory, and temporary files are always removed"
 _OWN_STRATEGIES = "pyplay has its own"
 _NEVER_PRINTED = "pyplay never prints this text"
 _NO_COWS = "pyplay does not use cowsay"
@@ -339,7 +338,7 @@ class Settings:
         ansible="DEFAULT_SELINUX_SPECIAL_FS",
     )
     keep_remote_files: bool = setting(
-        False, "Leave modules on the host.", ansible="DEFAULT_*", no_effect=_RUNS_FROM_MEMORY
+        False, "Leave each module and its input below remote_tmp, to be run by hand.", ansible="DEFAULT_*"
     )
     # how hosts are reached
     transport: str = setting("ssh", "Default connection type.", ansible="DEFAULT_*")

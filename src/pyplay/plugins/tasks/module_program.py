@@ -15,7 +15,6 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.build import BuiltModule
 
 _STYLES = {"binary": "binary", "key_value": "old", "want_json": "non_native_want_json", "json_args": "new"}
-_ARGUMENTS_PLACEHOLDER = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
 _PROGRAM = """#!{python}
 import base64, sys, tempfile
 with tempfile.NamedTemporaryFile(suffix=".zip") as parts, tempfile.NamedTemporaryFile("w") as arguments:
@@ -33,9 +32,7 @@ def module_program(module: BuiltModule, args: Mapping[str, Any], python: str) ->
 
     Only a program of the style `new` contains `args`. For other styles, the plugin has to pass them.
     """
-    source = module.main.source
-    if module.style == "json_args":
-        source = source.replace(_ARGUMENTS_PLACEHOLDER, json.dumps(args, default=str).encode())
+    source = module.script(args)
     if module.style in _STYLES:
         return _STYLES[module.style], source
     names = module.package.split(".") if module.package else []

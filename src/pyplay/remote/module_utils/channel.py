@@ -5,7 +5,7 @@ back to the controller. The data travels in chunks through the Runner (the modul
 never held in memory. A blob is usually sent only on request, but the controller may also attach it to the call.
 
 If a module is run by hand, there is no channel. `request_blob` then raises KeyError, and `send_stream` discards its
-data.
+data. For a call that `keep_remote_files` has kept, `PYPLAY_BLOBS` names a directory with its blobs.
 
 A message to the Runner consists of its kind (1 byte), a length (4 bytes) and the data. The kinds are:
 
@@ -86,6 +86,12 @@ def channel() -> object:
     if not _attached and os.environ.get("PYPLAY_CHANNEL"):
         source, target = os.environ.pop("PYPLAY_CHANNEL").split(",")
         attach(Channel(int(source), int(target), {}))
+    if not _attached and os.environ.get("PYPLAY_BLOBS"):
+        null = os.open(os.devnull, os.O_RDWR)
+        attach(Channel(null, null, {}))
+        for entry in os.scandir(os.environ.pop("PYPLAY_BLOBS")):
+            with open(entry.path, "rb") as file:
+                _attached[0].blobs[entry.name.replace("%2F", "/")] = file.read()
     return _attached[0] if _attached else None
 
 

@@ -269,6 +269,8 @@ def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
         warnings, deprecations = module.warnings, module.deprecations
     if secrets:
         secrets = no_log.longest_first(secrets)
+        if raw_args.get("_ansible_kept_input"):
+            scratch.remove_tree(raw_args["_ansible_kept_input"])
     if secrets and "_ansible_secrets" in raw_args:
         result["_secrets"], secrets = secrets, []
     elif secrets:

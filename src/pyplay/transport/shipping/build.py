@@ -8,6 +8,7 @@ worker process builds a module once and reuses it for all its hosts.
 from __future__ import annotations
 
 import ast
+import json
 import sys
 from contextlib import suppress
 from hashlib import sha256
@@ -33,7 +34,7 @@ from pyplay.transport.shipping.parts import REMOTE_DIRECTORY, Part, PartLibrary
 from pyplay.transport.shipping.search import ModuleFile
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.resources.declarations import Declarations
     from pyplay.transport.shipping.module_text import Style
@@ -148,6 +149,12 @@ class BuiltModule:
     def zip_bytes(self) -> bytes:
         """The whole zip, with the sources as they are written. `python3 module.pyz < args.json` runs it."""
         return make_zip((path, part.source) for path, part in self.files.items())
+
+    def script(self, args: Mapping[str, Any]) -> bytes:
+        """Return the module's own file, with `args` in it if it has a placeholder for them."""
+        if self.style != "json_args":
+            return self.main.source
+        return self.main.source.replace(b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>", json.dumps(args, default=str).encode())
 
     @cached_property
     def description(self) -> dict[str, Any]:

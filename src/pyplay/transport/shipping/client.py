@@ -208,7 +208,7 @@ class RunnerClient:
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
         encoded = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode("utf-8", "surrogateescape")
-        plain = _plain_arguments(module, args)
+        plain = plain_arguments(module, args)
         options: dict[str, Any] = {"env": dict(environment)} if environment else {}
         if (
             environment
@@ -229,7 +229,7 @@ class RunnerClient:
         if terms is not None and not module.builtin:
             options["terms"] = terms
             if plain:
-                options["plain_check"] = _plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
+                options["plain_check"] = plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
         if changes:
             options["changes"] = changes
         if interpreters:
@@ -355,7 +355,7 @@ def _may_share(module: BuiltModule, args: ModuleOptions, size: int) -> bool:
     )
 
 
-def _plain_arguments(module: BuiltModule, args: ModuleOptions) -> bytes:
+def plain_arguments(module: BuiltModule, args: ModuleOptions) -> bytes:
     """Return the content of the argument file that a script or binary module reads, or b"" for other modules."""
     match module.style:
         case "key_value":

@@ -356,6 +356,8 @@ class AnsibleModule(FileAttributes):
         self.params.clear()
         self.params.update(result.validated_parameters)
         self.no_log_values.update(to_native(value) for value in result._no_log_values)
+        if self.no_log_values and _task_argument("kept_input"):
+            scratch.remove_tree(_task_argument("kept_input"))
         if _task_argument("secrets") is not None:  # one of pyplay's tasks, which shows the traceback of a crash
             sys.stderr = _MaskedStream(sys.stderr, self.__secrets)
         self.aliases.update(result._aliases)
@@ -414,7 +416,8 @@ class AnsibleModule(FileAttributes):
                 "_ansible_system_tmpdirs": _task_argument("system_tmpdirs"),
             }
             self._tmpdir = scratch.make_directory(scratch.places_in(arguments), "ansible-moduletmp-", executable=True)
-            self._at_exit(_remove_own_directory, self._tmpdir, os.getpid())
+            if not self._keep_remote_files or self.__secrets():
+                self._at_exit(_remove_own_directory, self._tmpdir, os.getpid())
         return self._tmpdir
 
     def get_bin_path(self, arg, required=False, opt_dirs=None):
