@@ -17,6 +17,7 @@ COMMANDS = {
     "benchmarks/graphs.py {lab}/inventory.ini h1 198.18.0.1 w1": "graph : linear",
     "benchmarks/ledger.py 10": r"\d",
     "benchmarks/mirrors.py versions {tmp}/mirrors 2": r"\d",
+    "benchmarks/module_floor.py {oracle}/python {tmp} --calls 5 --runs 1": "openssl_privatekey: .* ratio",
     "benchmarks/network.py --devices 1 --tasks 4": "pyplay",
     "benchmarks/overhead.py plan 1 --pairs 1": r"\d",
     "benchmarks/plan_file.py --hosts 2 --own 1": r"\d",
@@ -51,7 +52,7 @@ def test_every_benchmark_has_a_command():
 def test_a_benchmark_runs(command, tmp_path):
     shutil.copy(ROOT / "docs/reference/performance.md", tmp_path)
     (tmp_path / "ping.yml").write_text("- {hosts: h1, gather_facts: false, tasks: [ping: ]}")
-    if "--collections" in command:
+    if "--collections" in command or "module_floor" in command:
         wanted = [f"ansible_collections/community/{name}/*" for name in ("general", "crypto")]
         subprocess.run(["unzip", "-q", os.environ["PYPLAY_ANSIBLE_WHEEL"], *wanted, "-d", tmp_path], check=True)
     places = {

@@ -178,6 +178,7 @@ def _task_argument(name):
     return _cached_arguments[0].get("_ansible_" + name) if _cached_arguments else None
 
 
+_NOT_IN_LOG_NAME = re.compile(r"[^\w.-]")
 _NO_LIBRARY = re.compile(r"Failed to import the required Python library \(([^)]+)\)")
 
 
@@ -494,7 +495,7 @@ class AnsibleModule(FileAttributes):
         self._log_to_syslog(text)
 
     def _log_to_syslog(self, msg):
-        host_log.write(re.sub(r"[^\w.-]", "_", str(self._name)), msg, self._syslog_facility, self._target_log_info)
+        host_log.write(_NOT_IN_LOG_NAME.sub("_", str(self._name)), msg, self._syslog_facility, self._target_log_info)
 
     def __secrets(self):
         return self.no_log_values.union(registered_secrets(), _task_argument("secrets") or ())
