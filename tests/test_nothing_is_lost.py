@@ -149,9 +149,9 @@ PLACES = [
           "remote/module_utils/urls.py remote/module_utils/edit_lock.py remote/keep_files.py remote/module_utils/module.py "
           "remote/ansible/module_utils/common/respawn.py modules/git.py modules/user.py"),
     Place("the checkout of a pull, under --purge", NAMED, "commands/pull/flow.py", "test_purge_removes_only_a_checkout"),
-    Place("the note that a pull could not update", OURS, "commands/pull/updates.py",
+    Place("the note that a pull could not update", OURS, "commands/pull/flow.py",
           "test_the_status_shows_a_pull_that_cannot_update_until_it_can"),
-    Place("the oldest lines of the console's history", OURS, "commands/repl/line_editing.py",
+    Place("the oldest lines of the console's history", OURS, "commands/repl/shell.py",
           "test_completion_history_and_interrupts_on_a_terminal"),
     # On a host, as decided by a plan or the ledger
     Place("a resource that was edited after the plan", OURS, "",
@@ -215,7 +215,7 @@ PLACES = [
           "run/resume/checkpoint.py run/resume/checkpoint_files.py run/resume/pending_files.py run/resume/progress_log.py",
           "test_checkpoints_expire_and_yield_to_a_successful_run"),
     Place("a playset's snapshots", OURS, "playset/snapshots.py", remove_snapshots),
-    Place("a playset's old logs and git mirrors", OURS, "playset/cleanup.py", "test_only_old_and_unused_files_are_cleaned_up"),
+    Place("a playset's old logs and git mirrors", OURS, "playset/sync/syncer.py", "test_only_old_and_unused_files_are_cleaned_up"),
     Place(".gitignore beside a new ledger", OURS, "ledger/store/sqlite.py", create_a_ledger),
     Place("the undo data of old runs, by undo_runs", NAMED, "ledger/store/trimming.py",
           "test_what_is_still_needed_survives_trimming"),
@@ -223,7 +223,7 @@ PLACES = [
     Place("downloads, clones and unpacked archives", SCRATCH,
           "galaxy/context.py galaxy/server.py galaxy/metadata.py galaxy/network/download.py galaxy/repository.py "
           "galaxy/signatures.py galaxy/unpack.py galaxy/mirror/build.py galaxy/mirror/content_source.py galaxy/mirror/network.py "
-          "galaxy/mirror/registry.py galaxy/mirror/signing.py galaxy/mirror/zips.py"),
+          "galaxy/mirror/registry.py galaxy/mirror/zips.py"),
     Place("the private directory of an ansible-core, and the files for its task", SCRATCH,
           "tasks/ansible_core/process.py tasks/ansible_core/action.py tasks/ansible_core/playbook/strategy_plugins/pyplay_requests.py"),
     Place("the copies of files that a cluster's worker keeps", SCRATCH,

@@ -33,7 +33,7 @@ from pyplay.plugins.callbacks.console import Console
 from pyplay.plugins.callbacks.modules import register_modules
 from pyplay.plugins.callbacks.run_access import RunAccess
 from pyplay.plugins.loading.class_plugins import PLUGIN_FAILURES, PluginFile, describe_exception
-from pyplay.plugins.tasks.action_loader import ActionLoader
+from pyplay.plugins.tasks.action_call import ActionLoader
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter
 from pyplay.report.output import Output

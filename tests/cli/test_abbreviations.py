@@ -5,8 +5,8 @@ from __future__ import annotations
 import click
 import pytest
 
-from pyplay.cli.abbreviations import expand_options
 from pyplay.cli.commands.playbook import command
+from pyplay.cli.options import expand_options
 
 
 def words(*args: str) -> list[str]:

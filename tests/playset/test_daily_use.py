@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 from playset_site import INVENTORY, numbered, read_until
 
-from pyplay.playset.cleanup import clean_up
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Health, Job, JobEnd
 from pyplay.playset.rollout.transitions import refresh
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
+from pyplay.playset.sync.syncer import clean_up
 
 REGIONS = {"inventory": {"groups": "region_*"}}
 BY_REGION = {"name": "{{ name }}", "hosts": "{{ name }}"}

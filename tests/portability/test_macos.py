@@ -17,7 +17,7 @@ from private_system import in_child, in_private_system
 from pyplay.base.portable import allow_enough_open_files, path_of_descriptor, possible_descriptors
 from pyplay.remote.module_utils.facts.collect import Request, collect
 from pyplay.remote.module_utils.facts.root import Root
-from pyplay.transport.connection.ssh.resolver import resolve_in_new_process
+from pyplay.transport.connection.ssh.tcp import resolve_in_new_process
 
 SIMULATION = Path(__file__).with_name("without_linux")
 DEMO = Path(__file__).parents[2] / "examples/demo.py"

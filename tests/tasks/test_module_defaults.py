@@ -10,7 +10,7 @@ import pytest
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.language.playbook.model import Task
-from pyplay.tasks.module_defaults import defaults_of
+from pyplay.tasks.arguments import defaults_of
 from pyplay.transport.shipping.search import ModuleSearch
 
 if TYPE_CHECKING:

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.yaml import load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.lock import NAME, Lock, read_lock
 from pyplay.galaxy.mirror.requirements import read_all
-from pyplay.galaxy.requirement_files import other_requirements_files
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -19,6 +21,10 @@ if TYPE_CHECKING:
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.galaxy.mirror.requirements import ProviderRequirement
     from pyplay.galaxy.names import Requirement
+
+_SECTIONS = ("collections", "roles", "providers")
+_ROLE_KEYS = frozenset({"name", "role", "src", "scm", "version"})
+_MAX_BYTES = 1 << 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,3 +93,29 @@ def _full_names(names: Sequence[str], sets: Sequence[RequirementSet]) -> frozens
         selected |= matches
     sources = {entry.source for entry in entries if entry.name in selected and entry.commit}
     return frozenset(selected.union(entry.name for entry in entries if entry.source in sources))
+
+
+def other_requirements_files(files: Sequence[Path]) -> list[Path]:
+    """Return the other requirements files in the directory of `files`.
+
+    The lock does not say which file a pin is for. In doubt a file counts, because that only keeps a pin too long.
+    """
+    given = {file.resolve() for file in files}
+    candidates = sorted(path for pattern in ("*.yml", "*.yaml", "*.json") for path in files[0].parent.glob(pattern))
+    return [path for path in candidates if path.is_file() and path.resolve() not in given and _lists_content(path)]
+
+
+def _lists_content(path: Path) -> bool:
+    if "requirements" in path.name:
+        return True
+    try:
+        data = load_file(path) if path.stat().st_size <= _MAX_BYTES else None
+    except AuthorError:
+        return False
+    if is_map(data):
+        return any(is_list(data.get(section)) for section in _SECTIONS)
+    return is_list(data) and any(map(_is_role_entry, data))
+
+
+def _is_role_entry(entry: Any) -> bool:
+    return ("src" in entry or entry.keys() <= _ROLE_KEYS) if is_map(entry) else isinstance(entry, str)

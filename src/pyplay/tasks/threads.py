@@ -10,11 +10,12 @@ import asyncio
 import contextvars
 import sys
 import threading
+import weakref
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.watch import rendering_at, too_slow
-from pyplay.tasks.event_loops import provide_event_loops
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -107,3 +108,45 @@ class RenderThreads:
                 job.outcome.cancel()
             if job.outcome.done():
                 job.stop()
+
+
+class _Lease:
+    """A task's use of one of the `idle` loops. It is not closed afterwards, because a library may have kept it."""
+
+    def __init__(self, idle: list[asyncio.AbstractEventLoop]) -> None:
+        try:
+            self.loop = idle.pop()
+        except IndexError:
+            self.loop = asyncio.new_event_loop()
+        if self.loop.is_closed():
+            self.loop = asyncio.new_event_loop()
+        weakref.finalize(self, idle.append, self.loop)
+
+
+def provide_event_loops() -> None:
+    """From now on, the current event loop belongs to the running task instead of the thread.
+
+    Under ansible-core, a task has a main thread to itself, so `asyncio.get_event_loop()` creates a loop for its filters
+    and lookups. Python 3.14 creates none.
+    """
+    if sys.version_info >= (3, 14):
+        return
+    idle: list[asyncio.AbstractEventLoop] = []
+
+    class Policy(asyncio.DefaultEventLoopPolicy):
+        def get_event_loop(self) -> asyncio.AbstractEventLoop:
+            if (state := TASK_STATE.get()) is None:
+                return super().get_event_loop()
+            if state.get(Policy) is None:
+                lease = _Lease(idle)
+                state.setdefault(_Lease, []).append(lease)
+                state[Policy] = lease.loop
+            return state[Policy]
+
+        def set_event_loop(self, loop: asyncio.AbstractEventLoop | None) -> None:
+            if (state := TASK_STATE.get()) is None:
+                super().set_event_loop(loop)
+            else:
+                state[Policy] = loop
+
+    asyncio.set_event_loop_policy(Policy())  # pyright: ignore[reportDeprecated]  # only from 3.14 on

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from pyplay.cli.tools.shell_words import for_bash, split_line
+from pyplay.cli.commands.completion import for_bash, split_line
 
 TASKS = [
     "Install nginx",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.executor.cluster.pacing import BatchSize, next_repeat
+from pyplay.executor.cluster.requests import BatchSize, next_repeat
 from pyplay.executor.cluster.responses import BATCH_BYTES
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.text import Trusted, origin_of
-from pyplay.executor.increments import with_increments
+from pyplay.executor.outbox import with_increments
 from pyplay.language.templating.accumulation import accumulation_of
 from pyplay.language.variables.trust import render_with_trust
 from pyplay.tasks.contract.messages import ItemResult, TaskResult

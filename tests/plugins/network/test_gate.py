@@ -9,7 +9,7 @@ from vendors import vendor_device
 
 from pyplay.plugins.network.commands import only_shows
 from pyplay.plugins.network.gate import Effect
-from pyplay.plugins.network.http_requests import HttpMessage
+from pyplay.plugins.network.httpapi import HttpMessage
 
 MODULE = """\
 import os

@@ -148,12 +148,12 @@ READS = (
     VariableRead("ansible_group_priority", "inventory.model: read only from inventories", SetBy.USERS),
     VariableRead(
         "ansible_remote_tmp ansible_system_tmpdirs ansible_pipelining ansible_ssh_pipelining ansible_ssh_use_tty",
-        "tasks.hosts.start_options: directories and the terminal on the host",
+        "tasks.hosts.connection_options: directories and the terminal on the host",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_no_target_syslog ansible_syslog_facility ansible_target_log_info",
-        "tasks.hosts.start_options: the host's log",
+        "tasks.hosts.connection_options: the host's log",
         SetBy.USERS,
     ),
     VariableRead("ansible_rsync_path", "tasks.actions.synchronize: the program to start", SetBy.USERS),

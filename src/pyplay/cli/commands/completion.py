@@ -12,14 +12,13 @@ from __future__ import annotations
 import importlib
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 import click
 
 from pyplay.cli.commands.help import TOPICS
 from pyplay.cli.names import COMMANDS
 from pyplay.cli.options import Command
-from pyplay.cli.tools.shell_words import for_bash, split_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -73,6 +72,7 @@ _TAG_OPTIONS = ("--tags", "--skip-tags")
 _TASK_OPTIONS = ("--start-at-task",)
 _RUN_ARGUMENTS = ("run", "first", "second")
 _OFFERED_RUNS = 50
+_PIECE = re.compile(r"""(\s+)|\\(.?)|'([^']*)('?)|"((?:[^"\\]|\\.?)*)("?)|([^\s\\'"]+)""", re.DOTALL | re.ASCII)
 
 
 @click.command(cls=Command, context_settings={"help_option_names": ["-h", "--help"], "ignore_unknown_options": True})
@@ -245,3 +245,40 @@ def _tags(before: Sequence[str]) -> Iterable[str]:
 
 def _tasks(before: Sequence[str]) -> Iterable[str]:
     return [str(task.name) for task in _load_playbooks(before).tasks.values() if task.name]
+
+
+class TypedLine(NamedTuple):
+    """The words of a line without their quotes, and the quote that is still open. The last word may be empty."""
+
+    words: list[str]
+    open_quote: str
+
+
+def split_line(line: str) -> TypedLine:
+    """Split `line`, which ends at the cursor, into words. Nothing in it is expanded."""
+    words, open_quote = [""], ""
+    for piece in _PIECE.finditer(line.lstrip()):
+        blank, escaped, single, single_end, double, double_end, bare = piece.groups()
+        if blank:
+            words.append("")
+        elif single is not None:
+            words[-1] += single
+            open_quote = "" if single_end else "'"
+        elif double is not None:
+            words[-1] += re.sub(r'\\([$`"\\]|\Z)', r"\1", double)
+            open_quote = "" if double_end else '"'
+        else:
+            words[-1] += bare or escaped
+    return TypedLine(words, open_quote)
+
+
+def for_bash(candidate: str, kept: TypedLine) -> str:
+    """Return what bash must insert after `kept` so that the last word becomes `candidate`.
+
+    Bash replaces only the end of a word: what follows an open quote, or a character such as `:` or `=`.
+    """
+    text, quote = candidate.removeprefix(kept.words[-1]), kept.open_quote
+    if not quote:
+        return re.sub(r"[^\w@%+=:,./\x80-\U0010ffff-]", r"\\\g<0>", text)
+    text = text.replace("'", "'\\''") if quote == "'" else re.sub(r'[$`"\\]', r"\\\g<0>", text).replace("!", '"\\!"')
+    return text + quote if text.endswith(quote) else text  # bash closes the quote, unless the text ends with one

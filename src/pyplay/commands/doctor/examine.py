@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import sys
+import time
 from contextlib import closing, contextmanager, nullcontext, redirect_stdout, suppress
 from functools import partial
 from pathlib import Path
@@ -29,7 +30,6 @@ from pyplay.commands.doctor.installs import add_installs
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.commands.doctor.plugins import PluginCheck
 from pyplay.commands.doctor.portable import PortableCheck
-from pyplay.commands.doctor.progress import Progress
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.model import TaskKind
@@ -38,12 +38,15 @@ from pyplay.language.playbook.unused_plugins import unused_plugins
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.variables.log import LogWriter
+from pyplay.report.live.rows import Row
+from pyplay.report.live.screen import screen_of
 from pyplay.run.callbacks import add_callbacks
 from pyplay.run.checks.connections import first_defined, plain_sources, route_key
 from pyplay.run.checks.options import is_unknown, option_diagnostics
 from pyplay.run.checks.plays import registered_names
 from pyplay.run.checks.static import check_plays, check_syntax
 from pyplay.run.cluster import require_libraries
+from pyplay.run.console import is_watched
 from pyplay.run.opening import open_for_planning
 from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
@@ -81,6 +84,7 @@ _PLACE_VARIABLES = frozenset({
     "playbook_dir", "role_name", "role_path",
 })  # fmt: skip
 _ROUTE_VARIABLES = {"connection": "ansible_connection", "become": "ansible_become_method"}
+_QUIET_SECONDS = 1
 
 
 def examine(request: RunRequest, caller: Caller, unknown: UnknownSettings, *, portable: bool = False) -> Findings:
@@ -439,3 +443,21 @@ class _Examination(Reachable):
             self._findings.add_diagnostic(diagnostic, certain=certain)
         if error.diagnostics[0].code != "missing-role":  # `add_installs` says that
             self._findings.add("not_checked", "the rest of what an include with an error brings in", include.origin)
+
+
+class Progress:
+    """One line on a terminal, which appears after a second and is erased at the end."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._screen = screen_of(sys.stderr, coloured=False) if is_watched(sys.stderr, settings.progress) else None
+        self._start = time.monotonic()
+
+    def show(self, step: str, subject: str) -> None:
+        """Show the current `step`, and what it is working on."""
+        if self._screen is not None and time.monotonic() - self._start > _QUIET_SECONDS:
+            self._screen.draw(lambda: [Row(step, subject)])
+
+    def close(self) -> None:
+        """Erase the line."""
+        if self._screen is not None:
+            self._screen.close()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import sys
 from contextlib import suppress
+from importlib.util import find_spec
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -15,8 +16,7 @@ from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.source.prefixes import short_name
 from pyplay.commands.doctor.differences import DIFFERENCES, SET_FILTERS
 from pyplay.commands.doctor.findings import Finding
-from pyplay.commands.doctor.libraries import missing_libraries
-from pyplay.commands.doctor.plugin_imports import Need, outside_imports, syntax_error
+from pyplay.commands.doctor.plugin_imports import Need, outside_imports, source_of, syntax_error
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.homes import full_name, home_hint
 from pyplay.language.templating.compiler.codegen import parse_expression
@@ -29,13 +29,29 @@ from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.connection.kinds import BECOME_METHODS, CORE_KINDS, CORE_METHODS, KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.base.diagnostics.model import Origin
     from pyplay.commands.doctor.findings import Findings
+    from pyplay.language.collections.finder import Collections
     from pyplay.run.project import Project
 
 _LOOKUP_CALLS = ("lookup", "query", "q")
+_PACKAGES = {
+    "azure": "azure-identity", "Crypto": "pycryptodome", "dateutil": "python-dateutil", "dns": "dnspython",
+    "gitlab": "python-gitlab", "github": "PyGithub", "google": "google-auth", "jenkins": "python-jenkins",
+    "ldap": "python-ldap", "consul": "py-consul", "memcache": "python-memcached", "OpenSSL": "pyOpenSSL",
+    "openstack": "openstacksdk", "psycopg2": "psycopg2-binary", "pyVim": "pyvmomi", "pyVmomi": "pyvmomi",
+    "ruamel": "ruamel.yaml",
+}  # fmt: skip
+"""The packages whose name differs from the one that is imported."""
+_REQUIREMENTS = re.compile(r"(?m)^ *requirements:(.*(?:\n +-.*|\n-.*)*)")
+_FRAGMENTS = re.compile(r"(?m)^ *extends_documentation_fragment:(.*(?:\n *-.*)*)")
+_ENTRY_START = re.compile(r"(?m)^ *-|[\[\]]")
+_CONDITION = re.compile(
+    r"\b(when|if|only|optional\w*|unless|either|for (?!python:)|with|on|python_version|python ?2)\b"
+)
+_SUPPLIED = ("ansible", "ansible_collections", "__main__")
 
 
 class _Uses(NamedTuple):
@@ -240,3 +256,40 @@ def _uses_of(tree: nodes.Node) -> _Uses:
     salted = (node for node in hashes if node.args[1:] or any(each.key == "salt" for each in node.kwargs))
     met = {"set_order": any(unsorted_sets), "salt": any(salted)}
     return _Uses(list(dict.fromkeys(calls)), [name for name in met if met[name]], reads_version, tree)
+
+
+def missing_libraries(path: str, collections: Collections, failed: str = "") -> dict[str, bool]:
+    """Return what the plugin or module at `path` needs and cannot import, each with whether it is a package's name.
+
+    Plugins catch the failure of both optional and required imports. So a caught import counts only if the plugin's
+    documentation lists it as a requirement, without a condition, or if it is the module `failed`, for lack of which
+    the plugin did not load. The first part of a dotted name may be a namespace,
+    whose name belongs to another package.
+    """
+    entries = _ENTRY_START.split("\n".join(_requirements(Path(path), collections)).lower())
+    required = {word for entry in entries if not _CONDITION.search(entry) for word in re.findall(r"[\w.-]*\w", entry)}
+    missing: dict[str, tuple[str, bool]] = {}  # by the first part of the name
+    for module, member, written, _ in outside_imports(Path(path), collections):
+        name = module.partition(".")[0]
+        if name in _SUPPLIED or name in sys.stdlib_module_names or find_spec(name) is not None:
+            continue
+        package, need = _PACKAGES.get(name, name), Need.ALWAYS if name == failed else written
+        dotted = ".".join(f"{module}.{member}".split(".")[:2])
+        if dotted.lower() in required:
+            missing[dotted] = dotted, True
+        elif {name.lower(), package.lower()} & required or (
+            need is Need.ALWAYS and (module == name or name in _PACKAGES)
+        ):
+            missing[name] = package, True
+        elif need is Need.ALWAYS:
+            missing.setdefault(name, (module, False))
+    return dict(missing.values())
+
+
+def _requirements(path: Path, collections: Collections) -> Iterator[str]:
+    """Yield the `requirements` of the documentation in `path`, beside it, and in its fragments."""
+    text = source_of(path) + "".join(source_of(path.with_suffix(suffix)) for suffix in (".yml", ".yaml"))
+    yield from _REQUIREMENTS.findall(text)
+    for name, fragment in re.findall(r"(\w+\.\w+)\.(\w+)", " ".join(_FRAGMENTS.findall(text))):
+        if collection := collections.find(name):
+            yield from _REQUIREMENTS.findall(source_of(Path(collection.directory("doc_fragments"), f"{fragment}.py")))

@@ -9,7 +9,7 @@ import random
 import shutil
 import socket
 import time
-from contextlib import chdir, contextmanager
+from contextlib import chdir, contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -19,14 +19,17 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.source.state import state_directory
 from pyplay.commands.pull.checkout import check_out
 from pyplay.commands.pull.own_work import check_remote_has_all
-from pyplay.commands.pull.updates import Updates
 from pyplay.language.inventory.patterns import HostNames, split_pattern
+from pyplay.run.history.findings import IDLE, UPDATE, Finding
+from pyplay.run.opening import open_quietly
+from pyplay.run.remembering import Remembering, remember_findings
+from pyplay.run.request import RunRequest
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
     from pyplay.commands.pull.checkout import Repository
-    from pyplay.run.request import Caller, RunRequest
+    from pyplay.run.request import Caller
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -210,3 +213,47 @@ def _purge(request: PullRequest, directory: Path, say: Callable[[str], None]) ->
     except OSError as error:
         raise AuthorError.of("pull-purge", f"cannot remove {error.filename}: {error.strerror}") from error
     return 0
+
+
+@dataclass(frozen=True, slots=True)
+class Updates:
+    """Records the updates of `checkout`, for the machine with the names `hosts`. This never makes a pull fail.
+
+    The file `marker` exists after a failure. Only then is a success recorded.
+    """
+
+    checkout: Path
+    marker: Path
+    hosts: Sequence[str]
+    caller: Caller
+
+    def failed(self, reason: str) -> None:
+        """Record a failure."""
+        with suppress(OSError, AuthorError):
+            self.marker.touch()
+            self._record(reason, has_failed=True)
+
+    def succeeded(self) -> None:
+        """Record that an earlier failure is over, if there was one."""
+        with suppress(OSError, AuthorError):
+            if self.marker.exists():
+                self._record("The checkout is up to date again.", has_failed=False)
+                self.marker.unlink()
+
+    def idle(self, playbooks: Sequence[str]) -> None:
+        """Record that there is nothing new, so that the last success of `playbooks` does not go stale."""
+        with suppress(OSError, AuthorError, ImportError), chdir(self.checkout):
+            from pyplay.run.history.queries import last_successes  # noqa: PLC0415  # Python can be built without SQLite
+
+            if findings := [each._replace(aspect=IDLE) for each in last_successes(str(self.checkout), playbooks)]:
+                opened = open_quietly(RunRequest(playbooks=playbooks), self.caller)
+                remember_findings(*opened, "idle", findings, ("pull", *playbooks))
+
+    def _record(self, summary: str, *, has_failed: bool) -> None:
+        # The checkout's `ansible.cfg` may name the shared history.
+        with chdir(self.checkout if self.checkout.is_dir() else "."), Remembering() as run:
+            run.watch(*open_quietly(RunRequest(), self.caller), "pull")
+            run.planned(summary, complete=not has_failed)
+            run.note(
+                Finding("", "", host, "", UPDATE, "failed" if has_failed else "ok", has_failed) for host in self.hosts
+            )

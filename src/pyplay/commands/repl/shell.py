@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import cmd
+import os
 import sys
+from contextlib import contextmanager, suppress
 from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -12,8 +15,8 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.diagnostic_text import render_text
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
+from pyplay.base.source.state import state_directory
 from pyplay.base.source.user import user_name
-from pyplay.commands.repl.line_editing import line_editing
 from pyplay.commands.repl.session import Session
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.builtin import is_builtin
@@ -23,7 +26,7 @@ from pyplay.run.signals import Terminated
 from pyplay.tasks.actions.registry import ACTIONS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Generator, Iterable
 
     from pyplay.run.request import Caller, RunRequest
 
@@ -49,6 +52,7 @@ _NAMES = {"become_user": "become_user", "become_method": "become_method", "remot
 _NUMBERS = {"forks": "forks", "timeout": "task_timeout", "verbosity": "verbose"}
 _SETTINGS = _SWITCHES | _NAMES | _NUMBERS
 """The commands that set an option, and the field of `RunRequest` that each sets."""
+_KEPT_LINES = 1000
 
 
 class Shell(cmd.Cmd):
@@ -241,3 +245,41 @@ class Shell(cmd.Cmd):
 
 def _starting_with(text: str, words: Iterable[str]) -> list[str]:
     return sorted({word for word in words if word.startswith(text)})
+
+
+@contextmanager
+def line_editing() -> Generator[None]:
+    """On a terminal, load the typed lines of earlier consoles, and save this one's afterwards.
+
+    A line that starts with a space is not saved. A history that cannot be read or written is no error.
+    """
+    try:
+        import readline  # noqa: PLC0415  # Python can be built without it
+    except ImportError:
+        readline = None
+    if readline is None or not sys.stdin.isatty():
+        yield
+        return
+    readline.set_completer_delims(" \t,:&!")
+    if "libedit" in (readline.__doc__ or ""):  # as on macOS
+        readline.parse_and_bind("bind ^I rl_complete")
+    path = Path(state_directory(os.environ), "console_history")
+    for line in _read(path):
+        readline.add_history(line)
+    known = readline.get_current_history_length()
+    try:
+        yield
+    finally:
+        typed = map(readline.get_history_item, range(known + 1, readline.get_current_history_length() + 1))
+        lines = [*_read(path), *(line for line in typed if not line.startswith(" "))]
+        with suppress(OSError):
+            path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            path.touch(mode=0o600)
+            path.write_text("".join(f"{line}\n" for line in lines[-_KEPT_LINES:]), errors="replace")
+
+
+def _read(path: Path) -> list[str]:
+    try:
+        return path.read_text(errors="replace").replace("\0", "").splitlines()
+    except OSError:
+        return []

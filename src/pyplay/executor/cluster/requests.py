@@ -2,7 +2,7 @@
 
 The tasks of a session are numbered, and each carries a batch of messages, which may be empty. The session keeps the
 newest task waiting until it has something to say (see `responses`), and one task is always under way. A task without an
-answer is sent again under the same id (see `pacing`). This is the long polling of BOSH (XEP-0124).
+answer is sent again under the same id (`next_repeat`). This is the long polling of BOSH (XEP-0124).
 """
 
 # pyright: reportUnknownMemberType=false, reportMissingTypeStubs=false
@@ -19,8 +19,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from kombu.messaging import Consumer
 
 from pyplay.executor.cluster.cipher import Cipher
-from pyplay.executor.cluster.pacing import BatchSize, next_repeat
-from pyplay.executor.cluster.responses import Deferred
+from pyplay.executor.cluster.responses import BATCH_BYTES, Deferred
 from pyplay.executor.cluster.server import SERVER_ERRORS, abandon, connect
 from pyplay.executor.frames import FrameReader, frame
 
@@ -33,6 +32,9 @@ if TYPE_CHECKING:
 _MAX_UNANSWERED = 4
 _MIN_LINGER_SECONDS, _MAX_LINGER_SECONDS = 0.005, 0.05
 _RETRY_SECONDS = 0.5
+_MIN_BYTES, _FIRST_BYTES = 1 << 12, 1 << 13
+_MAX_GROWTH = 8
+_MAX_INTERVALS = 4  # between repeats
 
 
 def results_queue(server: Server, session: str) -> Any:
@@ -266,3 +268,36 @@ class Requests:
                 finally:
                     abandon(connection)
             self._has_ended.wait(_RETRY_SECONDS)
+
+
+class BatchSize:
+    """The `limit` of the batches in one direction, in bytes. For `interval`, see `Server`.
+
+    Only a whole answer shows that the other side lives. So batches must be small enough to arrive every few seconds on
+    a narrow line, and large enough to fill a wide one. A repeat takes room on the same line, so repeats get rarer.
+    """
+
+    def __init__(self, interval: float) -> None:
+        self.limit, self._interval = _FIRST_BYTES, interval
+
+    def adapt(self, size: int, seconds: float, round_trip: float) -> None:
+        """Learn that a full batch of `size` bytes took `seconds`, where an empty one takes `round_trip`.
+
+        The limit grows below a quarter of an interval, since four batches share the line, and shrinks above a whole
+        one. The gap keeps jitter from wearing it down.
+        """
+        if seconds > round_trip + self._interval:
+            self.limit = max(_MIN_BYTES, min(self.limit, int(size * self._interval / seconds / 2)))
+        else:
+            growth = min(_MAX_GROWTH, (round_trip + self._interval / 4) / max(seconds, 1e-6))
+            self.limit = min(BATCH_BYTES, max(self.limit, int(size * growth)))
+
+
+def next_repeat(silence: float, expected: float, interval: float, timeout: float) -> float:
+    """Return after how many seconds of silence to repeat the tasks that were last sent after `silence` seconds.
+
+    `expected` is how long an answer has lately taken. The waits double, but an outage of `timeout` must lose nothing,
+    so from then on there is a repeat in every interval.
+    """
+    wait = min(interval + max(silence, 2 * expected), _MAX_INTERVALS * interval)
+    return min(silence + wait, max(timeout, silence + interval))

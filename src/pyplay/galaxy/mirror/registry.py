@@ -7,7 +7,10 @@ Source: Terraform's documentation, "Remote Service Discovery" and "Provider Regi
 from __future__ import annotations
 
 import re
+import subprocess
+import tempfile
 from functools import cache
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
@@ -16,15 +19,13 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.mirror.address import OPENTOFU_HOST, is_platform
 from pyplay.galaxy.mirror.provider_source import no_platform_error
-from pyplay.galaxy.mirror.signing import check_signature
 from pyplay.galaxy.network.cli_config import cli_config_paths, read_cli_config
 from pyplay.galaxy.network.urls import checked_url, display_url, resolve_link
 from pyplay.galaxy.server import as_mapping, mappings_in
 from pyplay.galaxy.versions import is_version
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.galaxy.mirror.address import ProviderAddress
     from pyplay.galaxy.network.web import HttpWeb
@@ -36,6 +37,10 @@ _FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+~-]*", re.ASCII)
 _MAX_SUMS, _MAX_SIGNATURE = 4 << 20, 1 << 16
 _LINKS = ("shasums_url", "shasums_signature_url")
 _HELP = "report this to the registry's maintainer"
+_MAX_KEYS, _MAX_KEY = 20, 1 << 20
+# An expired key is accepted, because it may have expired after it made the signature. A revoked key is rejected.
+_GOOD_STATUSES = frozenset({"GOODSIG", "EXPKEYSIG"})
+_BAD_STATUSES = frozenset({"BADSIG", "REVKEYSIG", "EXPSIG", "ERRSIG"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -220,3 +225,43 @@ def read_services(environ: Mapping[str, str]) -> dict[str, str]:
         if isinstance(url, str) and url:
             services[block.labels[0].lower().removesuffix(":443")] = url
     return services
+
+
+def check_signature(content: bytes, signature: bytes, keys: Sequence[str], name: str) -> None:
+    """Raise ContentError unless `signature` is a detached signature of `content` by one of `keys`.
+
+    Source: gpg's doc/DETAILS (the status lines).
+
+    `name` identifies the content in error messages.
+    """
+    if len(keys) > _MAX_KEYS or any(len(key) > _MAX_KEY for key in keys):
+        raise ContentError.of("signature", f"the keys for {name} are too many or too large")
+    with tempfile.TemporaryDirectory(prefix="pyplay-gpg-") as directory:
+        home = Path(directory)
+        (home / "content").write_bytes(content)
+        (home / "signature").write_bytes(signature)
+        for number, key in enumerate(keys):
+            (home / f"key{number}.asc").write_text(key, encoding="utf-8", errors="replace")
+            _gpg(home, "--dearmor", "--output", str(home / f"key{number}.gpg"), str(home / f"key{number}.asc"))
+        rings = [f"--keyring={path}" for path in sorted(home.glob("key*.gpg"))]
+        verification = _gpg(
+            home, "--no-default-keyring", *rings, "--verify", str(home / "signature"), str(home / "content")
+        )
+    statuses = {line.split(" ")[1] for line in verification.splitlines() if line.startswith("[GNUPG:] ")}
+    if statuses & _BAD_STATUSES or not statuses & _GOOD_STATUSES or "VALIDSIG" not in statuses:
+        reason = ", ".join(sorted(statuses & (_BAD_STATUSES | {"NO_PUBKEY", "NODATA"}))) or "there is none"
+        raise ContentError.of(
+            "signature", f"the signature of {name} is not valid: {reason}",
+            help="do not use it; report this to the registry's maintainer",
+        )  # fmt: skip
+
+
+def _gpg(home: Path, *arguments: str) -> str:
+    """Run gpg with `home` as its home directory, and return its status lines."""
+    command = ["gpg", "--homedir", str(home), "--batch", "--no-tty", "--no-autostart", "--status-fd=1", *arguments]
+    try:
+        completed = subprocess.run(command, capture_output=True, check=False, stdin=subprocess.DEVNULL)
+    except FileNotFoundError as error:
+        message = "checking a registry's signatures needs gpg, which is not installed"
+        raise ContentError.of("no-gpg", message, help="install gnupg") from error
+    return completed.stdout.decode(errors="replace")

@@ -10,14 +10,15 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.source import read_log
 from pyplay.base.source.combining import key_origin, merge
 from pyplay.base.source.read_log import READS, STATE, note
 from pyplay.base.source.shapes import is_map
-from pyplay.base.source.text import SourceMap
+from pyplay.base.source.text import SourceMap, origin_of
 from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.syntax import is_template
 from pyplay.language.variables.magic import FALLBACKS, MAGIC, may_be_injected
 from pyplay.language.variables.precedence import FACTS, UNEXPECTED_FACTS, stack_for_vars_file
-from pyplay.language.variables.sources import note_variable
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
     from pyplay.base.diagnostics.model import Origin
     from pyplay.language.inventory.members import Host
     from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.variables.lookup_context import RunState
+    from pyplay.language.variables.lookup_context import LookupContext, RunState
     from pyplay.language.variables.precedence import Layer, Stack, Values
 
 _FACT_LAYER_NAMES = (FACTS.name, UNEXPECTED_FACTS.name)
@@ -221,3 +222,55 @@ class UnconnectedScope(VariableScope):
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
         return self.find(name) if name in FALLBACKS else super().get(name)
+
+
+def note_variable(context: LookupContext, name: str, layers: Iterable[tuple[Layer, Values]]) -> None:
+    """Note a read of the variable `name`. `layers` define it, highest precedence first."""
+    if context.play is None and context.name is not None:
+        note(read_log.HOST, context.name, read_log.PRESENT)
+    if name in MAGIC or name == "ansible_facts":
+        note(read_log.VARIABLE, name, read_log.MAGIC)
+        return
+    if name == "group_names" and context.host is not None:
+        for group in context.manager.inventory.groups_of(context.host):
+            note(read_log.MEMBERSHIP, name, group.name)
+    source = ""
+    for layer, values in layers:
+        source = _source(context, name, layer, values)
+        if not context.manager.merging:
+            break
+        note(read_log.VARIABLE, name, source)  # every layer adds to a merged value
+    note(read_log.VARIABLE, name, source)
+
+
+def _source(context: LookupContext, name: str, layer: Layer, values: Values) -> str:
+    value = values[name]
+    if layer.source == read_log.EXTRA_VARS and value == "":
+        return ""  # as in `-e sites=$UNSET`
+    if layer.source == read_log.PROMPT:
+        return _prompt_source(context, name, value)
+    if layer.source != read_log.FILE:
+        return layer.source
+    if context.host is not None and any(values is each for each in context.inventory_vars):
+        _note_defining_group(context, name, values)
+    origin = key_origin(values, name)
+    return origin.path if origin else read_log.PRESENT
+
+
+def _prompt_source(context: LookupContext, name: str, value: Any) -> str:
+    """Return `PROMPT` for a typed answer. A default, which is all that a run without a terminal gets, is no answer."""
+    if isinstance(value, str) and value and origin_of(value) is None:
+        return read_log.PROMPT
+    prompts = context.play.vars_prompt if context.play else ()
+    if any(prompt["name"] == name and is_template(prompt.get("default")) for prompt in prompts):
+        note(read_log.STATE, f"the prompt for `{name}` has computed its default")
+    return ""
+
+
+def _note_defining_group(context: LookupContext, name: str, values: Values) -> None:
+    """If `values` are the variables of one of the host's groups, note that group as a further source of `name`."""
+    origin = key_origin(values, name)
+    entry = origin.path.rpartition("group_vars/")[2].partition("/")[0] if origin else ""
+    for group in context.manager.inventory.groups_of(context.host) if context.host else ():
+        if group.name != "all" and (values is group.vars or group.name in (entry, entry.rpartition(".")[0])):
+            note(read_log.VARIABLE, name, read_log.OF_GROUP + group.name)

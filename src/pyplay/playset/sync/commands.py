@@ -10,7 +10,10 @@ from typing import IO, TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.templating.syntax import has_template
 from pyplay.planning.render.plan_text import PlanText
+from pyplay.playset.application import passed_parameters
 from pyplay.playset.clashes import Clashes
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import file_lock
@@ -18,8 +21,7 @@ from pyplay.playset.rollout.state import Health, JobEnd
 from pyplay.playset.search_paths import SearchPaths, requirements_directory, search_paths
 from pyplay.playset.snapshots import Snapshots, file_in, staging_directory
 from pyplay.playset.sync.outcomes import plan_outcome, run_outcome
-from pyplay.playset.sync.variables import extra_variables
-from pyplay.playset.values import digest, to_yaml
+from pyplay.playset.values import digest, encode, is_tagged, to_yaml
 from pyplay.report.output import Output
 
 if TYPE_CHECKING:
@@ -30,6 +32,8 @@ if TYPE_CHECKING:
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.sync.children import Children
+
+_SYNTAX = frozenset({"true", "false", "none", "True", "False", "None"})  # Jinja cannot assign to these
 
 
 @dataclass(frozen=True)
@@ -202,3 +206,43 @@ def _require_success(outcome: JobEnd) -> JobEnd:
     if outcome.health is not Health.HEALTHY:
         raise CommandError(outcome)
     return outcome
+
+
+def extra_variables(playset: str, application: Application) -> dict[str, Any]:
+    """Return the parameters that are passed, the template's `vars`, and the `playset_*` variables."""
+    parameters, passed = application.spec["parameters"], passed_parameters(application.spec)
+    hidden = parameters.keys() - passed.keys() - (application.spec["vars"].keys() - {"environment"}) - _SYNTAX
+    variables = {
+        # In a variable's own definition, its name normally means the parameter. The exception is a mapping or list that
+        # shares its name with no parameter, because one of its items may refer to another.
+        name: _bind_parameters(value, {name, *hidden} if name in parameters or isinstance(value, str) else hidden)
+        for name, value in application.spec["vars"].items()
+    }
+    playset_variables = {
+        "playset_name": playset,
+        "playset_application": application.name,
+        "playset_revision": application.revision,
+        "playset_commit": application.commit,
+        "playset_hosts": list(application.hosts),
+    }
+    return {
+        **passed,
+        **variables,
+        **encode(playset_variables),
+        "playset_parameters": parameters,
+    }
+
+
+def _bind_parameters(stored: Any, names: set[str]) -> Any:
+    """Make the templates in `stored` read `names` from the parameters, not from the extra vars.
+
+    Without this, `port: "{{ port + 1 }}"` in the template's `vars` would refer to itself.
+    """
+    if is_map(stored) and not is_tagged(stored):
+        return {key: _bind_parameters(member, names) for key, member in stored.items()}
+    if is_list(stored):
+        return [_bind_parameters(member, names) for member in stored]
+    if not (isinstance(stored, str) and has_template(stored)):
+        return stored
+    used = sorted(names.intersection(re.findall(r"(?<![\w.])[A-Za-z_]\w*", stored)))
+    return "".join(f"{{% set {name} = playset_parameters['{name}'] +%}}" for name in used) + stored

@@ -7,6 +7,7 @@ controller process of a playbook run. The docstring of `pyplay.playset` explains
 from __future__ import annotations
 
 import gc
+import shutil
 import signal
 import time
 from contextlib import contextmanager, suppress
@@ -18,17 +19,18 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.diagnostic_text import render_text
 from pyplay.ledger.errors import LockedError
 from pyplay.ledger.locks import Locks
-from pyplay.playset.cleanup import clean_up
 from pyplay.playset.compare import Action
-from pyplay.playset.definition.model import EventKind
+from pyplay.playset.definition.model import DAY, EventKind
 from pyplay.playset.documents import reconcile_document
 from pyplay.playset.errors import PlaysetError, summary
+from pyplay.playset.git import MIRRORS, mirror_name
 from pyplay.playset.project import WATCHING, Project, check_names
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Phase
 from pyplay.playset.rollout.transitions import recover, refresh, remove
 from pyplay.playset.rollout.verdict import OverallStatus, verdict
+from pyplay.playset.snapshots import remove_unused
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
 from pyplay.playset.sync.notifier import Notifier
 from pyplay.playset.sync.store import RolloutStore, lock_name
@@ -38,6 +40,7 @@ from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterator, Sequence
+    from pathlib import Path
 
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.rollout.state import Rollout
@@ -47,6 +50,7 @@ WAITING = 3
 """The exit code of a sync that stops because it must wait for an approval, or for a time at which syncs are allowed."""
 
 _MAX_APPLICATION_ROWS = 5
+_KEEP = 7 * DAY  # logs and mirrors, after their last use
 
 
 def exit_code(statuses: Collection[OverallStatus]) -> int:
@@ -278,3 +282,31 @@ def _rollout_rows(
             yield Row(f"  {format_duration(now - since)}  {mask(name)}", detail=mask(what))
         if len(busy) > _MAX_APPLICATION_ROWS:
             yield Row(f"  and {len(busy) - _MAX_APPLICATION_ROWS} more", style="dim")
+
+
+def clean_up(directory: Path, playsets: Collection[str], rollout_of: Callable[[str], Rollout], now: float) -> None:
+    """Delete the snapshots, logs and git mirrors in a workspace's `directory` that no application needs any more.
+
+    Only the snapshots of `playsets` are deleted, because a rollback of a local playbook cannot recreate one.
+    """
+    repositories: set[str] = set()
+    for path in directory.glob("[!.]*/"):
+        members = rollout_of(path.name).members
+        applications = [app for m in members.values() for app in (m.desired, m.live, m.fallback) if app]
+        repositories.update(app.spec["playbook"].get("repo", "") for app in applications)
+        if path.name in playsets:
+            remove_unused(path / "snapshots", {app.snapshot for app in applications}, now)
+        for logs in path.glob("applications/*/"):
+            if logs.name not in members and _is_old(logs, now):
+                shutil.rmtree(logs, ignore_errors=True)
+    used = set(map(mirror_name, repositories))
+    for mirror in directory.glob(f"{MIRRORS}/*/"):
+        if mirror.name not in used and _is_old(mirror, now):
+            shutil.rmtree(mirror, ignore_errors=True)
+            mirror.with_suffix(".lock").unlink(missing_ok=True)
+
+
+def _is_old(directory: Path, now: float) -> bool:
+    with suppress(FileNotFoundError):  # another playset's controller may clean up at the same time
+        return directory.stat().st_mtime < now - _KEEP
+    return False

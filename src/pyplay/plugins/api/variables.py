@@ -8,25 +8,33 @@ Source: observed with ansible-core 2.22.
 from __future__ import annotations
 
 import copy
+from collections import deque
 from typing import TYPE_CHECKING, Any, Self, cast
 
 from pyplay.base.source.shapes import is_list, is_map
-from pyplay.base.source.text import SourceList
+from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
+from pyplay.language.templating.atoms import ATOMS, AtomList
 from pyplay.language.templating.context import NameView, ScopeContext, VarsView
 from pyplay.language.templating.guarded import GuardedDict, GuardedList
 from pyplay.language.templating.lazy import RAW_MAP, LazyCopy, LazyMap
 from pyplay.language.templating.scope import MISSING, ScopeWrapper
 from pyplay.language.templating.values import defined_members
 from pyplay.language.variables.magic import FALLBACKS
-from pyplay.plugins.api.tables import MAPS, MIN_ENTRIES, SCALARS, is_large_table
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Collection, Iterable
 
     from pyplay.base.source.shapes import Variables
     from pyplay.language.templating.scope import Scope
     from pyplay.plugins.api.managers import InventoryManager
+
+MIN_ENTRIES = 16
+_MIN_VALUES = 5000  # at all depths
+SCALARS = ATOMS | {Trusted, Computed}
+MAPS = frozenset({dict, SourceMap})
+_LISTS = frozenset({list, SourceList, AtomList})
+_known: deque[object] = deque(maxlen=16)
 
 
 class _Unread(str):
@@ -317,3 +325,36 @@ class _PluginScope(ScopeWrapper):
 
     def is_constant(self, name: str, /) -> bool:
         return name not in self._variables and self.base.is_constant(name)
+
+
+def is_large_table(mapping: dict[Any, Any]) -> bool:
+    """Whether `mapping` is large, and holds only plain data.
+
+    A library such as orjson reads a dict's memory. It would see a secret that is neither decrypted nor masked.
+    """
+    if id(mapping) in map(id, list(_known)):
+        return True
+    try:
+        is_large = _count(mapping.values()) >= _MIN_VALUES
+    except _NotPlainError:
+        return False
+    if is_large:
+        _known.append(mapping)
+    return is_large
+
+
+class _NotPlainError(Exception):
+    pass
+
+
+def _count(values: Collection[Any]) -> int:
+    count = len(values)
+    for value in values:
+        kind = value.__class__
+        if kind in MAPS:
+            count += _count(value.values())
+        elif kind in _LISTS:
+            count += _count(value)
+        elif kind not in SCALARS:
+            raise _NotPlainError
+    return count

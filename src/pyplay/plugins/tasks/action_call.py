@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import os
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from jinja2 import TemplateError
 
 from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
+from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_map
+from pyplay.base.source.text import may_be_evaluated
+from pyplay.base.source.yaml import load_text
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.lookup_call import lookup_call
 from pyplay.language.templating.values import UnstorableError
 from pyplay.plugins.adapters import ara
 from pyplay.plugins.api.ansible.errors import (
@@ -17,21 +22,26 @@ from pyplay.plugins.api.ansible.errors import (
     AnsibleActionNoCheckMode,
     AnsibleActionSkip,
     AnsibleConnectionFailure,
+    AnsibleFileNotFound,
 )
+from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
+from pyplay.plugins.api.ansible.parsing.vault import VaultLib
+from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
 from pyplay.plugins.api.managers import VariableManager
 from pyplay.plugins.api.templar import PluginTemplar
-from pyplay.plugins.api.variables import TaskVars
+from pyplay.plugins.api.variables import TaskVars, decrypted_copy
 from pyplay.plugins.loading.class_plugins import LoadedPlugin, describe_exception
-from pyplay.plugins.tasks.action_loader import ActionLoader
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
 from pyplay.scheduler.render import flattened
 from pyplay.tasks.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
+from pyplay.tasks.actions.files import VAULT_HEADER
 from pyplay.transport.shipping.sanitizer import sanitize
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.base.source.vault import VaultSecrets
     from pyplay.language.templating.templar import Templar
     from pyplay.plugins.loading.class_plugins import PluginFile
     from pyplay.plugins.tasks.action_host import TaskHost
@@ -151,3 +161,44 @@ def _sanitize(result: Any) -> dict[str, Any]:
     data = {str(key): value for key, value in as_data(result).items()}
     flags = {key: True for key in _ALLOWED_INTERNAL_KEYS if data.get(key)}
     return sanitize(data) | flags
+
+
+class ActionLoader(DataLoader):
+    """A plugin's `_loader`. It reads relative to the playbook, and removes decrypted copies when the task ends."""
+
+    find_vars_files: Any = VarsLoader.find_vars_files
+
+    def __init__(self, templar: Templar, vault: VaultSecrets | None, host: TaskHost) -> None:
+        super().__init__(lookup_call(templar))
+        self._templar, self._vault_secrets, self.host, self.check_known = templar, vault, host, host.check_known
+
+    @property
+    def _vault(self) -> VaultLib:
+        return VaultLib.of(self._vault_secrets, self._templar.environment.secrets.add)
+
+    def _parse(self, data: Any) -> Any:
+        text = os.fsdecode(data.read() if hasattr(data, "read") else data)
+        return decrypted_copy(
+            load_text(str.__str__(text), "<plugin>", vault=self._vault_secrets, trusted=may_be_evaluated(data)),
+            self._templar,
+        )
+
+    def get_real_file(self, file_path: Any, decrypt: bool = True) -> str:  # noqa: FBT001, FBT002
+        """Return the path of a file, or of a decrypted copy if it is a vault file. Raises AnsibleFileNotFound."""
+        path = self.path_dwim(os.fsdecode(file_path))
+        try:
+            inputs.refuse_special(path)
+            with inputs.open_on_disk(path) as stream:
+                if not decrypt or stream.read(len(VAULT_HEADER)) != VAULT_HEADER:
+                    return path
+        except OSError as error:
+            raise AnsibleFileNotFound(f"{path}: {error.strerror}") from error
+        return self.host.make_copy(self._read(path))
+
+    def cleanup_tmp_file(self, file_path: Any) -> None:
+        """Remove a decrypted copy; other files are left alone."""
+        self.host.remove_copies([os.fsdecode(file_path)])
+
+    def cleanup_all_tmp_files(self) -> None:
+        """Remove all decrypted copies."""
+        self.host.remove_copies()

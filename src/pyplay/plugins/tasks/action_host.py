@@ -7,7 +7,9 @@ result. During planning, a request whose effect cannot be predicted ends the plu
 from __future__ import annotations
 
 import asyncio
+import base64
 import io
+import json
 from contextlib import closing, nullcontext, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -26,7 +28,6 @@ from pyplay.plugins.isolation.threads import Interrupted
 from pyplay.plugins.tasks.action_inputs import CHANGED_VARIABLES
 from pyplay.plugins.tasks.action_values import as_data, texts_in, unknown_of
 from pyplay.plugins.tasks.host_files import private_file
-from pyplay.plugins.tasks.module_program import module_program
 from pyplay.tasks.actions.base import REQUEST_KEY, ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content, read_content
@@ -34,6 +35,8 @@ from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.actions.spec import names_in, options_in
 from pyplay.tasks.background import Background
 from pyplay.tasks.contract import outcome
+from pyplay.transport.shipping.archive import make_zip
+from pyplay.transport.shipping.parts import empty_package
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -44,10 +47,22 @@ if TYPE_CHECKING:
     from pyplay.plugins.network.device import Device
     from pyplay.plugins.tasks.host_files import HostFiles
     from pyplay.tasks.remote import TaskRemote
+    from pyplay.transport.shipping.build import BuiltModule
 
 T = TypeVar("T")
 _DISCOVERED = "discovered_interpreter_python"
 _CLEANUP_SECONDS = 10
+_STYLES = {"binary": "binary", "key_value": "old", "want_json": "non_native_want_json", "json_args": "new"}
+_PROGRAM = """#!{python}
+import base64, sys, tempfile
+with tempfile.NamedTemporaryFile(suffix=".zip") as parts, tempfile.NamedTemporaryFile("w") as arguments:
+    parts.write(base64.b64decode({parts!r}))
+    arguments.write({arguments!r})
+    parts.flush()
+    arguments.flush()
+    sys.path[0], sys.argv[1:] = parts.name, [arguments.name]
+    exec(compile({source!r}, {name!r}, "exec"), dict(__name__="__main__", __file__={name!r}, __package__={package!r}))
+"""
 
 
 class TaskHost:
@@ -346,3 +361,26 @@ async def _act(call: ActionCall) -> dict[str, Any]:
     is_generated = source.startswith("/") and not source.startswith((call.templar.basedir, *call.search_path))
     with inputs.view().live() if is_generated else nullcontext():
         return await action_of(call.task.resolved_action)(call)
+
+
+def module_program(module: BuiltModule, args: Mapping[str, Any], python: str) -> tuple[str, bytes]:
+    """Return Ansible's name for the module's style, and the program.
+
+    This is for action plugins that send a module to the host themselves.
+
+    Only a program of the style `new` contains `args`. For other styles, the plugin has to pass them.
+    """
+    source = module.script(args)
+    if module.style in _STYLES:
+        return _STYLES[module.style], source
+    names = module.package.split(".") if module.package else []
+    parent_packages = [empty_package(".".join(names[: count + 1])) for count in range(len(names))]
+    files = {part.path: part.source for part in (*parent_packages, *module.parts)}
+    return "new", _PROGRAM.format(
+        python=python,
+        parts=base64.b64encode(make_zip(files.items())),
+        arguments=json.dumps({"ANSIBLE_MODULE_ARGS": args}, default=str),
+        source=source,
+        name=module.main.path,
+        package=module.package,
+    ).encode()

@@ -4,7 +4,7 @@ Dependencies come from:
 
 - `depends_on` and variables (`references.py`)
 - paths and other resources (`resources.py`)
-- *barriers*, which are tasks whose effects are unknown, and which therefore keep their position (`barriers.py`)
+- *barriers*, which are tasks whose effects are unknown, and which therefore keep their position
 
 Paths may depend on host variables. Hosts are therefore divided into groups on which the paths are the same, and each
 group gets its own dependencies. A `Unit` is a task or a block.
@@ -12,18 +12,19 @@ group gets its own dependencies. A `Unit` is a task or a block.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from itertools import chain
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.model import Block, Task
 from pyplay.language.playbook.walk import tasks_of, walk
-from pyplay.scheduler.graph.barriers import barrier_dependencies
+from pyplay.scheduler.graph.algorithms import sort
 from pyplay.scheduler.graph.links import Links, follow_links, links_of
-from pyplay.scheduler.graph.model import Dependency, Reason
-from pyplay.scheduler.graph.ordering import reorder
+from pyplay.scheduler.graph.model import Dependency, Edge, Graph, Node, NodeKind, Reason
 from pyplay.scheduler.graph.preview import Preview
 from pyplay.scheduler.graph.references import (
     fact_dependencies,
@@ -32,11 +33,13 @@ from pyplay.scheduler.graph.references import (
     variable_dependencies,
 )
 from pyplay.scheduler.graph.resources import Use, resource_dependencies, uses_of
-from pyplay.scheduler.graph.units import Unit, members_of
+from pyplay.scheduler.graph.units import Unit, label_of, members_of, units_of
+from pyplay.scheduler.graph.validation import check_cycles
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
+    from pyplay.language.playbook.model import DependsOn
     from pyplay.scheduler.graph.names import TaskNames
     from pyplay.scheduler.graph.profiles import Profiles
 
@@ -185,3 +188,70 @@ def _reject_order(dependencies: Iterable[Dependency]) -> None:
     ]  # fmt: skip
     if errors:
         raise PlaybookError(errors)
+
+
+def barrier_dependencies(
+    tasks: Sequence[Task], why: Callable[[Task], str], *, absolute: bool = False
+) -> Iterator[Dependency]:
+    """Yield dependencies that order each barrier after all earlier tasks and before all later ones.
+
+    `why(task)` returns the reason that the task is a barrier, or "" if it is not one.
+
+    If `absolute` is false, a barrier that is under a `depends_on` only orders the other tasks under the same
+    (innermost) `depends_on`. The commands in a block with `depends_on` therefore keep their order without holding up
+    other tasks. A task with its own `depends_on` is alone in its group, so it orders nothing.
+    """
+    last_barrier: dict[DependsOn | None, tuple[Task, str]] = {}
+    tasks_since: defaultdict[DependsOn | None, list[Task]] = defaultdict(list)
+    for task in tasks:
+        groups = (None,) if absolute else (None, *task.depends_on)
+        reason = why(task)
+        for group in groups:
+            if group in last_barrier:
+                barrier, detail = last_barrier[group]
+                yield Dependency(task, barrier, Reason.BARRIER, barrier.origin, detail)
+            if reason and group is groups[-1]:
+                detail = f"'{label_of(task)}' is a barrier: {reason}"
+                yield from (
+                    Dependency(task, earlier, Reason.BARRIER, task.origin, detail)
+                    for earlier in tasks_since.pop(group, ())
+                )
+                last_barrier[group] = task, detail
+            else:
+                tasks_since[group].append(task)
+
+
+def reorder(items: Iterable[Unit], needs: Sequence[Dependency], soft_needs: Sequence[Dependency]) -> list[Unit]:
+    """Return the tasks and blocks of `items` in an order that satisfies all `needs`.
+
+    Reordering moves whole *units*: single tasks, and blocks with `rescue` or `always`.
+
+    `soft_needs` are satisfied too, unless they contradict `needs`. Raises PlaybookError for cycles.
+    """
+    units = list(units_of(items))
+    graph, inner_needs = _unit_graph(units, needs)
+    soft_graph, inner_soft_needs = _unit_graph(units, soft_needs)
+    check_cycles(graph)
+    return [_reorder_block(units[n], inner_needs[n], inner_soft_needs[n]) for n in sort(graph.needs, soft_graph.needs)]
+
+
+def _unit_graph(units: Sequence[Unit], dependencies: Iterable[Dependency]) -> tuple[Graph, list[list[Dependency]]]:
+    """Return the graph of dependencies between `units`, and for each unit the dependencies inside it."""
+    graph = Graph([Node(NodeKind.TASK, label_of(unit)) for unit in units], [{} for _ in units])
+    numbers = {task: number for number, unit in enumerate(units) for task in tasks_of([unit])}
+    inner: list[list[Dependency]] = [[] for _ in units]
+    for dep in dependencies:
+        if dep.task in numbers and dep.needs in numbers:
+            node, needed = numbers[dep.task], numbers[dep.needs]
+            if node == needed and isinstance(units[node], Block):
+                inner[node].append(dep)
+            else:
+                graph.connect(node, needed, Edge(dep.reason, dep.origin, dep.detail))
+    return graph, inner
+
+
+def _reorder_block(unit: Unit, needs: Sequence[Dependency], soft_needs: Sequence[Dependency]) -> Unit:
+    if not isinstance(unit, Block):
+        return unit
+    tasks, rescue, always = (reorder(section, needs, soft_needs) for section in (unit.tasks, unit.rescue, unit.always))
+    return replace(unit, tasks=tasks, rescue=rescue, always=always)

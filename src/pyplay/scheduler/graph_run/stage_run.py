@@ -7,17 +7,20 @@ concurrency limits in `Slots` allow it.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import defaultdict, deque
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.footprint import PACKAGES
 from pyplay.scheduler.graph.build import Draft, build
+from pyplay.scheduler.graph.footprints import footprint_of
+from pyplay.scheduler.graph.preview import Preview
 from pyplay.scheduler.graph.slots import PER_HOST, HostBarriers, Job, SlotRequest, Slots
+from pyplay.scheduler.graph.variables import HERE
 from pyplay.scheduler.graph.walk import Cause, Failure, HostWalk, ReadyNode, Route
-from pyplay.scheduler.graph_run.locks import Locks
-from pyplay.scheduler.graph_run.output import OrderedOutput
 from pyplay.scheduler.graph_run.skipped_tasks import report_skipped
 from pyplay.scheduler.outcome import author_failure, worker_failure
 from pyplay.scheduler.results import Results
@@ -29,6 +32,7 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Task
     from pyplay.scheduler.graph.analysis import Analysis, HostGroup
+    from pyplay.scheduler.graph.variables import PlayVariables
     from pyplay.scheduler.strategy.base import BaseStrategy
 
 
@@ -227,3 +231,74 @@ def _hosts_of(analysis: Analysis, groups: Iterable[HostGroup], names: Sequence[s
         route = routes.get(edges) or routes.setdefault(edges, Route(build(Draft(analysis.items, dependencies))))
         shared.update(dict.fromkeys(group.hosts, (group, route)))
     return [_Host(name, number, shared[name][0], HostWalk(shared[name][1])) for number, name in enumerate(names)]
+
+
+class Locks:
+    """Computes the locks for the tasks of one stage, which is a part of a play that runs as one graph (see `stages`).
+
+    The graph's edges only order the tasks of one host. A lock is keyed by machine and resource, so it also covers
+    different hosts that share a machine, for example through `delegate_to`.
+
+    `changing` holds the names of the variables that the stage's tasks set. `finishes` returns whether a task's module
+    is marked `finish`, which means that it must not be interrupted. A task with such a module may also need the lock on
+    the package database.
+    """
+
+    def __init__(self, variables: PlayVariables, changing: set[str], finishes: Callable[[Task], bool]) -> None:
+        self._variables, self._changing, self._finishes = variables, changing, finishes
+        self._databases: dict[Task, str] = {}
+
+    def claims(self, task: Task, host: str, group: HostGroup) -> list[SlotRequest]:
+        """Return the locks that `task` holds while it runs for `host`."""
+        if task not in self._databases:
+            footprint = footprint_of(task)
+            self._databases[task] = footprint.database or (
+                PACKAGES if not footprint.independent and self._finishes(task) else ""
+            )
+        keys = {use.key for use in group.uses[task] if use.writes and not use.assumed}
+        if self._databases[task]:
+            keys.add((self._databases[task],))
+        return (
+            [SlotRequest((machine, key), 1) for machine in self._machines(task, host) for key in keys] if keys else []
+        )
+
+    def _machines(self, task: Task, host: str) -> set[str | None]:
+        """Return the machines on which `task` may run for `host`, taking `delegate_to` into account."""
+        names = Preview(self._variables, host, self._changing).texts(task.delegate_to, task) if task.delegate_to else ()
+        return {self._machine(name, task) for name in names or (host,)}
+
+    def _machine(self, name: str, task: Task) -> str | None:
+        is_controller = name in LOCALHOST_NAMES or task.connection == "local"
+        return HERE if is_controller else self._variables.machines.get(name, name)
+
+
+class OrderedOutput:
+    """Reports the first unfinished task as it runs, and buffers the output of later tasks."""
+
+    def __init__(self, tasks: Sequence[Task], host_count: int) -> None:
+        self._queue = deque(tasks)
+        self._hosts_left = dict.fromkeys(tasks, host_count)
+        self._buffered: dict[Task, list[Callable[[], None]]] = {}
+
+    def add(self, task: Task, report: Callable[[], None]) -> None:
+        """Call `report` now if `task` is the first unfinished task; otherwise buffer it until then."""
+        if task is self._queue[0]:
+            report()
+        else:
+            self._buffered.setdefault(task, []).append(report)
+
+    def end(self, task: Task) -> None:
+        """Record that one more host is done with `task`."""
+        self._hosts_left[task] -= 1
+        while self._queue and not self._hosts_left[self._queue[0]]:
+            self._advance()
+
+    def flush(self) -> None:
+        """Report all buffered output, after an interruption."""
+        while self._queue:
+            self._advance()
+
+    def _advance(self) -> None:
+        self._queue.popleft()
+        for report in self._buffered.pop(self._queue[0], ()) if self._queue else ():
+            report()

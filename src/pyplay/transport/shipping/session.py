@@ -20,11 +20,11 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
 from pyplay.transport.shipping.call_encoder import CallEncoder
-from pyplay.transport.shipping.call_output import MIN_FRAME_COST, CallOutput
 from pyplay.transport.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.transport.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.transport.shipping.heartbeat import Heartbeat
 from pyplay.transport.shipping.module_call import CallHeld, ModuleCall, PipelinePlace, RunnerStale
+from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.upload import PIECE, Upload
 
@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.frames import Frame
     from pyplay.transport.shipping.interpreter import Interpreter
     from pyplay.transport.shipping.login import LoginDescription
+    from pyplay.transport.shipping.quota import Quota
 
 MAX_OUTPUT = 1 << 28
 MANY_FRAMES = 500  # in one read; only a flood has more
@@ -48,6 +49,7 @@ _FINAL_STATES: Mapping[int, CallState] = {
     FrameKind.BARRED: CallState.NOT_STARTED,
     FrameKind.RENEW: CallState.NOT_STARTED,
 }
+MIN_FRAME_COST = 64  # an output frame counts as at least this many bytes, since storing it takes memory
 
 
 @dataclass(frozen=True, slots=True)
@@ -443,3 +445,43 @@ class RunnerSession:
 def _unexpected_frame_error(frame: Frame) -> RunnerError:
     """Return the error for an unsolicited frame."""
     return RunnerError(f"the host sent an unexpected frame: {FrameKind(frame.kind).name} of call {frame.call}")
+
+
+class CallOutput:
+    """The output of one call, of at most `limit` bytes."""
+
+    def __init__(self, limit: int, quota: Quota | None) -> None:
+        self._limit, self._quota = limit, quota
+        self._out: list[bytes] = []
+        self._err: list[bytes] = []
+        self._size = 0
+        self._cost = 0  # what the call has taken from the quota
+
+    def add(self, frame: Frame) -> None:
+        """Keep an OUT or ERR frame. A LINE frame only counts. Raises RunnerError if there is too much output."""
+        self._size += max(len(frame.body), MIN_FRAME_COST)
+        if self._size > self._limit:
+            raise RunnerError(f"the module wrote more than {self._limit} bytes")
+        if frame.kind != FrameKind.LINE:
+            self._charge(frame.body)
+            (self._out if frame.kind == FrameKind.OUT else self._err).append(frame.body)
+
+    def finish(self, frame: Frame) -> tuple[bytes, bytes]:
+        """Return standard output and error, whose ends are in the RESULT `frame`. Raises like `add`."""
+        self._charge(frame.body)
+        boundary = frame.header["out"]
+        out, err = [*self._out, frame.body[:boundary]], [*self._err, frame.body[boundary:]]
+        self._out, self._err = [], []
+        return b"".join(out), b"".join(err)
+
+    def discard(self) -> None:
+        """Throw the output away, and give its cost back to the host's quota."""
+        self._out, self._err = [], []
+        if self._quota is not None:
+            self._quota.give_back(self._cost)
+
+    def _charge(self, data: bytes) -> None:
+        if self._quota is not None:
+            cost = cost_of(data)
+            self._quota.take(cost)
+            self._cost += cost

@@ -9,6 +9,7 @@ unknown from that point on.
 
 from __future__ import annotations
 
+import functools
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -16,15 +17,15 @@ from jinja2 import nodes
 from jinja2.runtime import Macro
 from jinja2.utils import Namespace
 
+from pyplay.language.templating.compiler.calls import CallTable
 from pyplay.language.templating.compiler.codegen import NativeCodeGenerator
 from pyplay.language.templating.environment import Compiled, JinjaEnvironment, TemplateEnvironment
-from pyplay.language.templating.undefined import Undefined
-from pyplay.language.templating.unknowns.calls import UnknownAwareTable, attempt_call, first_unknown
+from pyplay.language.templating.undefined import Undefined, is_failed
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.language.templating.values import text_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from jinja2.compiler import Frame
 
@@ -35,6 +36,26 @@ _MUTATORS = frozenset({"add", "append", "clear", "extend", "insert", "pop", "rem
 """Methods that change their container. If such a call depends on an unknown, the rest of the output is unknown."""
 # keys that the result lacks if its task is certain to run
 _NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")
+_CHOOSING_FILTERS = frozenset({"default", "d", "ternary"})
+"""Filters that return one of their extra arguments without inspecting it, so those arguments may be unknown."""
+
+_EXISTENCE_CHECKS = frozenset({"default", "d", "defined", "undefined", "mandatory"})
+_RESULT_TESTS = frozenset({
+    "changed", "change", "failed", "failure", "succeeded", "success", "successful", "skipped", "skip", "reachable",
+    "unreachable", "mapping", "none", "string",
+})  # fmt: skip
+"""Tests that can be evaluated from the known keys of an otherwise unknown task result."""
+
+_SAFE_WITH_UNKNOWN_MEMBERS = frozenset({
+    "batch", "combine", "count", "dict2items", "extract", "first", "items", "iterable", "last", "length", "list", "map",
+    "product", "reject", "rejectattr", "reverse", "select", "selectattr", "sequence", "zip", "zip_longest",
+    *_CHOOSING_FILTERS, *_EXISTENCE_CHECKS, *_RESULT_TESTS,
+})  # fmt: skip
+"""Functions whose result is valid even if a list or mapping among their arguments has unknown items.
+
+These functions either pass items through, or raise when they use an unknown one. Any other function might check an
+item's type, and so return a wrong result without raising.
+"""
 
 
 class _CodeGenerator(NativeCodeGenerator):
@@ -69,6 +90,19 @@ class _CodeGenerator(NativeCodeGenerator):
 def _mutates(node: nodes.Node) -> bool:
     methods = (call.node for call in node.find_all(nodes.Call))
     return any(isinstance(method, nodes.Getattr) and method.attr in _MUTATORS for method in methods)
+
+
+class UnknownAwareTable(CallTable):
+    """A table of filters or tests that accept unknown arguments.
+
+    The result is unknown, too, unless the known parts of the arguments are enough to compute it.
+    """
+
+    needs_whole_arguments = True  # to find the unknowns in them
+
+    def __missing__(self, name: str) -> Callable[..., Any]:
+        function = self[name] = _propagate_unknowns(name.rpartition(".")[2], super().__missing__(name))
+        return function
 
 
 class _JinjaEnvironment(JinjaEnvironment):
@@ -176,3 +210,43 @@ class PlanEnvironment(TemplateEnvironment):
 
     jinja_class = _JinjaEnvironment
     compiled_class = _Compiled
+
+
+def _propagate_unknowns(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
+    @functools.wraps(function)
+    def call(*args: Any, **options: Any) -> Any:
+        subject = args[0] if args else None
+        if isinstance(subject, Unknown) and subject.members is not None and name in _RESULT_TESTS:
+            return attempt_call(function, (dict(subject.members), *args[1:]), options)
+        if isinstance(subject, Unknown) and subject.defined and name in _EXISTENCE_CHECKS:
+            return attempt_call(function, args, options)
+        unknown = first_unknown((subject,) if name in _CHOOSING_FILTERS else (*args, *options.values()))
+        if unknown is not None:
+            return unknown.derived()
+        # Call first, because the call renders the items of lazy containers, which may turn out to be unknown.
+        result = attempt_call(function, args, options)
+        if name not in _SAFE_WITH_UNKNOWN_MEMBERS or (name == "combine" and options):
+            unknown = unknown_in((args, options))
+        return result if unknown is None else unknown.derived()
+
+    return call
+
+
+def first_unknown(values: Iterable[Any]) -> Unknown | None:
+    """Return the first of `values` that is an `Unknown`, or None. Containers are not searched."""
+    return next((value for value in values if isinstance(value, Unknown)), None)
+
+
+def attempt_call(function: Callable[..., Any], args: Sequence[Any], options: Mapping[str, Any]) -> Any:
+    """Call `function` and return its result. If it fails and an argument contains an unknown, return an unknown."""
+    try:
+        result = function(*args, **options)
+    except UnknownUseError as use:
+        return use.unknown.derived()
+    except Exception:
+        unknown = unknown_in((args, options))
+        if unknown is None:
+            raise
+        return unknown.derived()
+    unknown = unknown_in((args, options)) if is_failed(result) else None
+    return result if unknown is None else unknown.derived()
