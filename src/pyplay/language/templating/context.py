@@ -7,10 +7,9 @@ defines.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, Self, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import jinja2
-from jinja2 import runtime
 from jinja2.nodes import EvalContext
 from jinja2.runtime import Context
 from jinja2.utils import missing
@@ -21,10 +20,6 @@ from pyplay.language.templating.scope import MISSING, unwrapped
 
 if TYPE_CHECKING:
     from pyplay.language.templating.rendering import Renderer
-
-
-_RUNTIME = {name: getattr(runtime, name) for name in runtime.exported}
-"""The runtime names available to compiled templates."""
 
 
 class NameView(Mapping[str, Any]):
@@ -140,11 +135,6 @@ class ScopeContext(Context):
             self.rendered[key] = self.templar.variable(key)
         return self.rendered[key]
 
-    def resolve_or_undefined(self, key: str) -> Any:
-        """Return the value of `key`, or an `Undefined` with that name."""
-        value = self.resolve_or_missing(key)
-        return self.environment.undefined(name=key) if value is missing else value
-
     def get_all(self) -> Any:
         """Return a mapping of all variables. The templar's variables are looked up only when they are read."""
         if self.templar is None:
@@ -181,17 +171,6 @@ def globals_of(environment: Any) -> dict[str, Any]:
 
 class ScopedTemplate(jinja2.Template):
     """A compiled template whose contexts are `ScopeContext`s."""
-
-    @classmethod
-    def from_code(cls, environment: jinja2.Environment, code: Any, globals: Any, uptodate: Any = None) -> Self:  # noqa: A002  # Jinja's
-        """Execute a template's `code` in a namespace that already holds the names that Jinja would import."""
-        del uptodate  # the caller detects changed files itself
-        namespace: dict[str, Any] = {
-            **_RUNTIME, "environment": environment, "__file__": code.co_filename,
-            "name": None, "blocks": {}, "debug_info": "",
-        }  # fmt: skip
-        exec(code, namespace)  # noqa: S102  # the code comes from Jinja's compiler
-        return cast("Self", cls._from_namespace(environment, namespace, globals))
 
     def new_context(
         self,

@@ -496,5 +496,5 @@ class TemplateEnvironment:
     def _link(self, environment: JinjaEnvironment, tree: nodes.Template, path: str | None) -> Compiled:
         """Turn the syntax tree of a template into runnable code."""
         code = environment.compile(tree if self.old is None else self.old.rewrite(tree), path, path)
-        template = ScopedTemplate.from_code(environment, code, globals_of(environment))
+        template = cast("ScopedTemplate", ScopedTemplate.from_code(environment, code, globals_of(environment)))
         return self.compiled_class(template, 0, may_load(tree))

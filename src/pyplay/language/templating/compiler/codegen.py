@@ -10,8 +10,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import jinja2
 from jinja2 import nodes
-from jinja2.compiler import CodeGenerator, DependencyFinderVisitor, Frame, has_safe_repr
-from jinja2.nodes import EvalContext
+from jinja2.compiler import CodeGenerator, Frame, has_safe_repr
 from jinja2.parser import Parser
 
 from pyplay.language.templating.syntax import has_template
@@ -34,63 +33,12 @@ Everywhere else this variable is unset, and `self` refers to the template, as us
 class NativeCodeGenerator(CodeGenerator):
     """Generates code that returns native values."""
 
-    _is_simple = False
-    """Whether the template has no `{% %}` statements. Then it assigns nothing, so each name is looked up only once."""
-
-    def visit_Template(self, node: nodes.Template, frame: Frame | None = None) -> None:  # noqa: N802  # Jinja's name
-        """Generate the Python module for a template.
-
-        Most of the time goes into compiling that module. So a template without `{% %}` statements gets a shorter
-        module, without Jinja's usual imports. `ScopedTemplate` provides the imported names instead.
-        """
-        root = Frame(EvalContext(self.environment, self.name))
-        if not _has_only_output(node) or self.environment.extensions or not self._declare_functions(node):
-            super().visit_Template(node, frame)
-            return
-        root.symbols.analyze_node(node)
-        if "self" in root.symbols.refs:
-            super().visit_Template(node, frame)
-            return
-        self._is_simple = root.toplevel = root.rootlevel = True
-        self.writeline("def root(context):")
-        self.indent()
-        if root.symbols.loads:
-            self.writeline("resolve = context.resolve_or_undefined")
-        self.enter_frame(root)
-        for kind, names in (("filters", self.filters), ("tests", self.tests)):
-            for name, identifier in names.items():
-                self.writeline(f"{identifier} = environment.{kind}[{name!r}]")
-        for part in node.body:
-            self.visit(part, root)
-        self.outdent()
-        if self.name is not None:  # a file, whose line numbers appear in errors
-            self.writeline(f"name = {self.name!r}")
-            lines = "&".join(f"{template_line}={line}" for template_line, line in self.debug_info)
-            self.writeline(f"debug_info = {lines!r}")
-
     def visit_Name(self, node: nodes.Name, frame: Frame) -> None:  # noqa: N802  # Jinja's name
-        """Write a variable's name. In a template without statements, its value was already looked up at the start."""
-        if self._is_simple:
-            self.write(frame.symbols.ref(node.name))
-        elif node.name == "self" and node.ctx == "load":
+        """Write a variable's name. See `SELF`."""
+        if node.name == "self" and node.ctx == "load":
             self.write(f"context.get({SELF!r}, {frame.symbols.ref(node.name)})")
         else:
             super().visit_Name(node, frame)
-
-    def _declare_functions(self, node: nodes.Template) -> bool:
-        """Give each of a template's filters and tests a Python identifier.
-
-        Return False if any of them does not exist.
-        """
-        environment, finder = cast("Any", self.environment), DependencyFinderVisitor()
-        for part in node.body:
-            finder.visit(part)
-        for names, table in ((finder.filters, environment.filters), (finder.tests, environment.tests)):
-            if not all(name in table for name in names):
-                return False
-        self.filters.update((name, self.temporary_identifier()) for name in sorted(finder.filters))
-        self.tests.update((name, self.temporary_identifier()) for name in sorted(finder.tests))
-        return True
 
     @staticmethod
     def _default_finalize(value: Any) -> Any:
