@@ -122,7 +122,7 @@ class _Increment:
         return join, (self.earlier, self.added)
 
 
-class _Sent(NamedTuple):
+class _PickledFact(NamedTuple):
     """The `value` of a fact, and what is `pickled` for it: the value itself, or an increment."""
 
     value: Any
@@ -145,7 +145,7 @@ class _Packer:
     """Puts increments in place of the growing facts in the messages of one pickle."""
 
     def __init__(self) -> None:
-        self._latest: dict[tuple[str, str], _Sent] = {}  # by host and name
+        self._latest: dict[tuple[str, str], _PickledFact] = {}  # by host and name
 
     def message(self, message: Any) -> Any:
         if type(message) is ItemResult and _FACTS in message.result:
@@ -168,7 +168,7 @@ class _Packer:
         pickled, earlier = value, self._latest.get((host, name))
         if earlier and (added := _added(earlier.value, value)) is not None:
             pickled = _Increment(earlier.pickled, added)
-        self._latest[host, name] = _Sent(value, pickled)
+        self._latest[host, name] = _PickledFact(value, pickled)
         return pickled
 
 

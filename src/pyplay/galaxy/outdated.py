@@ -53,7 +53,7 @@ class Update:
 
 
 @dataclass(frozen=True, slots=True)
-class _Index:
+class _UpgradeIndex:
     """The collections of `sources`, except that those from a repository, URL or path have their `located` version."""
 
     sources: Sources
@@ -104,7 +104,7 @@ class UpdateFinder:
             if entry.kind is ContentKind.COLLECTION and not entry.by_name
         }
         try:
-            return resolve(needs, _Index(self._context.sources, located), pre=self._context.options.pre)
+            return resolve(needs, _UpgradeIndex(self._context.sources, located), pre=self._context.options.pre)
         except NotFoundError as error:  # it is about another collection, and an upgrade would fail too
             raise ContentError(error.diagnostics) from error
 

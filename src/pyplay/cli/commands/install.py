@@ -38,7 +38,7 @@ _PATH = o.option("-p", "--path", metavar="DIR", help="Use DIR instead of the con
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
 
 
-class Group(o.Group):
+class DefaultGroup(o.Group):
     """A command group with a default subcommand: `pyplay install NAME` means `pyplay install add NAME`."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
@@ -48,7 +48,7 @@ class Group(o.Group):
         return super().parse_args(ctx, args)
 
 
-@click.group(cls=Group)
+@click.group(cls=DefaultGroup)
 @version_option
 def command() -> None:
     """Install roles and collections: `pyplay install NAME…` or `pyplay install -r requirements.yml`.

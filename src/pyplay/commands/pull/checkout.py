@@ -64,7 +64,7 @@ class Repository:
         return {name: value for name, value in arguments.items() if value}
 
 
-class _ChangeWatch(Reporter):
+class _UpdateReporter(Reporter):
     changed = False
 
     def host_ended(self, event: HostEnd) -> None:
@@ -82,7 +82,7 @@ def check_out(repository: Repository, directory: str, caller: Caller, verbosity:
         module_args=json.dumps(repository.arguments(directory)),
         verbose=verbosity,
     )
-    watch = _ChangeWatch()
+    watch = _UpdateReporter()
     project, console = open_project(
         request, replace(caller, reporters=(watch,)), choose_reporters=partial(adhoc.reporters, one_line=False)
     )

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
 
 
-class Graph(Linear):
+class GraphStrategy(Linear):
     """Runs a batch stage by stage."""
 
     def __init__(self, batch: Batch) -> None:

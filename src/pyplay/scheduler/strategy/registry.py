@@ -32,9 +32,9 @@ def _host_pinned(batch: Batch) -> BaseStrategy:
 
 
 def _graph(batch: Batch) -> BaseStrategy:
-    from pyplay.scheduler.strategy.graph import Graph  # noqa: PLC0415  # most plays are linear
+    from pyplay.scheduler.strategy.graph import GraphStrategy  # noqa: PLC0415  # most plays are linear
 
-    return Graph(batch)
+    return GraphStrategy(batch)
 
 
 STRATEGIES: Mapping[str, Callable[[Batch], BaseStrategy]] = {
