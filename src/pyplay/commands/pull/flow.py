@@ -31,6 +31,10 @@ if TYPE_CHECKING:
     from pyplay.commands.pull.checkout import Repository
     from pyplay.run.request import Caller
 
+    Run = Callable[[RunRequest, Caller], int]
+
+_NOT_UPDATED = "The checkout could not be updated."
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PullRequest:
@@ -45,9 +49,7 @@ class PullRequest:
     purge: bool = False
 
 
-def pull(
-    request: PullRequest, caller: Caller, run: Callable[[RunRequest, Caller], int], say: Callable[[str], None]
-) -> int:
+def pull(request: PullRequest, caller: Caller, run: Run, say: Callable[[str], None]) -> int:
     """Update the checkout, call `run` inside it, and return the exit code. Raises AuthorError."""
     request.repository.check()
     fqdn = socket.getfqdn()
@@ -58,42 +60,60 @@ def pull(
         say(f"Sleeping for {seconds} seconds...")
         time.sleep(seconds)
     with _locked(directory) as lock:
-        inside = replace(caller, zygote=None, warnings=(), is_pull=True)
-        names = split_pattern(request.run.limit) if request.run.limit else _own_names(fqdn)
-        updates = Updates(directory, lock.with_suffix(".failed"), names, _with_present_settings(inside, directory))
-        due = lock.with_suffix(".due")  # exists from a change of the checkout until a real run begins
+        return _update_and_run(request, directory, lock, fqdn, caller, run=run, say=say)
+
+
+def _update_and_run(
+    request: PullRequest,
+    directory: Path,
+    lock: Path,
+    fqdn: str,
+    caller: Caller,
+    *,
+    run: Run,
+    say: Callable[[str], None],
+) -> int:
+    inside = replace(caller, zygote=None, warnings=(), is_pull=True)
+    names = split_pattern(request.run.limit) if request.run.limit else _own_names(fqdn)
+    updates = Updates(directory, lock.with_suffix(".failed"), names, _with_present_settings(inside, directory))
+    due = lock.with_suffix(".due")  # exists from a change of the checkout until a real run begins
+    try:
+        update_code, changed = _update(request, directory, caller)
+        if changed:
+            due.touch()
+        may_run_old_playbook = request.force and not request.repository.verify_commit and directory.is_dir()
+        if update_code and not may_run_old_playbook:
+            updates.failed(_NOT_UPDATED)
+            return update_code
+        in_checkout = _request_in(directory, request.run, fqdn)
+        # A run with broken settings could record nothing, so they are read here.
+        updates = replace(updates, caller=replace(inside, settings=_settings_in(directory)))
+    except AuthorError as error:
+        updates.failed(f"The pull has ended with the error `{error.diagnostics[0].code}`.")
+        raise
+
+    def run_playbooks() -> int:
+        if not in_checkout.check:
+            due.unlink(missing_ok=True)
+        with chdir(directory):
+            return run(in_checkout, inside)
+
+    if update_code:  # the directory is not known to be a checkout, so it is never purged
         try:
-            code, changed = _update(request, directory, caller)
-            if changed:
-                due.touch()
-            may_run = not code or (request.force and not request.repository.verify_commit and directory.is_dir())
-            in_checkout = _request_in(directory, request.run, fqdn) if may_run else None
-            if may_run:  # a run with broken settings could record nothing
-                updates = replace(updates, caller=replace(inside, settings=_settings_in(directory)))
-        except AuthorError as error:
-            updates.failed(f"The pull has ended with the error `{error.diagnostics[0].code}`.")
-            raise
-        if not code and in_checkout is not None:
-            updates.succeeded()
-            if request.only_if_changed and not due.exists():
-                updates.idle(in_checkout.playbooks)
-                say("Repository has not changed, quitting.")
-                return 0
-        try:
-            if in_checkout is None:
-                return code
-            if code:
-                say("The repository could not be updated; running the playbook that is already there.")
-            if not in_checkout.check:
-                due.unlink(missing_ok=True)
-            with chdir(directory):
-                run_code = run(in_checkout, inside)
+            say("The repository could not be updated; running the playbook that is already there.")
+            return run_playbooks()
         finally:
-            if code:  # after the run, so that the success of an old playbook does not hide it
-                updates.failed("The checkout could not be updated.")
-            # Only after an update is the directory known to be a checkout.
-            purge_code = _purge(request, directory, say) if request.purge and not code else 0
-        return run_code or purge_code
+            updates.failed(_NOT_UPDATED)  # after the run, so that the success of an old playbook does not hide it
+    updates.succeeded()
+    if request.only_if_changed and not due.exists():
+        updates.idle(in_checkout.playbooks)
+        say("Repository has not changed, quitting.")
+        return 0
+    try:
+        run_code = run_playbooks()
+    finally:
+        purge_code = _purge(request, directory, say) if request.purge else 0
+    return run_code or purge_code
 
 
 def _update(request: PullRequest, directory: Path, caller: Caller) -> tuple[int, bool]:

@@ -51,11 +51,11 @@ class Leftovers:
     """Compares this process before and after each call. `importer` loads the plugin's own modules."""
 
     def __init__(self, importer: Importer) -> None:
-        self._own: list[_ModuleState] = []
+        self._snapshots: list[_ModuleSnapshot] = []
         self._importer, self._libraries = importer, _Libraries()
         seen: dict[int, object] = {}
-        importer.watch(lambda module: self._own.append(_ModuleState(module, seen)), self._libraries.add)
-        self._inherited_count = len(self._own)
+        importer.watch(lambda module: self._snapshots.append(_ModuleSnapshot(module, seen)), self._libraries.add)
+        self._inherited_count = len(self._snapshots)
         self._first_size = 0
         self._idle_group, self._directory, self._umask = os.getpgrp(), os.open(".", _DIRECTORY), os.umask(0o077)
         os.umask(self._umask)  # it can only be read by changing it
@@ -85,13 +85,13 @@ class Leftovers:
         os.umask(self._umask)
         for logger in _loggers():
             (self._loggers.get(logger) or _LoggerState(logging.Logger(""))).restore(logger)  # noqa: LOG001  # a blank one
-        for module in self._own:
+        for module in self._snapshots:
             module.clear_caches()
         # Of the modules that calls have imported, only later ones can refer to a changed one. All those load again.
-        late = [each for each in self._own[self._inherited_count :] if each.name.startswith(_COLLECTIONS)]
-        for module in itertools.dropwhile(_ModuleState.is_unchanged, late):
+        late = [each for each in self._snapshots[self._inherited_count :] if each.name.startswith(_COLLECTIONS)]
+        for module in itertools.dropwhile(_ModuleSnapshot.is_unchanged, late):
             self._importer.forget(module.name)
-            self._own.remove(module)
+            self._snapshots.remove(module)
 
     def _find(self) -> Iterator[str]:
         yield from (f"a change of {part}" for part, now in _process_state().items() if now != self._process[part])
@@ -99,7 +99,7 @@ class Leftovers:
             yield "a change of sys.path"
         if _has_running_programs():
             yield "a running program"
-        yield from (f"a change in {module.name}" for module in self._own if not module.is_unchanged())
+        yield from (f"a change in {module.name}" for module in self._snapshots if not module.is_unchanged())
         yield from (f"a change in {name}" for name in self._libraries.patched_modules(self._modules))
         if any(sys.modules.get(name, module) is not module for name, module in self._modules.items()):
             yield "a change in sys.modules"
@@ -138,7 +138,7 @@ class _Libraries:
     def __init__(self) -> None:
         self._imports: set[str] = set()
         self._modules: set[str] = set()
-        self._namespaces: list[tuple[str, Mapping[str, Any], dict[str, Any]]] = []
+        self._namespaces: list[tuple[str, _Namespace]] = []
         for name in _PATCHED_BY_LIBRARIES:
             self.add(name)
 
@@ -153,31 +153,41 @@ class _Libraries:
                 self._modules.add(name)
                 classes = (value for value in vars(module).values() if issubclass(type(value), type))
                 for owner in module, *(cls for cls in classes if cls.__module__ == name != "builtins"):
-                    self._namespaces.append((name, vars(owner), dict(vars(owner))))
+                    self._namespaces.append((name, _Namespace(vars(owner))))
 
     def patched_modules(self, earlier_modules: Container[str]) -> Iterator[str]:
         """Yield the names of the patched modules. `earlier_modules` are those that were imported before the call."""
-        for module, names, before in [each for each in self._namespaces if each[1] != each[2]]:
-            # A class may cache data in a new attribute, and a module with `__getattr__` loads its members late.
-            may_grow = "__module__" in names or "__getattr__" in names
-            for name in _changed_names(before, names):
-                author = str(getattr(names.get(name), "__module__", module))
-                if author != module and author in sys.modules and author not in earlier_modules:
-                    continue  # part of importing that library, as when typing_extensions mends typing
-                is_new_method = "__module__" in names and isinstance(names.get(name), FunctionType)
-                if callable(before.get(name)) or is_new_method or (name not in before and not may_grow):
+        for module, namespace in [each for each in self._namespaces if each[1].now != each[1].before]:
+            for name in namespace.changed_names():
+                # A library may mend another one while it is imported, as typing_extensions does with typing.
+                author = str(getattr(namespace.now.get(name), "__module__", module))
+                is_from_import = author != module and author in sys.modules and author not in earlier_modules
+                if not is_from_import and namespace.is_patch(name):
                     yield module
-            before.update(names)
+            namespace.before.update(namespace.now)
 
 
-def _changed_names(before: dict[str, Any], now: Mapping[str, Any]) -> list[str]:
-    """Return the changed names of a namespace, except for what Python itself adds, such as imported submodules."""
-    changed = (name for name in before.keys() | now.keys() if before.get(name, _ABSENT) is not now.get(name, _ABSENT))
-    return [
-        name
-        for name in changed
-        if not (_is_bookkeeping(name, now.get(name)) or isinstance(now.get(name, before.get(name)), ModuleType))
-    ]
+class _Namespace:
+    """The attributes of a module, class or object: as they are `now`, and a copy from `before`."""
+
+    def __init__(self, now: Mapping[str, Any]) -> None:
+        self.now, self.before = now, dict(now)
+
+    def changed_names(self) -> Iterator[str]:
+        """Yield the changed names, except for what Python itself adds, such as imported submodules."""
+        for name in self.before.keys() | self.now.keys():
+            old, new = self.before.get(name, _ABSENT), self.now.get(name, _ABSENT)
+            is_module = isinstance(old if new is _ABSENT else new, ModuleType)
+            if old is not new and not is_module and not _is_bookkeeping(name, new):
+                yield name
+
+    def is_patch(self, name: str) -> bool:
+        """Whether the change of `name` in a library is more than the filling of a cache."""
+        if callable(self.before.get(name)):
+            return True
+        if "__module__" in self.now:  # a class, which may cache data in a new attribute
+            return isinstance(self.now.get(name), FunctionType)
+        return name not in self.before and "__getattr__" not in self.now  # with that, a module loads members late
 
 
 def _is_bookkeeping(name: str, value: object) -> bool:
@@ -185,12 +195,12 @@ def _is_bookkeeping(name: str, value: object) -> bool:
     return name.startswith("__") and name.endswith("__") and type(value) is not FunctionType
 
 
-class _ModuleState:
+class _ModuleSnapshot:
     """All that can be reached from `module` without passing through a library's objects, or those already `seen`."""
 
     def __init__(self, module: ModuleType, seen: dict[int, object]) -> None:
         self.name = module.__name__
-        self._namespaces: list[tuple[Mapping[str, Any], dict[str, Any]]] = []
+        self._namespaces: list[_Namespace] = []
         self._contents: list[tuple[Callable[[], object], object]] = []  # how to read each, and what it was
         self._caches: list[Any] = []
         pending = self._add_namespace(vars(module))
@@ -201,7 +211,7 @@ class _ModuleState:
                 pending += self._add(value)
 
     def _add_namespace(self, names: Mapping[str, Any]) -> list[Any]:
-        self._namespaces.append((names, dict(names)))
+        self._namespaces.append(_Namespace(names))
         return [value for name, value in names.items() if not _is_bookkeeping(name, value)]
 
     def _add_content(self, read: Callable[[], Any]) -> Any:
@@ -240,11 +250,11 @@ class _ModuleState:
             cache.cache_clear()
 
     def is_unchanged(self) -> bool:
-        for names, before in self._namespaces:
-            if names != before:
-                if _changed_names(before, names):
+        for namespace in self._namespaces:
+            if namespace.now != namespace.before:
+                if list(namespace.changed_names()):
                     return False
-                before.update(names)
+                namespace.before.update(namespace.now)
         return all(read() == before for read, before in self._contents)
 
 
