@@ -6,6 +6,7 @@ a result. This module is unrelated to the forecasts of plans.
 
 from __future__ import annotations
 
+import os
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -30,6 +31,12 @@ def actions_of(inputs: WorkerInputs) -> set[str]:
 def will_talk(inputs: WorkerInputs) -> bool:
     """Whether any task will probably run a module or command on a host, including localhost."""
     return any(map(_gathers_facts, inputs.plays.values())) or any(map(_contacts_host, inputs.tasks.values()))
+
+
+def will_read_yaml(inputs: WorkerInputs) -> bool:
+    """Whether the project has `group_vars` or `host_vars`, which each worker reads for its hosts."""
+    directories = [*inputs.directories, *(files.basedir for files in inputs.inventory.vars_files)]
+    return any(os.path.isdir(f"{each}/{kind}_vars") for each in directories for kind in ("group", "host"))  # noqa: PTH112  # never raises
 
 
 def will_connect(inputs: WorkerInputs) -> bool:

@@ -49,6 +49,11 @@ SHARED = (
     "pyplay.base.source.name_facts",
     "pyplay.language.templating.secrets",
     "pyplay.language.templating.watch",
+    "pyplay.language.templating.environment",
+    "pyplay.language.variables.manager",
+    "pyplay.language.variables.fact_cache",
+    "pyplay.tasks.actions.base",
+    "pyplay.tasks.hosts.option_sources",
 )
 """Modules that both the controller and workers need, imported once before the fork."""
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source import inputs as outside
 from pyplay.base.source import limits
-from pyplay.executor.forecast import actions_of, will_connect, will_talk
+from pyplay.executor.forecast import actions_of, will_connect, will_read_yaml, will_talk
 from pyplay.executor.inherited import Notices, WorkerSetup
 from pyplay.executor.plugin_services import PluginServices
 from pyplay.executor.shared_tasks import SharedTasks
@@ -72,7 +72,7 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     """Return the worker's main function for `inputs`. `log` is the file descriptor of the log of variable changes.
 
     Optional code is imported here if this run will probably need it: the run's actions, the code that sends modules to
-    hosts, asyncssh, and the code that runs plugins. No plugin's own code runs here.
+    hosts, asyncssh, PyYAML, and the code that runs plugins. No plugin's own code runs here.
     """
     outside.install(inputs.view)
     limits.install(inputs.settings)
@@ -82,6 +82,8 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     for name in actions_of(inputs):
         find_action(name)
     load_for_hosts(contacts_host=will_talk(inputs), connects=will_connect(inputs))
+    if will_read_yaml(inputs):
+        importlib.import_module("pyplay.base.source.yaml")
     if inputs.has_action_plugins or setup.plugins.has_directories:
         setup.plugins.plugin_env()
     if inputs.has_action_plugins:

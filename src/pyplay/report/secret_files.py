@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.model import SECRET_TEXT
-from pyplay.ledger.old_secrets import OldSecrets
 from pyplay.ledger.resources.model import DIGESTS, Resource, ResourceId, text_digest
 from pyplay.report.old_text import HIDDEN, OldText, Writer, without_removed_lines
 
@@ -18,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from pyplay.language.templating.secrets import SecretTexts
+    from pyplay.ledger.old_secrets import OldSecrets
     from pyplay.ledger.store.sql import Ledger
 
     Diff = Mapping[str, Any]
@@ -55,6 +55,8 @@ class SecretFiles:
 
     def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
+        from pyplay.ledger.old_secrets import OldSecrets  # noqa: PLC0415  # only beside a ledger
+
         for scope in set(scopes) - self.scopes_read:
             self._old_secrets = self._old_secrets or OldSecrets(ledger)
             for entry in ledger.entries(scope).values():

@@ -39,7 +39,7 @@ def load_vars_file(
 
     `duplicates` is the `duplicate_dict_key` policy for repeated keys.
     """
-    from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers rarely need the YAML parser
+    from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers need it only for such files
 
     data = load_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
     if data is None:
