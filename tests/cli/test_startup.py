@@ -157,7 +157,7 @@ def test_workers_load_nothing(tmp_path: Path, more: str) -> None:
     path.write_text(PLAYBOOK + more)
     if "ping" in more:
         (tmp_path / "group_vars").mkdir()
-        (tmp_path / "group_vars/all.yml").write_text("port: 80\n")
+        (tmp_path / "group_vars/all.yml").write_text("size: 80\n")
     command = [sys.executable, "-c", FORKED, "-i", "localhost,", "-c", "local", str(path)]
     done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
     assert "failed=0" in done.stdout, done.stderr
