@@ -89,6 +89,7 @@ class Session:
     def run(self) -> None:
         """Run the worker in this thread, until it is closed or has lost the controller."""
         counterparts["vault"] = ControllerVault()
+        redirect_reads(self._view)  # before any bundle arrives: those name the functions that this replaces
         self._responses.start(lambda message: self._peer.take(expanded(message)), self._lose)
         (answering := threading.Thread(target=self._forward_answers, daemon=True)).start()
         try:
@@ -119,7 +120,6 @@ class Session:
         limits.install(run.settings)
         own_key = os.path.expanduser(os.environ.get("PYPLAY_WORKER_KEY", ""))  # noqa: PTH111  # it may be empty
         self._imitate(*machine)
-        redirect_reads(view)
 
         def variables(environment: TemplateEnvironment) -> SessionVariables:
             merging, plays = run.settings.hash_behaviour == "merge", list(run.plays.values())
