@@ -122,7 +122,8 @@ async def _relay(channel: socket.socket, new: Callable[..., Relay], *for_session
     relay.connect(*for_session)
     for number in (signal.SIGTERM, signal.SIGHUP):  # a supervisor or a closing terminal signals the whole process group
         if signal.getsignal(number) != signal.SIG_IGN:
-            asyncio.get_running_loop().add_signal_handler(number, relay.terminate)
+            # With `add_signal_handler`, the controller's exit could be seen first, and no command would be cancelled.
+            signal.signal(number, lambda *_: relay.soon(relay.terminate))
     reading = asyncio.create_task(relay.read_from(reader))
     await asyncio.wait([reading, relay.ended], return_when=asyncio.FIRST_COMPLETED)
     if reading.done():
@@ -144,7 +145,7 @@ class Relay:
         self._setup, self._node, self._feed, self.requests, self._writer = setup, node, feed, requests, writer
         self._loop, self._threads = asyncio.get_running_loop(), ThreadPoolExecutor(_MAX_THREADS)
         self.ended: asyncio.Future[str] = self._loop.create_future()  # the reason, or "" after an orderly end
-        self._peer = Peer(self._send, self, calls=self._soon, casts=self._soon)
+        self._peer = Peer(self._send, self, calls=self.soon, casts=self.soon)
         self._worker, self._rounds, self._bundler = self._peer.root, 0, Bundler(Readers(setup.search).read)
         # The secrets that the controller had found when the run began, until a message contains them.
         self._secrets = {text.encode("utf-8", "surrogatepass"): text for text in setup.environment.secrets}
@@ -220,7 +221,7 @@ class Relay:
         self._worker.begin.cast(pickled, bundle, (_time_zone(), outline(run.vault)), lookups, feed)
         self.requests.start(
             lambda message: self._peer.take(expanded(message)),
-            lambda reason: (self._peer.fail(reason), self._soon(self._end, reason)),
+            lambda reason: (self._peer.fail(reason), self.soon(self._end, reason)),
         )
 
     def _send(self, message: bytes, *, can_wait: bool) -> None:
@@ -228,7 +229,8 @@ class Relay:
             self._worker.mask.cast(texts)
         self.requests.send(compressed(message), can_wait=can_wait)
 
-    def _soon(self, function: Callable[..., object], *args: Any) -> None:
+    def soon(self, function: Callable[..., object], *args: Any) -> None:
+        """Call `function` on the event loop, from any thread or a signal handler."""
         with suppress(RuntimeError):  # the loop has closed
             self._loop.call_soon_threadsafe(function, *args)
 
