@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
@@ -72,3 +73,18 @@ def test_a_salt_size_that_the_scheme_cannot_have_is_refused(hashtype: str, size:
 def test_a_salt_size_is_a_number(size: object) -> None:
     with pytest.raises(FilterError, match="salt_size must be an integer"):
         passwords.password_hash("x", salt_size=size)  # type: ignore[arg-type]  # what playbooks may give
+
+
+@pytest.mark.parametrize("data", [b"", b"secret", b"\xff\xc3\xa9" * 50], ids=len)
+@pytest.mark.parametrize(("name", "rounds"), [("md5", None), ("sha256", 5000), ("sha512", 1001)])
+def test_a_system_without_libcrypt_gets_the_same_hash(data: bytes, name: str, rounds: int | None) -> None:
+    arguments = (data, passwords.SCHEMES[name], "a./Z", rounds)
+    if passwords.system_hash(b"", passwords.SCHEMES[name], "a", rounds) is None:
+        pytest.skip("this system's crypt(3) lacks the scheme")
+    assert passwords.system_hash(*arguments) == passwords.portable_hash(*arguments)
+
+
+def test_hosts_that_ask_at_once_share_one_hash() -> None:
+    with ThreadPoolExecutor(4) as threads:
+        hashes = list(threads.map(lambda _: passwords.password_hash("at once", salt="a", rounds=60_000), range(4)))
+    assert len(set(map(id, hashes))) == 1

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import os
 import re
 import sys
+import threading
 from functools import lru_cache
 from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source import inputs
+from pyplay.base.source.blocking import require_thread
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
@@ -17,6 +20,10 @@ _SALT_ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwx
 _SALT_CHARACTERS = re.compile(r"[./0-9A-Za-z]*")
 _BCRYPT_ALPHABET = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 _BCRYPT_PASSWORD_BYTES = 72
+_CRYPT_PREFIXES = {"md5": "$1$", "sha256": "$5$", "sha512": "$6$"}
+_IMPLICIT_ROUNDS = 5000
+_MAX_CRYPT_ROUNDS = 5_000_000  # a few seconds; `template_timeout` can interrupt passlib, but not C code
+_CRYPT_DATA_BYTES = 1 << 18  # glibc's `struct crypt_data` is the largest, with half of this
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,14 +139,50 @@ def _validate_rounds(scheme: Scheme, rounds: Any) -> int | None:
     return min(max(number, low), high)  # Drepper's specification clamps values outside the range
 
 
-@lru_cache(256)  # hashing is slow by design, and many hosts often ask for the same hash
 def hash_password(password: str, scheme: Scheme, salt: str, rounds: int | None, ident: str | None = None) -> str:
     """Return the hash that crypt(3) makes of `password`, with a valid `salt` and `rounds`. Raises FilterError."""
     data = password.encode("utf-8", "surrogateescape")
     if b"\0" in data:
         raise FilterError("a password cannot contain a NUL character")
+    require_thread()
+    with _lock_for(os.getpid(), data, salt):
+        return _hash(data, scheme, salt, rounds, ident)
+
+
+@lru_cache(256)
+def _lock_for(*_key: object) -> threading.Lock:
+    """Return the lock under which equal calls wait for the first. The key has the process, so a fork starts afresh."""
+    return threading.Lock()
+
+
+@lru_cache(4096)  # hashing is slow by design, and many hosts often ask for the same hash
+def _hash(data: bytes, scheme: Scheme, salt: str, rounds: int | None, ident: str | None) -> str:
     if scheme.name == "bcrypt":
         return _bcrypt(data, scheme, salt, rounds or 12, ident or scheme.idents[0])
+    return system_hash(data, scheme, salt, rounds) or portable_hash(data, scheme, salt, rounds)
+
+
+def system_hash(data: bytes, scheme: Scheme, salt: str, rounds: int | None) -> str | None:
+    """Return the hash from the crypt(3) of libxcrypt or glibc, or None if there is none or it refuses the input."""
+    if rounds is not None and rounds > _MAX_CRYPT_ROUNDS:
+        return None
+    for library in ("libcrypt.so.1", "libcrypt.so.2"):
+        try:
+            import ctypes  # noqa: PLC0415  # some builds of Python lack it
+
+            crypt = ctypes.CDLL(library).crypt_r
+        except (ImportError, OSError, AttributeError):
+            continue
+        cost = "" if rounds in (None, _IMPLICIT_ROUNDS) else f"rounds={rounds}$"
+        setting = f"{_CRYPT_PREFIXES[scheme.name]}{cost}{salt}$".encode()
+        crypt.restype = ctypes.c_char_p
+        hashed: bytes = crypt(data, setting, ctypes.create_string_buffer(_CRYPT_DATA_BYTES)) or b""
+        return hashed.decode() if hashed.startswith(setting) else None
+    return None
+
+
+def portable_hash(data: bytes, scheme: Scheme, salt: str, rounds: int | None) -> str:
+    """Return the same hash as `system_hash`, on any system, in about twice the time."""
     import passlib.hash  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]  # slow to import
     from passlib.utils import handlers  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]
 
