@@ -12,6 +12,7 @@ import hashlib
 import hmac
 from binascii import Error as HexError
 from binascii import unhexlify
+from functools import lru_cache
 from typing import Any
 
 ROUNDS = 10_000
@@ -44,8 +45,12 @@ def encrypt(data: bytes, password: bytes, salt: bytes) -> str:
     return b"\n".join(part.hex().encode() for part in (salt, digest, ciphertext)).hex()
 
 
+@lru_cache(1024)  # slow by design, and each host may open the same text
 def _derive_keys(password: bytes, salt: bytes) -> tuple[bytes, bytes, bytes]:
-    derived = hashlib.pbkdf2_hmac("sha256", password, salt, ROUNDS, 80)
+    from cryptography.hazmat.primitives.hashes import SHA256  # noqa: PLC0415  # heavy, rarely used
+    from cryptography.hazmat.primitives.kdf.pbkdf2 import PBKDF2HMAC  # noqa: PLC0415
+
+    derived = PBKDF2HMAC(SHA256(), 80, salt, ROUNDS).derive(password)  # hashlib with OpenSSL 3.0 takes twice as long
     return derived[:32], derived[32:64], derived[64:]
 
 
