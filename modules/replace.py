@@ -67,6 +67,11 @@ def find_section(text, after, before):
     return match.span("part") if match else None
 
 
+def with_line_feeds(text):
+    """Return `text` with LF for each line ending."""
+    return text.replace("\r\n", "\n").replace("\r", "\n") if "\r" in text else text
+
+
 def run(module):
     """Edit the file."""
     args = module.args
@@ -85,7 +90,7 @@ def run(module):
         stored = before.decode(args["encoding"], "surrogateescape")
     except (LookupError, UnicodeError) as error:
         module.fail("cannot read %s as %s: %s" % (path, args["encoding"], error))
-    text = old = re.sub(r"\r\n?", "\n", stored)  # as in ansible-core, any change converts the line endings
+    text = old = with_line_feeds(stored)  # as in ansible-core, any change converts the line endings
     try:
         span = find_section(text, args["after"], args["before"])
         if span is None:
@@ -109,7 +114,7 @@ def run(module):
     content = result.pop("diff")[0]
     if module.diff and after != before:
         result["diff"] = dict(content, before_header=args["path"], after_header=args["path"])
-        result["diff"]["before"] = re.sub(r"\r\n?", "\n", content["before"])
+        result["diff"]["before"] = with_line_feeds(content["before"])
     return result
 
 

@@ -79,3 +79,20 @@ def test_the_diffs_of_one_result_share_one_limit() -> None:
     assert "\n-300\n" not in diff_text([hard])
     assert diff_text([hard, easy] * 50).count("\n-300\n") == 50
     assert diff_text([hard, easy] * 50).endswith(diff_text(easy))
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_a_diff_of_unique_repeated_and_very_frequent_lines_is_that_of_difflib(seed: int) -> None:
+    chance = random.Random(seed)
+    before = [chance.choice(["\n", f"{chance.randrange(40)}\n", *[f"line {n}\n"] * (seed % 9)]) for n in range(300)]
+    after = list(before)
+    for _ in range(chance.randrange(1, 12)):
+        text, source, target = chance.choice([before, after]), chance.randrange(300), chance.randrange(300)
+        text[target : target + chance.randrange(9)] = before[source : source + chance.randrange(20)]
+    assert list(unified_diff(before, after, "a", "b", 1)) == list(difflib.unified_diff(before, after, "a", "b", n=1))
+
+
+def test_many_changes_in_a_long_text_are_shown_one_by_one() -> None:
+    before = [f"{n}\n" for n in range(30_000)]
+    after = [line.replace("50\n", "new\n") for line in before]
+    assert sum(line.startswith("@@") for line in unified_diff(before, after, "old", "new", 3)) == 300

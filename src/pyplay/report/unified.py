@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from difflib import SequenceMatcher
+from bisect import bisect_left
+from difflib import Match, SequenceMatcher
 from itertools import accumulate
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -25,22 +26,75 @@ class _LimitExceeded(Exception):  # noqa: N818  # control flow, not an error
 class _Matcher(SequenceMatcher[str]):
     """A SequenceMatcher that raises `_LimitExceeded` after examining `max_comparisons` pairs of equal lines.
 
-    The running time of SequenceMatcher is proportional to the number of such pairs.
+    The running time of SequenceMatcher is proportional to the number of such pairs. This one finds the same matches,
+    but compares *stretches*: lines that occur once in each text, and follow each other in both, match only together.
+    Any other line is a stretch by itself.
     """
 
     def __init__(self, before: Sequence[str], after: Sequence[str], max_comparisons: int) -> None:
-        super().__init__(None, before, after)
-        positions: dict[str, list[int]] = getattr(self, "b2j")  # noqa: B009  # documented, but without a type
-        self._pairs = [0, *accumulate(1 + len(positions.get(line, ())) for line in before)]
-        self._comparisons_left = max_comparisons
+        super().__init__(None, before, ())  # its index of `after` would take longer than all the rest
+        self.b = after
+        self._before, self._after, self._comparisons_left = before, after, max_comparisons
+        self._starts: list[int] = []  # of the stretches, in `before`
+        self._lengths: list[int] = []
+        self._places: list[list[int]] = []  # where each starts in `after`
+        firsts, repeated = _places_of(before, after)
+        uses = [0] * (len(after) + 1)
+        for place in firsts:
+            uses[place] += 1
+        next_place = None
+        for number, place in enumerate(firsts):
+            is_unique = uses[place] == 1 and place not in repeated
+            if is_unique and place == next_place:
+                self._lengths[-1] += 1
+            elif places := repeated.get(place, [place]):
+                self._starts.append(number)
+                self._lengths.append(1)
+                self._places.append(places)
+            next_place = place + 1 if is_unique else None
+        self._pairs = [0, *accumulate(1 + len(places) for places in self._places)]
 
-    def find_longest_match(self, alo: int = 0, ahi: int | None = None, blo: int = 0, bhi: int | None = None) -> Any:
-        """Return the longest block of equal lines within these bounds."""
-        end = len(self._pairs) - 1 if ahi is None else ahi
-        self._comparisons_left -= self._pairs[end] - self._pairs[alo]
+    def find_longest_match(self, alo: int = 0, ahi: int | None = None, blo: int = 0, bhi: int | None = None) -> Match:
+        """Return the first of the longest blocks of equal lines within these bounds, which cut no stretch."""
+        before, after = self._before, self._after
+        ahi, bhi = len(before) if ahi is None else ahi, len(after) if bhi is None else bhi
+        first, last = bisect_left(self._starts, alo), bisect_left(self._starts, ahi)
+        self._comparisons_left -= self._pairs[last] - self._pairs[first]
         if self._comparisons_left < 0:
             raise _LimitExceeded
-        return super().find_longest_match(alo, ahi, blo, bhi)
+        old, new, size, end = alo, blo, 0, -1
+        sizes: dict[int, int] = {}  # of the blocks that reach the line `end` of `before`, by their end in `after`
+        for index in range(first, last):
+            start, length = self._starts[index], self._lengths[index]
+            previous = sizes if start == end else {}
+            sizes, end = {}, start + length
+            for place in self._places[index]:
+                if blo <= place < bhi:
+                    total = sizes[place + length] = previous.get(place, 0) + length
+                    if total > size:
+                        old, new, size = end - total, place + length - total, total
+        # Very frequent lines have no places. They only extend a block.
+        while old > alo and new > blo and before[old - 1] == after[new - 1]:
+            old, new, size = old - 1, new - 1, size + 1
+        while old + size < ahi and new + size < bhi and before[old + size] == after[new + size]:
+            size += 1
+        return Match(old, new, size)
+
+
+def _places_of(before: Sequence[str], after: Sequence[str]) -> tuple[list[int], dict[int, list[int]]]:
+    """Return each line's first place in `after` or -1, and by that all places of the lines that do not have just one.
+
+    A very frequent line has none. Source: difflib, "Automatic junk heuristic".
+    """
+    first_places: dict[str, int] = {}
+    repeated: dict[int, list[int]] = {-1: []}
+    for place, line in enumerate(after):
+        if (first := first_places.setdefault(line, place)) != place:
+            repeated.setdefault(first, [first]).append(place)
+    for places in repeated.values():
+        if len(after) >= 200 and len(places) > len(after) // 100 + 1:
+            places.clear()
+    return [first_places.get(line, -1) for line in before], repeated
 
 
 def unified_diff(
