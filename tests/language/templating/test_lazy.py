@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from linear import runs_linearly
 
 from pyplay.language.templating.lazy import LazyList, LazyMap
 
@@ -104,3 +105,12 @@ def test_members_are_rendered_only_when_read_and_only_once() -> None:
     lazy = LazyMap(note, {"a": (1,), "b": (2,)})
     assert [lazy["a"], lazy["a"], len(lazy), "b" in lazy, list(lazy)] == [1, 1, 2, True, ["a", "b"]]
     assert seen == [(1,)]
+
+
+@pytest.mark.parametrize("expression", ["names | map('extract', table, 'id')", "names | select('in', names)"])
+def test_a_container_is_not_copied_for_each_item_that_is_looked_up(make_templar: Any, expression: str) -> None:
+    def work(count: int) -> None:
+        table = {f"name{n}": {"id": n} for n in range(count)}
+        assert len(make_templar(names=list(table), table=table).evaluate(expression)) == count
+
+    assert runs_linearly(work, 30)

@@ -51,6 +51,8 @@ _SHALLOW_FUNCTIONS = frozenset({
     "string",
 })  # fmt: skip
 """The Jinja built-ins that never read a container's members."""
+_SEARCHING_FUNCTIONS = frozenset({"extract", "in"})
+"""These pick one member. `map` and `select` call them for each item, so a copy of the container would be quadratic."""
 # The tests in this module, such as `failed`, read a single key of a task result. The other keys must not be rendered,
 # because the result of include_vars may hold templates there.
 _RESULT_TESTS = "pyplay.language.templating.tests.results"
@@ -241,9 +243,8 @@ def _splits_text(name: str, args: tuple[Any, ...], secrets: SecretTexts) -> bool
 
     It could if it rearranges a string, or if it receives a secret that was split into a list.
     """
-    return (name in _REARRANGING_FILTERS and any(isinstance(arg, str) for arg in args[:2])) or secrets.has_split_secret(
-        args
-    )
+    rearranges = name in _REARRANGING_FILTERS and name not in _SEARCHING_FUNCTIONS
+    return (rearranges and any(isinstance(arg, str) for arg in args[:2])) or secrets.has_split_secret(args)
 
 
 def _require_attribute(function: Function) -> Function:
@@ -282,6 +283,8 @@ def _argument_preparer(name: str, function: Function) -> Callable[[Any], Any]:
         return _require_defined
     list_depth, mapping_depth = _READ_DEPTHS.get(name, (0, 0))
     convert = plain_keeping_trust if name in _REARRANGING_FILTERS else plain
+    if name in _SEARCHING_FUNCTIONS:
+        return lambda arg: arg if arg.__class__ in (dict, list) else convert(_require_defined(arg))
     if not list_depth and not mapping_depth:
         return _prepare_trusted if convert is plain_keeping_trust else _prepare_plain
 
