@@ -412,6 +412,19 @@ class TreeCopier:
         self.tree = tree
         self.wanted = files.WantedAttributes.from_args(module.args).copy_with(mode=None)
         self.follow = bool(module.args["local_follow"])
+        self.new_ids = self.ids_for_new_files()
+
+    def ids_for_new_files(self):
+        """Return the (uid, gid) for `files.create_copy`, or None if a new file needs more than that gives it."""
+        args, wanted = self.module.args, self.wanted
+        if self.module.check_mode or args["validate"] or args["_unmet_checksum"]:
+            return None
+        if wanted.attributes or files.selinux_enabled() or files.unknown_names(wanted):
+            return None
+        return (
+            -1 if wanted.owner is None else files.user_id(wanted.owner, self.tree.path, False),
+            -1 if wanted.group is None else files.group_id(wanted.group, self.tree.path, False),
+        )
 
     def copy(self):
         """Copy the entries that differ; return whether there were any."""
@@ -435,15 +448,15 @@ class TreeCopier:
             else:
                 changed = (relative_path != "." and self.set_directory_attributes(target_fd, target_path)) or changed
             try:
-                for entry in [TreeEntry(base, name, source_fd) for name in sorted(names) + directories]:
-                    if entry.name in directories:
-                        if entry.link_target() is None or (self.follow and self.should_follow(entry.path, ancestors)):
-                            ancestors_by_path[entry.path] = (*ancestors, os.path.realpath(entry.path))
-                            continue
-                        directories.remove(entry.name)  # it may no longer be a directory
-                        changed = self.copy_link(entry, os.path.join(target_path, entry.name), target_fd) or changed
+                self.module.notes.setdefault("leftovers", {})[target_path] = files.has_leftovers(target_fd)
+                for name in sorted(names):
+                    changed = self.copy_entry(TreeEntry(base, name, source_fd), target_path, target_fd) or changed
+                for entry in [TreeEntry(base, name, source_fd) for name in directories]:
+                    if entry.link_target() is None or (self.follow and self.should_follow(entry.path, ancestors)):
+                        ancestors_by_path[entry.path] = (*ancestors, os.path.realpath(entry.path))
                         continue
-                    changed = self.copy_entry(entry, os.path.join(target_path, entry.name), target_fd) or changed
+                    directories.remove(entry.name)  # it may no longer be a directory
+                    changed = self.copy_link(entry, os.path.join(target_path, entry.name), target_fd) or changed
             finally:
                 os.close(target_fd)
         return changed
@@ -497,27 +510,40 @@ class TreeCopier:
         wanted = self.wanted.copy_with(attributes=None)
         return bool(files.apply(entry.name, wanted, check, target, target_fd)) or not same
 
-    def copy_entry(self, entry, target, target_fd):
-        """Copy a link or regular file to `target`, and return whether it differed.
-
-        `target_fd` is a file descriptor for the directory that contains `target`.
-        """
-        if entry.link_target() is not None and (not self.follow or entry.is_dangling()):
-            return self.copy_link(entry, target, target_fd)
+    def copy_entry(self, entry, target_path, target_fd):
+        """Copy a link or regular file into the open directory at `target_path`, and return whether it differed."""
         try:
-            source_fd = entry.open(self.follow)
+            mode = os.lstat(entry.name, dir_fd=entry.directory).st_mode
+            is_link = stat.S_ISLNK(mode) and (not self.follow or entry.is_dangling())
+            source_fd = None if is_link else entry.open(mode, self.follow)
         except FileNotFoundError:  # it was removed during the walk
             return False
         if source_fd is None:
-            return False
+            return is_link and self.copy_link(entry, os.path.join(target_path, entry.name), target_fd)
         try:
-            args = dict(self.module.args, content=None, remote_src=True, src=entry.path, checksum=None)
-            keeps_times = os.path.dirname(target) in self.new_directories
-            source = ContentSource(args, files.descriptor_path(source_fd, entry.path), keeps_times)
-            mode = stat.S_IMODE(os.fstat(source_fd).st_mode)
-            return put_file(self.module, source, target, self.wanted, target_fd, {"mode": mode})["changed"]
+            return self.copy_file(entry, source_fd, target_path, target_fd)
         finally:
             os.close(source_fd)
+
+    def copy_file(self, entry, source_fd, target_path, target_fd):
+        """Like `copy_entry`, for an open file. A new or an unchanged one needs no checksums and no result."""
+        module, name = self.module, entry.name
+        source_stat, old_stat = os.fstat(source_fd), files.lstat(name, target_fd)
+        mode, keeps_times = stat.S_IMODE(source_stat.st_mode), target_path in self.new_directories
+        if not stat.S_ISREG(source_stat.st_mode):  # it was swapped during the walk
+            return False
+        if old_stat is None and self.new_ids and not module.notes["leftovers"][target_path]:
+            times = keeps_times and (source_stat.st_atime_ns, source_stat.st_mtime_ns)
+            if files.create_copy(source_fd, name, target_fd, self.new_ids, mode, times):
+                return True
+        elif old_stat and stat.S_ISREG(old_stat.st_mode) and files.has_same_content(source_fd, name, target_fd):
+            if self.wanted.is_empty():
+                return False
+            return bool(files.apply(name, self.wanted, module.check_mode, os.path.join(target_path, name), target_fd))
+        args = dict(module.args, content=None, remote_src=True, src=entry.path, checksum=None)
+        source = ContentSource(args, files.descriptor_path(source_fd, entry.path), keeps_times)
+        target = os.path.join(target_path, name)
+        return put_file(module, source, target, self.wanted, target_fd, {"mode": mode})["changed"]
 
 
 class TreeEntry:
@@ -525,14 +551,19 @@ class TreeEntry:
 
     def __init__(self, base, name, directory):
         """Initialize with the directory's path, the entry's name, and the directory's file descriptor."""
-        self.path = os.path.join(base, name)
+        self.base = base
         self.name = name
         self.directory = directory
 
-    def open(self, follow):
-        """Return a file descriptor for the entry, or None if it is not a regular file. Raises OSError."""
+    @property
+    def path(self):
+        """The entry's path."""
+        return os.path.join(self.base, self.name)
+
+    def open(self, mode, follow):
+        """Return a file descriptor, or None if the entry is no regular file. `mode` is from lstat. Raises OSError."""
         flags = os.O_RDONLY | os.O_NONBLOCK | (0 if follow else os.O_NOFOLLOW)
-        if not stat.S_ISREG(os.stat(self.name, dir_fd=self.directory, follow_symlinks=follow).st_mode):
+        if not stat.S_ISREG(os.stat(self.name, dir_fd=self.directory).st_mode if stat.S_ISLNK(mode) else mode):
             return None  # opening a device can have side effects
         return os.open(self.name, flags, dir_fd=self.directory)
 

@@ -176,7 +176,7 @@ class FileFilter:
             with open(path, encoding=self.args["encoding"]) as stream:
                 if self.args["read_whole_file"]:
                     return bool(self.contains.search(stream.read()))
-                return any(self.contains.match(line) for line in stream)
+                return any(map(self.contains.match, stream))
         except OSError:
             return False
 

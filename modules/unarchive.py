@@ -9,6 +9,7 @@ The archive comes from the controller unless `remote_src` is set.
 import bisect
 import errno
 import fnmatch
+import functools
 import grp
 import os
 import pwd
@@ -85,11 +86,14 @@ class Member:
         self.link = self.owner = self.group = self.uid = self.gid = self.checksum = self.offset = None
 
 
-def crc_of(stream):
-    """Return the CRC-32 of a binary stream. A zip archive stores this checksum for each file."""
+def crc_of(read, size):
+    """Return the CRC-32 of the next `size` bytes that `read` gives. A zip archive stores one for each file."""
     value = 0
-    for block in iter(lambda: stream.read(files.CHUNK), b""):
-        value = zlib.crc32(block, value)
+    while size > 0:
+        block = read(min(size, files.CHUNK))
+        if not block:
+            break
+        value, size = zlib.crc32(block, value), size - len(block)
     return value
 
 
@@ -97,12 +101,15 @@ class Tar:
     """A tar archive: uncompressed, or compressed with gzip, bzip2, xz or zstd."""
 
     handler = "TarArchive"
+    FORMATS = {"-z": ("r:gz", "gzip"), "-j": ("r:bz2", "bzip2"), "-J": ("r:xz", "xz"), "": ("r:", "tar")}  # noqa: RUF012
+    """By tar's flag: the mode for `tarfile`, and the program that tar needs."""
 
     def __init__(self, module, path):
         """Initialize with the archive's path."""
         self.module = module
         self.path = path
-        self.compression_flag = None
+        self.compression_flag = ""
+        self.unused_members = None  # from `can_open`
         self.directory, self.options = tar_options.split_directory(module.args["extra_opts"])
         self.in_place = tar_options.works_in_place(self.options)
 
@@ -113,24 +120,37 @@ class Tar:
         for head, word in ((b"\x1f\x8b", "-z"), (b"BZh", "-j"), (b"\xfd7zXZ", "-J"), (b"\x28\xb5\x2f\xfd", "--zstd")):
             if magic.startswith(head):
                 self.compression_flag = word
-        if self.compression_flag is None:
-            self.compression_flag = ""
         if self.compression_flag == "-z":
             self.handler = "TgzArchive"
-        program = self.module.find_program("tar")
-        if program is None:
+        if self.module.find_program("tar") is None:
             return False
-        rc, _, _ = self.module.run_command(self._argv("-t"))
-        return rc == 0
+        return self._is_flawless() or self.module.run_command(self._argv("-t"))[0] == 0
+
+    def _is_flawless(self):
+        """Read the members, and return whether only padding follows them: `tarfile` takes a bad header for the end."""
+        mode, program = self.FORMATS.get(self.compression_flag, (None, None))
+        if mode is None or self.module.find_program(program) is None:
+            return False
+        try:
+            with tarfile.open(self.path, mode) as archive:
+                self.unused_members = [self._member(archive, info) for info in archive]
+                last = archive.getmembers()[-1]
+                archive.fileobj.seek(last.offset_data + last.size + -last.size % tarfile.BLOCKSIZE)
+                padding = archive.fileobj.read(files.CHUNK)
+        except Exception:  # each decompressor has its own errors, and tar has the last word
+            return False
+        return not last.sparse and 2 * tarfile.BLOCKSIZE <= len(padding) < files.CHUNK and not any(padding)
 
     def _argv(self, verb):
         return ["tar", verb] + ([self.compression_flag] if self.compression_flag else []) + ["-f", self.path]
 
     def members(self):
         """Return the archive's entries. Python cannot read zstd, so the zstd program decompresses such an archive."""
-        modes = {"-z": "r:gz", "-j": "r:bz2", "-J": "r:xz", "": "r:"}
-        if self.compression_flag in modes:
-            with tarfile.open(self.path, modes[self.compression_flag]) as archive:
+        members, self.unused_members = self.unused_members, None  # the caller renames them
+        if members is not None:
+            return members
+        if self.compression_flag in self.FORMATS:
+            with tarfile.open(self.path, self.FORMATS[self.compression_flag][0]) as archive:
                 return [self._member(archive, info) for info in archive]
         _, data, _ = process.run(["zstd", "-dcq", self.path], binary=True)
         import io  # noqa: PLC0415  # needed only for zstd
@@ -147,9 +167,11 @@ class Tar:
         member.link = info.linkname or None
         member.owner, member.group, member.uid, member.gid = info.uname, info.gname, info.uid, info.gid
         member.offset = info.offset
-        if kind == "file":
+        if info.sparse is not None:
             with archive.extractfile(info) as stream:
-                member.checksum = crc_of(stream)
+                member.checksum = crc_of(stream.read, info.size)
+        elif kind == "file":  # the content follows the header that was just read
+            member.checksum = crc_of(archive.fileobj.read, info.size)
         return member
 
     def select_members(self, names, excluded):
@@ -419,10 +441,13 @@ class Destination:
         """Whether the regular file for `member` holds other bytes. As with `tar --diff`, an unreadable one does not."""
         parent_fd, base = self.find(member.name)
         try:
-            with open(os.open(base, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent_fd), "rb") as stream:
-                return crc_of(stream) != member.checksum
+            fd = os.open(base, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent_fd)
         except PermissionError:
             return False
+        try:
+            return crc_of(functools.partial(os.read, fd), member.size + 1) != member.checksum
+        finally:
+            os.close(fd)
 
     def set_attributes(self, names):
         """Apply the wanted attributes to `names`; return whether anything changed."""
@@ -430,7 +455,7 @@ class Destination:
         changed = False
         for name in names:
             parent_fd, base = self.find(name)
-            if parent_fd >= 0:
+            if parent_fd >= 0 and not attributes.is_empty():
                 shown_path = os.path.join(self.tree.path, name)
                 changed = bool(files.apply(base, attributes, self.module.check_mode, shown_path, parent_fd)) or changed
         return changed
@@ -523,6 +548,7 @@ def _has_other_owner(member, file_stat, args):
     return args["group"] is None and file_stat.st_gid != _resolve_id(grp.getgrnam, member.group, member.gid, "gr_gid")
 
 
+@functools.lru_cache(maxsize=None)
 def _resolve_id(find_entry, name, number, field):
     """Return this host's id for the user or group `name`. If the name is unknown, return the archive's `number`."""
     try:
@@ -624,6 +650,8 @@ def set_staged_attributes(module, members, top):
     Directories get their attributes after the move.
     """
     attributes = files.WantedAttributes.from_args(module.args)
+    if attributes.is_empty():
+        return
     for member in members:
         path = os.path.join(top, member.name)
         file_stat = files.lstat(path)
@@ -666,6 +694,7 @@ def run(module):
     """Unpack the members that differ."""
     args = module.args
     dest = args["dest"]
+    _resolve_id.cache_clear()  # a task since the last call may have changed accounts
     if args["creates"] and os.path.exists(args["creates"]):
         module.skip("skipped, since %s exists" % args["creates"])
     if not os.path.isdir(dest):

@@ -81,3 +81,22 @@ def test_result_keys_of_copy(module: RunModule, link: Path) -> None:
     assert "would be created" in module("copy", src=link, dest=f"{real}s/", remote_src=True, check=True)["msg"]
     rejected = module("copy", content="new", dest=real, validate="false %s", diff=True)
     assert (rejected["failed"], rejected["diff"][0]["after"]) == (True, "new")
+
+
+@pytest.mark.parametrize("edited", [b"", b"x" * 65536, b"x" * 131071 + b"y", b"x" * 131073], ids=len)
+def test_a_remote_tree_is_copied_whole_and_compared_by_content(
+    module: RunModule, tmp_path: Path, edited: bytes
+) -> None:
+    source, copy = tmp_path / "tree/file", tmp_path / "copy/file"
+    source.parent.mkdir()
+    source.write_bytes(b"x" * 131072)
+    source.chmod(0o4751)
+    os.utime(source, (1000, 1000))
+    args = {"src": f"{source.parent}/", "dest": copy.parent, "remote_src": True, "owner": str(os.geteuid())}
+    assert module("copy", **args)["changed"]
+    assert (copy.stat().st_mode, copy.stat().st_mtime) == (source.stat().st_mode, 1000)
+    assert not module("copy", **args)["changed"]
+    copy.write_bytes(edited)
+    os.utime(copy, (1000, 1000))
+    assert module("copy", **args)["changed"]
+    assert copy.read_bytes() == source.read_bytes()

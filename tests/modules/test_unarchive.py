@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import io
 import os
 import shutil
@@ -271,3 +272,17 @@ def test_tar_excludes_a_name_at_any_depth(module: RunModule, tmp_path: Path, pat
     given = {"src": tmp_path / "x", "dest": tmp_path / "dest", "remote_src": True, "exclude": [pattern], "mode": "0755"}
     assert [module("unarchive", **given)["changed"] for _ in range(2)] == [True, False]
     assert (mine.read_text(), stat.S_IMODE(mine.stat().st_mode)) == ("mine", 0o600)
+
+
+@pytest.mark.parametrize("damage", ["last header", "gzip checksum"])
+def test_a_damaged_archive_fails_though_its_readable_part_is_in_place(
+    module: RunModule, tmp_path: Path, damage: str
+) -> None:
+    archive = tmp_path / "archive"
+    make_tar(archive, [("first", FILE, "text"), ("second", FILE, "")])
+    assert module("unarchive", src=archive, dest=tmp_path, remote_src=True)["changed"]
+    data = archive.read_bytes()
+    archive.write_bytes(
+        data.replace(b"second", b"broken") if damage == "last header" else gzip.compress(data)[:-8] + bytes(8)
+    )
+    assert "not an archive" in module("unarchive", src=archive, dest=tmp_path, remote_src=True)["msg"]

@@ -350,6 +350,10 @@ class WantedAttributes:
             bool(args.get("unsafe_writes")),
         )
 
+    def is_empty(self) -> bool:
+        """Whether every attribute is left alone."""
+        return self.owner is self.group is self.mode is None and not self.attributes and not any(self.context)
+
     def copy_with(self, **changes: object) -> "WantedAttributes":
         """Return a copy with some attributes changed."""
         values = {name: getattr(self, name) for name in self.__slots__}
@@ -779,12 +783,55 @@ def temporary_prefix(base: str) -> str:
     return ".%s.pyplay-" % base[:200]
 
 
-def has_leftovers(directory: str) -> bool:
+def has_leftovers(directory: object) -> bool:
     """Whether a directory may hold temporary files. Whoever replaces many of its files needs to list it only once."""
     try:
         return any(".pyplay-" in name for name in os.listdir(directory))
     except OSError:
         return True
+
+
+def create_copy(source: int, name: str, directory: int, ids: tuple, mode: int, times: object) -> bool:
+    """Copy the open file `source` to the new file `name` in the open `directory`, and return whether that worked.
+
+    The file gets its name only when it is complete, with its (uid, gid), mode and times, so nothing is ever left over.
+    This costs a fraction of a `Replacement`, but needs Linux and a file system with O_TMPFILE, and sets no label.
+    """
+    try:
+        fd = os.open(".", os.O_WRONLY | os.O_TMPFILE, 0o600, dir_fd=directory)
+    except (AttributeError, OSError):
+        return False
+    try:
+        while os.sendfile(fd, source, None, 1 << 24):
+            pass
+        if ids != (-1, -1):
+            os.fchown(fd, *ids)
+        os.fchmod(fd, mode)
+        if times:
+            os.utime(fd, ns=times)
+        os.link(_PROC_FD + str(fd), name, dst_dir_fd=directory)
+    except OSError:
+        return False
+    finally:
+        os.close(fd)
+    return True
+
+
+def has_same_content(source: int, name: str, directory: int) -> bool:
+    """Whether the regular file `name` in the open `directory` can be read, and has the bytes of the open `source`."""
+    try:
+        fd = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=directory)
+    except OSError:
+        return False
+    try:
+        while True:
+            block = os.read(source, 1 << 16)
+            if block != os.read(fd, len(block) or 1):
+                return False
+            if not block:
+                return True
+    finally:
+        os.close(fd)
 
 
 class Replacement:
