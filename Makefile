@@ -25,7 +25,7 @@ PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-heavy bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -113,6 +113,11 @@ coverage: $(VENV)/.installed-dev
 
 bench-scaling: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" $(PYTEST) -q benchmarks/scaling
+
+# One heavy input for each built-in module, filter and lookup, or for those in NAMES, beside ansible-core.
+bench-heavy: $(VENV)/.installed $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed) $(if $(PYPLAY_ORACLE_COLLECTIONS),,$(VENV)/.collections)
+	LAB_DIR=$(LAB_DIR) lab/with-hosts $(BIN)/python benchmarks/heavy.py --host h3 --ansible "$(ORACLE_BIN)" \
+		--collections "$(or $(PYPLAY_ORACLE_COLLECTIONS),$(VENV)/collections)" $(NAMES)
 
 bench: $(VENV)/.installed-bench $(VENV)/.collections
 	$(BIN)/python benchmarks/run.py --collections $(VENV)/collections

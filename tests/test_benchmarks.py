@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
 ROOT = Path(__file__).parents[1]
 COMMANDS = {
@@ -15,6 +16,7 @@ COMMANDS = {
     "benchmarks/cluster.py --fleet {lab}/fleet.ini --runs 1": "near, new, cluster",
     "benchmarks/flood.py raw": "MB",
     "benchmarks/graphs.py {lab}/inventory.ini h1 198.18.0.1 w1": "graph : linear",
+    "benchmarks/heavy.py --size 100 --host h3 --ansible {oracle} --collections {collections}": "module.user.* same",
     "benchmarks/ledger.py 10": r"\d",
     "benchmarks/mirrors.py versions {tmp}/mirrors 2": r"\d",
     "benchmarks/network.py --devices 1 --tasks 4": "pyplay",
@@ -42,6 +44,14 @@ def test_every_benchmark_has_a_command():
     files = [*ROOT.glob("benchmarks/*.py"), *ROOT.glob("benchmarks/plugins/*.py")]
     programs = {path.stem for path in files if '"__main__"' in path.read_text()}
     assert programs - set(re.findall(r"benchmarks(?:/|\.plugins\.)(\w+)", " ".join(COMMANDS))) == USED_BY_OTHERS
+
+
+@pytest.mark.parametrize("kind", ["module", "filter", "lookup"])
+def test_every_built_in_name_has_a_heavy_input_or_a_reason(kind, pyplay):
+    inputs = yaml.safe_load((ROOT / "benchmarks/heavy.yml").read_text())["inputs"]
+    names = re.findall(r"(?m)^(?:ansible\.builtin\.)?(\S+)", pyplay("doc", "-t", kind, "-l").out)
+    assert len(names) > 20
+    assert [name for name in names if f"{kind}.{name}" not in inputs] == []
 
 
 @pytest.mark.benchmarks
