@@ -50,7 +50,8 @@ class Patch:
     def _run(self, directory, reverse, *more, **options):
         args = self.module.args
         argv = [self.program, "--reject-file=-", "--strip=%d" % args["strip"], "--input=" + self.source, *more]
-        argv += ["--force", "--reverse"] if reverse else ["--forward", "--batch"]  # --batch may reverse a patch
+        argv += ["--forward", "--batch"]  # skip a patch that is in place: do not reverse it, or search for each hunk
+        argv += ["--reverse"] if reverse else []
         argv += ["--" + name.replace("_", "-") for name in ("binary", "ignore_whitespace") if args[name]]
         argv += [] if self.name is None else ["--", self.name]
         return self.module.run_command(argv, cwd=directory, **options)
