@@ -278,6 +278,7 @@ class Zip:
         """Initialize with the archive's path."""
         self.module = module
         self.path = path
+        self.ready_parent = None  # the last file's directory: it exists, and is inside the private stage
 
     def can_open(self):
         """Whether the file is a zip archive."""
@@ -330,7 +331,11 @@ class Zip:
 
     def _put(self, archive, info, member, args, top):
         """Unpack one member. For a new directory, return [(path, member)]."""
-        path = path_inside(self.module, top, member.name)
+        path = os.path.normpath(os.path.join(top, member.name))
+        parent = os.path.dirname(path)
+        is_ready, self.ready_parent = parent == self.ready_parent, None
+        if not is_ready:
+            path_inside(self.module, top, member.name)
         if member.kind == "directory":
             path = path_inside(self.module, top, os.path.relpath(os.path.realpath(path), os.path.realpath(top)))
             made = files.make_directories(path)
@@ -338,8 +343,9 @@ class Zip:
         existing = files.lstat(path)
         if args["keep_newer"] and member.kind == "file" and existing is not None and existing.st_mtime > member.mtime:
             return []
-        files.make_directories(os.path.dirname(path))
-        if os.path.islink(path) or os.path.isfile(path):
+        if not is_ready:
+            files.make_directories(parent)
+        if existing is not None and (stat.S_ISLNK(existing.st_mode) or stat.S_ISREG(existing.st_mode)):
             os.unlink(path)
         if member.kind == "link":
             files.replace_with_link(path, os.symlink, member.link)
@@ -348,6 +354,7 @@ class Zip:
         with archive.open(info) as source, open(descriptor, "wb") as target:
             shutil.copyfileobj(source, target, args["io_buffer_size"])
         self._apply_attributes(path, member)
+        self.ready_parent = parent
         return []
 
     @staticmethod

@@ -5,6 +5,7 @@ import stat
 
 _SHIFT = {"u": 6, "g": 3, "o": 0}
 _BITS = {"r": 4, "w": 2, "x": 1}
+_symbolic_modes = {}  # by the arguments of `_symbolic`: the files of a tree have few different modes
 
 
 class ModeError(ValueError):
@@ -31,7 +32,10 @@ def parse_mode(value: object, current: int, directory: bool, umask: object = Non
     elif isinstance(value, str) and _octal(value.strip()):
         mode = int(_octal(value.strip()), 8)
     elif isinstance(value, str) and value:
-        return _symbolic(value.strip(), stat.S_IMODE(current), directory, umask)
+        key = value.strip(), stat.S_IMODE(current), directory, current_umask() if umask is None else umask
+        if key not in _symbolic_modes:
+            _symbolic_modes[key] = _symbolic(*key)
+        return _symbolic_modes[key]
     else:
         raise ModeError("%r is not a valid file mode" % (value,))
     if not 0 <= mode <= 0o7777:
@@ -45,7 +49,7 @@ def _octal(text: str) -> str:
     return "" if digits.strip("01234567") else digits
 
 
-def _symbolic(text: str, mode: int, directory: bool, umask: object) -> int:
+def _symbolic(text: str, mode: int, directory: bool, umask: int) -> int:
     import re  # noqa: PLC0415  # it takes a host 4 ms to load, and most modes are octal
 
     for clause in text.split(","):
@@ -58,7 +62,7 @@ def _symbolic(text: str, mode: int, directory: bool, umask: object) -> int:
     return mode
 
 
-def _apply_operator(mode: int, classes: str, operator: str, permissions: str, directory: bool, umask: object) -> int:
+def _apply_operator(mode: int, classes: str, operator: str, permissions: str, directory: bool, umask: int) -> int:
     names = "ugo" if not classes or "a" in classes else classes
     bits = _permission_bits(mode, names, permissions, directory)
     affected = 0
@@ -71,7 +75,7 @@ def _apply_operator(mode: int, classes: str, operator: str, permissions: str, di
     if not classes or "o" in names:
         affected |= stat.S_ISVTX
     if not classes:
-        bits &= ~(current_umask() if umask is None else umask)
+        bits &= ~umask
     if operator == "+":
         return mode | bits
     if operator == "-":
