@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import json
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.report.colour import paint
@@ -69,23 +70,22 @@ def _header(side: str, diff: Mapping[str, Any]) -> str:
     return f"{side}: {header}" if header else side
 
 
+@lru_cache(2)  # the history and the screen ask for the same content and attributes, and often the next host does
 def _unified_lines(
     before: str, after: str, before_header: str, after_header: str, context: int, *, parts: int
-) -> Iterator[str]:
-    """Yield the lines of one of a result's diffs. All its `parts` share one limit on the work."""
+) -> tuple[str, ...]:
+    """Return the lines of one of a result's diffs. All its `parts` share one limit on the work."""
     from pyplay.report.unified import MAX_COMPARISONS, unified_diff  # noqa: PLC0415  # most runs show no differences
 
     old, new = _split_lines(before), _split_lines(after)
     limit = max(MAX_COMPARISONS // parts, min(MAX_COMPARISONS, _COMPARISONS_PER_LINE * len(old)))
-    lines = list(unified_diff(old, new, before_header, after_header, context, max_comparisons=limit))
-    for number, line in enumerate(lines):
+    lines: list[str] = []
+    for number, line in enumerate(unified_diff(old, new, before_header, after_header, context, max_comparisons=limit)):
         if line.endswith("\n"):
-            yield line.rstrip(" \n") + "\n" if number < _HEADER_LINES or line.startswith("@@") else line
+            lines.append(line.rstrip(" \n") + "\n" if number < _HEADER_LINES or line.startswith("@@") else line)
         else:
-            yield f"{line}\n"
-            yield "\\ No newline at end of file\n"
-    if lines:
-        yield "\n"
+            lines += [f"{line}\n", "\\ No newline at end of file\n"]
+    return (*lines, "\n") if lines else ()
 
 
 def _split_lines(text: str) -> list[str]:
