@@ -305,3 +305,12 @@ def test_public_text_beside_a_whole_secret_stays_visible(make_templar: Callable[
     environment.secrets.expects_short = True
     templar = make_templar(environment=environment, v=sealed("wombat"))
     assert environment.secrets.mask(templar.resolve(Trusted(template))) == f"admin:{MASK}"
+
+
+@pytest.mark.parametrize("shift", range(4))
+def test_one_of_many_secrets_is_found_anywhere_in_a_long_text(shift: int) -> None:
+    secrets = SecretTexts()
+    for secret in (*(f"{number}-secret" for number in range(150)), "€é😀\udcff"):
+        secrets.add(secret)
+    filler = " ?é??" * 1000 + " " * shift
+    assert secrets.mask(f"7-secret{filler}€é😀\udcff") == f"{MASK}{filler}{MASK}"

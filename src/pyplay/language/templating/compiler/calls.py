@@ -26,6 +26,7 @@ from pyplay.language.templating.atoms import ATOMS
 from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.guarded import Guard
 from pyplay.language.templating.identity import identified
+from pyplay.language.templating.lazy import LazyMap
 from pyplay.language.templating.marks import is_builtin_function, is_lazy
 from pyplay.language.templating.read_hook import Reader, hooked
 from pyplay.language.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
@@ -165,6 +166,8 @@ def wrap_function(
     hands_fields_on = effects_of(name, function).passes_fields
 
     def derive_secrets(args: tuple[Any, ...], kwargs: dict[str, Any], result: Any) -> None:
+        if len(args) == 1 and result is args[0] and result.__class__ is str:  # as from `string` or `trim`
+            return
         if secrets and (derives_secrets or (kind == "filter" and _splits_text(name, args, secrets))):
             secrets.derive(map(prepare, (*args, *kwargs.values())), result)
 
@@ -289,6 +292,8 @@ def _argument_preparer(name: str, function: Function) -> Callable[[Any], Any]:
         return _prepare_trusted if convert is plain_keeping_trust else _prepare_plain
 
     def prepare(arg: Any) -> Any:
+        if arg.__class__ is LazyMap and name in ("list", "sort"):  # they see only its keys
+            arg = list(arg)
         cache: dict[int, tuple[Any, Any]] = {}
         value: Any = convert(_require_defined(arg), cache)  # adds MET_UNDEFINED to `cache` if a member is undefined
         if MET_UNDEFINED in cache:

@@ -24,13 +24,14 @@ def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Return the names of the variables that match a regular expression."""
     warn_unknown(unknown, "varnames", call)
     matching: list[str] = []
+    names = list(call.variables)
     for term in as_terms(terms):
         pattern = text(term, "varnames", "a regular expression")
         try:
             compiled = re.compile(pattern)
         except re.error as error:
             raise LookupFailed(f"lookup 'varnames': regular expression {short_repr(pattern)}: {error}") from error
-        matching.extend(name for name in call.variables if compiled.search(name))
+        matching.extend(filter(compiled.search, names))
     scope = call.templar.scope
     return [Trusted(name) if name.isidentifier() and not scope.is_fact(name) else name for name in matching]
 

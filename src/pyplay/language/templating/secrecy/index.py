@@ -6,6 +6,7 @@ A secret is found piece by piece, so a part of a long one is masked too. `exact`
 from __future__ import annotations
 
 import re
+from itertools import compress, count
 from typing import TYPE_CHECKING
 
 from pyplay.base.fork_safety import ForkSafeLock
@@ -73,13 +74,23 @@ class SecretIndex:
 def starts_of(prefixes: Collection[str], text: str) -> Iterator[int]:
     """Yield each position in `text` where one of `prefixes`, which all have `MIN_LENGTH` characters, begins."""
     if len(prefixes) > min(_FEW_PREFIXES, len(text)):
-        yield from (start for start in range(len(text)) if text[start : start + MIN_LENGTH] in prefixes)
+        starts = _likely_starts(prefixes, text) if len(text) > len(prefixes) else range(len(text))
+        yield from (start for start in starts if text[start : start + MIN_LENGTH] in prefixes)
         return
     for prefix in list(prefixes):  # another thread may add one
         start = text.find(prefix)
         while start >= 0:
             yield start
             start = text.find(prefix, start + 1)
+
+
+def _likely_starts(prefixes: Collection[str], text: str) -> Iterator[int]:
+    """Yield at least the positions of `starts_of`. Read as 32-bit numbers, they are found without a loop in Python."""
+    numbers = set(memoryview("".join(prefixes).encode("latin-1", "replace")).cast("I"))
+    data = memoryview(text.encode("latin-1", "replace"))
+    for offset in range(MIN_LENGTH):
+        groups = data[offset : len(data) - (len(data) - offset) % MIN_LENGTH].cast("I")
+        yield from compress(count(offset, MIN_LENGTH), map(numbers.__contains__, groups))
 
 
 def mask_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
