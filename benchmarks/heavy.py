@@ -1,6 +1,6 @@
 """Time one heavy, ordinary input for each built-in module, filter and lookup, beside ansible-core and plain programs.
 
-The inputs are in heavy.yml. Each tool runs them all in one playbook, so start-up is not counted. Before and after each
+The inputs are in heavy.yml. Each tool runs nearly all in one playbook, and start-up is not counted. Around each
 input, the playbook copies every process's CPU time from /proc, which counts in steps of 10 ms.
 The exit status is 1 if an input fails, or if the tools' results differ.
 """
@@ -45,6 +45,7 @@ class Input:
     state: str = FILES
     plain: str = ""
     hosts: str = "one"
+    alone: bool = False
     skip: str = ""
 
 
@@ -124,9 +125,9 @@ class Bench:
         """Return the command line that sets the scene for an input."""
         return self.shell(item, f"find . -mindepth 1 -delete\n{item.before}")
 
-    def reset_host(self) -> list[int]:
-        """Give the lab host a fresh disk, and return the number of its first process."""
-        if not self.host:
+    def reset_host(self, inputs: list[Input]) -> list[int]:
+        """Give the lab host a fresh disk if `inputs` use it, and return the number of its first process."""
+        if not self.host or all(item.hosts != "lab" for item in inputs):
             return []
         subprocess.run([LAB, "reset", self.host], check=True, stdout=subprocess.DEVNULL)
         status = subprocess.check_output([LAB, "status"], text=True)
@@ -139,7 +140,7 @@ class Bench:
         Path(f"{stem}.before").write_text(f"{self.prepare(item)} || exit\n{snapshot}.start || true")
         Path(f"{stem}.after").write_text(f"{snapshot}.end\n{self.shell(item, item.state)}")
         before, after = (f"lookup('pipe', 'sh {marks.name}/{item.name}.{side}')" for side in ("before", "after"))
-        result = f"RESULT {item.name} {{{{ {after} | md5 }}}}-{{{{ ({item.value}) | string | md5 }}}}"
+        result = [f"RESULT {item.name} {{{{ {after} | md5 }}}}", f"{{{{ ({item.value}) | string | md5 }}}}"]
         steps = [
             {"debug": {"msg": f"{{{{ {before} | length }}}}"}, "run_once": True},
             *item.tasks,
@@ -165,13 +166,13 @@ class Bench:
         if self.host:
             command += ["-i", os.environ.get("LAB_DIR", "/var/tmp/lab") + "/inventory.ini"]
         environment = os.environ | {"ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": collections}
-        roots, log = self.reset_host(), self.directory / f"{tool}.log"
+        roots, log = self.reset_host(inputs), self.directory / f"{tool}.log"
         with log.open("w") as output:
             streams = {"stdin": subprocess.DEVNULL, "stdout": output, "stderr": output}
             process = subprocess.Popen(command, cwd=self.directory, env=environment, **streams)
         if process.wait():
             raise SystemExit(f"{tool} ended with {process.returncode}:\n{log.read_text()[-3000:]}")
-        results = dict(re.findall(r'"RESULT (\S+) (\w+-\w+)"', log.read_text()))
+        results = dict(re.findall(r'"RESULT (\S+) (\w+",\s+"\w+)"', log.read_text()))
 
         def outcome(item: Input, cpu: float = 0, wall: float = 0) -> Outcome:
             if item.name not in results:
@@ -250,11 +251,15 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as temporary:
         directory = (options.keep or Path(temporary, "heavy")).resolve()
         directory.mkdir()
-        bench = Bench(directory, options.size, options.host if any(item.hosts == "lab" for item in inputs) else None)
-        ours = bench.run("pyplay", [str(Path(sys.executable).with_name("pyplay")), "playbook"], inputs, temporary)
-        playbook = str(options.ansible.resolve() / "ansible-playbook")
-        core = bench.run("core", [playbook], inputs, str(options.collections.resolve()))
-        bench.reset_host()
+        bench = Bench(directory, options.size, options.host)
+        pyplay = [str(Path(sys.executable).with_name("pyplay")), "playbook"]
+        ansible = [str(options.ansible.resolve() / "ansible-playbook")]
+        groups = [[item for item in inputs if not item.alone], *([item] for item in inputs if item.alone)]
+        ours, core = {}, {}
+        for number, group in enumerate(filter(None, groups)):
+            ours |= bench.run(f"pyplay-{number}", pyplay, group, temporary)
+            core |= bench.run(f"core-{number}", ansible, group, str(options.collections.resolve()))
+        bench.reset_host(inputs)
         plain = {item.name: bench.run_plain(item) for item in inputs if item.plain}
     for clock in ("cpu", "wall") if options.wall else ("cpu",):
         print_table(ours, core, plain, clock)

@@ -28,6 +28,7 @@ files: |
 #   plain       a script that does the same work
 #   value       an expression on which the tools must agree; by default `r.changed`
 #   state       a script on whose output they must agree; by default it describes the files in `out`
+#   alone       it runs in a playbook of its own, because its secrets would burden later inputs
 #   skip        why the name is not measured
 inputs:
   headline.password_hash:
@@ -91,7 +92,7 @@ inputs:
   filter.md5: paths | map('md5') | list
   filter.normpath: paths | map('normpath') | list
   filter.password_hash: paths[:n // 1000 + 1] | map('password_hash', 'sha256', 'abcdefgh') | map('length') | list
-  filter.password_hash.bcrypt: paths[:2] | map('password_hash', 'blowfish', 'abcdefghijklmnopqrstuu') | list
+  filter.password_hash.bcrypt: paths[:2] | map('password_hash', 'blowfish', 'abcdefghijklmnopqrstuu') | map('length') | list
   filter.path_join: paths | batch(2) | map('path_join') | list
   filter.permutations: numbers[:n // 25] | permutations(2) | list
   filter.pow: numbers | map('pow', 2) | list
@@ -344,12 +345,21 @@ inputs:
     tasks:
       - {add_host: {name: "{{ item.name }}", groups: "{{ item.teams[0] }}"}, loop: "{{ users[:n // 25] }}"}
     value: groups.team1
+  filter.register_secret: paths[:n // 5] | map('sha1') | map('register_secret') | map('length') | list
+  filter.mask_secrets:
+    alone: true
+    expression: (paths[:n // 25] | map('sha1') | map('register_secret') | last ~ ' ' ~ lookup('file', 'text')) | mask_secrets
   headline.vault:
+    alone: true
     tasks:
       - set_fact: {length: "{{ ('classified-' ~ item) | vault('pass-phrase') | unvault('pass-phrase') | length }}"}
         loop: "{{ range(few | length * 3) | list }}"
     value: length
-  filter.register_secret: paths[:n // 5] | map('sha1') | map('register_secret') | list
-  filter.mask_secrets: lookup('file', 'text') | mask_secrets
-  filter.vault: paths[:n] | map('md5') | join(' ') | vault('pass-phrase', salt='salt')
-  filter.unvault: paths[:n // 100] | map('to_uuid') | map('vault', 'pass-phrase') | map('unvault', 'pass-phrase') | list
+  filter.vault:
+    alone: true
+    tasks:
+      - copy: {content: "text: {{ ('confidential ' * n) | vault('pass-phrase', salt='salt') }}", dest: "{{ out }}/vault"}
+        register: r
+  filter.unvault:
+    alone: true
+    expression: range(n // 100) | map('string') | map('to_uuid') | map('vault', 'pass-phrase') | map('unvault', 'pass-phrase') | last == (n // 100 - 1) | string | to_uuid
