@@ -160,7 +160,8 @@ class Bench:
         marks.mkdir()
         starts = [Input(f"start.{hosts}", ({"ping": {}},), "0", hosts=hosts) for hosts in {i.hosts for i in inputs}]
         empty = [Input(f"empty.{number}", value="0") for number in range(5)]
-        plays = [self.play(item, marks) for item in starts + empty + inputs]
+        half = (len(inputs) + 1) // 2  # the first tasks of ansible-core cost more than later ones
+        plays = [self.play(item, marks) for item in starts + inputs[:half] + empty + inputs[half:]]
         (self.directory / f"{tool}.yml").write_text(json.dumps(plays, indent=1))
         command = [*command, f"{tool}.yml", "-i", "hosts.ini", "-e", "@variables.json"]
         if self.host:
