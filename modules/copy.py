@@ -89,7 +89,7 @@ class ContentSource:
 
         If the caller has already opened the source file, `descriptor_path` is the /proc path of its file descriptor.
         That path is read instead of `src`, because another user might have replaced `src` in the meantime.
-        With `keeps_times`, the copy gets the times of the source file.
+        With `keeps_times`, the copy gets the times and the extended attributes of the source file.
         """
         self.times = None
         self.text = args["content"]
@@ -310,6 +310,7 @@ def _write(module, source, path, wanted, directory):
             )
         new.validate(module.args["validate"])
         if source.times:
+            files.write_xattrs(new.fd, files.read_xattrs(source.read_path), 0o600)
             os.utime(new.fd, ns=source.times)
         return new.commit()
 
@@ -376,18 +377,21 @@ def copy_tree(module, source, target):
     args, source_mode = module.args, stat.S_IMODE(os.stat(source).st_mode)
     mode = args["directory_mode"] or args["mode"]
     wanted = files.WantedAttributes.from_args(args).copy_with(mode=source_mode if mode == "preserve" else mode)
-    changed = False
-    if not os.path.isdir(target):
-        changed = True
+    changed = not os.path.isdir(target)
+    is_new = changed and not (source.endswith("/") and args["dest"].endswith("/"))  # `dest/` counts as existing
+    if changed:
         if module.check_mode:
             return changed
         is_new_dest = not args["dest"].endswith("/") and not os.path.isdir(args["dest"])
-        make_parents(module, target, source_mode)
+        make_parents(module, target, source_mode if is_new else None)
         if is_new_dest:
             files.apply(args["dest"], wanted, False, args["dest"])
     with trees.Tree(target) as tree:
-        is_new = changed and not (source.endswith("/") and args["dest"].endswith("/"))  # `dest/` counts as existing
-        changed = TreeCopier(module, source, tree, is_new).copy() or changed
+        copier = TreeCopier(module, source, tree, is_new)
+        try:
+            changed = copier.copy() or changed
+        finally:
+            copier.finish_directories()
         if wanted.owner or wanted.group:
             ownership = files.WantedAttributes(wanted.owner, wanted.group)
             top = files.descriptor_path(tree.fd, target) + "/."
@@ -407,6 +411,7 @@ class TreeCopier:
     def __init__(self, module, source, tree, is_new):
         """Initialize with the path of the source, the target as `trees.Tree`, and whether that was just made."""
         self.new_directories = {os.path.normpath(tree.path)} if is_new else set()  # files keep their times in these
+        self.unfinished = []  # (relative path, mode, extended attributes) of new directories
         self.module = module
         self.source = source
         self.tree = tree
@@ -448,6 +453,8 @@ class TreeCopier:
             else:
                 changed = (relative_path != "." and self.set_directory_attributes(target_fd, target_path)) or changed
             try:
+                if target_path in self.new_directories:
+                    self.prepare_directory(relative_path, source_fd, target_fd)
                 self.module.notes.setdefault("leftovers", {})[target_path] = files.has_leftovers(target_fd)
                 for name in sorted(names):
                     changed = self.copy_entry(TreeEntry(base, name, source_fd), target_path, target_fd) or changed
@@ -487,6 +494,24 @@ class TreeCopier:
         finally:
             os.close(target_fd)
 
+    def prepare_directory(self, relative_path: str, source_fd: int, target_fd: int) -> None:
+        """Until a new directory is filled, keep it writable, and let it pass on what its parent passes on."""
+        mode, xattrs = stat.S_IMODE(os.fstat(target_fd).st_mode), files.read_xattrs(source_fd)
+        meanwhile = mode | stat.S_IRWXU | os.stat("..", dir_fd=target_fd).st_mode & stat.S_ISGID
+        if xattrs or meanwhile != mode:
+            os.fchmod(target_fd, meanwhile)
+            self.unfinished.append((relative_path, mode, xattrs))
+
+    def finish_directories(self) -> None:
+        """Give the new directories their modes and extended attributes."""
+        for relative_path, mode, xattrs in reversed(self.unfinished):
+            target_fd = self.tree.enter(relative_path)
+            try:
+                files.write_xattrs(target_fd, xattrs, mode | stat.S_IWUSR)
+                os.fchmod(target_fd, mode)
+            finally:
+                os.close(target_fd)
+
     def set_directory_attributes(self, target_fd, target_path):
         """Apply the wanted attributes to an existing directory; return whether anything changed."""
         return bool(files.apply(".", self.wanted, self.module.check_mode, target_path, target_fd))
@@ -525,6 +550,13 @@ class TreeCopier:
         finally:
             os.close(source_fd)
 
+    def gets_other_owner(self, old_stat: object) -> bool:
+        """Whether the task's owner or group differs from that of the old file, or else of this process."""
+        wanted, path, check = self.wanted, self.tree.path, self.module.check_mode
+        uid, gid = (old_stat.st_uid, old_stat.st_gid) if old_stat else (os.geteuid(), os.getegid())
+        has_other_user = wanted.owner is not None and files.user_id(wanted.owner, path, check) != uid
+        return has_other_user or (wanted.group is not None and files.group_id(wanted.group, path, check) != gid)
+
     def copy_file(self, entry, source_fd, target_path, target_fd):
         """Like `copy_entry`, for an open file. A new or an unchanged one needs no checksums and no result."""
         module, name = self.module, entry.name
@@ -532,6 +564,8 @@ class TreeCopier:
         mode, keeps_times = stat.S_IMODE(source_stat.st_mode), target_path in self.new_directories
         if not stat.S_ISREG(source_stat.st_mode):  # it was swapped during the walk
             return False
+        if mode & (stat.S_ISUID | stat.S_ISGID) and self.gets_other_owner(old_stat):
+            mode = files.mode_after_chown(mode)
         if old_stat is None and self.new_ids and not module.notes["leftovers"][target_path]:
             times = keeps_times and (source_stat.st_atime_ns, source_stat.st_mtime_ns)
             if files.create_copy(source_fd, name, target_fd, self.new_ids, mode, times):

@@ -361,7 +361,7 @@ class Zip:
     def _apply_attributes(path, member):
         with files.FileHandle(path) as handle:
             if member.mode is not None:
-                os.chmod(handle.name, member.mode)
+                os.chmod(handle.name, member.mode | handle.file_stat.st_mode & stat.S_ISGID)  # inherited, as with unzip
             os.utime(handle.name, (member.mtime, member.mtime))
 
 
@@ -624,7 +624,7 @@ def choose_handler(module, path):
         if archive.can_open():
             return archive
     return module.fail(
-        phrases.NO_HANDLER % module.args["src"] + " It is not an archive that tar or unzip can unpack here"
+        phrases.NO_HANDLER % module.args["src"] + " It is damaged, or not an archive that tar or unzip can unpack here"
     )
 
 

@@ -100,3 +100,21 @@ def test_a_remote_tree_is_copied_whole_and_compared_by_content(
     os.utime(copy, (1000, 1000))
     assert module("copy", **args)["changed"]
     assert copy.read_bytes() == source.read_bytes()
+
+
+def test_new_remote_copies_keep_extended_attributes_and_read_only_directories(module, tmp_path):
+    (tmp_path / "tree/sub").mkdir(parents=True)
+    (tmp_path / "tree/sub/file").touch()
+    for name in ("tree/sub/file", "tree/sub", "tree"):
+        try:
+            os.setxattr(tmp_path / name, "user.note", b"kept")
+        except (AttributeError, OSError):
+            pytest.skip("the file system has no extended attributes")
+        (tmp_path / name).chmod(0o555)
+    assert module("copy", src=f"{tmp_path}/tree/", dest=tmp_path / "copy", remote_src=True)["changed"]
+    assert module("copy", src=tmp_path / "tree/sub/file", dest=tmp_path / "one", remote_src=True, mode="555")["changed"]
+    for name in ("copy", "copy/sub", "copy/sub/file", "one"):
+        assert (os.getxattr(tmp_path / name, "user.note"), (tmp_path / name).stat().st_mode & 0o7777) == (
+            b"kept",
+            0o555,
+        )

@@ -286,3 +286,12 @@ def test_a_damaged_archive_fails_though_its_readable_part_is_in_place(
         data.replace(b"second", b"broken") if damage == "last header" else gzip.compress(data)[:-8] + bytes(8)
     )
     assert "not an archive" in module("unarchive", src=archive, dest=tmp_path, remote_src=True)["msg"]
+
+
+def test_a_zips_directory_keeps_the_setgid_bit_that_it_inherits(module, tmp_path):
+    with zipfile.ZipFile(tmp_path / "x.zip", "w") as archive:
+        archive.mkdir("new", 0o755)
+    (tmp_path / "dest").mkdir()
+    (tmp_path / "dest").chmod(0o2775)
+    assert module("unarchive", src=tmp_path / "x.zip", dest=tmp_path / "dest", remote_src=True)["changed"]
+    assert stat.S_IMODE((tmp_path / "dest/new").stat().st_mode) == 0o2755

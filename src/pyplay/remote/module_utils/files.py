@@ -648,22 +648,32 @@ def copy_stream(stream: object, new: "Replacement") -> None:
         new.write(block)
 
 
-def _copy_xattrs(source: str, target: str, mode: int) -> None:
-    """Copy ACLs, the SELinux label and `user.*` attributes, skipping any that cannot be set.
-
-    The ACL is adjusted to `mode` first, as chmod would do. That way it never grants more than `mode`, even briefly.
-    """
+def read_xattrs(source: object, label: bool = False) -> dict:
+    """Return the ACLs and `user.*` attributes of a path or an open file, and with `label` its SELinux label."""
     try:
         names = os.listxattr(source)
     except (AttributeError, OSError):  # Python offers extended attributes only on Linux
-        return
+        return {}
+    values = {}
     for name in names:
-        if name.startswith(("user.", "system.posix_acl")) or name == _SELINUX:
+        if name.startswith(("user.", "system.posix_acl")) or (label and name == _SELINUX):
             try:
-                value = os.getxattr(source, name)
-                os.setxattr(target, name, _acl_with_mode(value, mode) if name == _ACL else value)
+                values[name] = os.getxattr(source, name)
             except OSError:
                 continue
+    return values
+
+
+def write_xattrs(target: object, values: dict, mode: int) -> None:
+    """Set extended attributes, skipping any that cannot be set.
+
+    The ACL is adjusted to `mode` first, as chmod would do. That way it never grants more than `mode`, even briefly.
+    """
+    for name, value in values.items():
+        try:
+            os.setxattr(target, name, _acl_with_mode(value, mode) if name == _ACL else value)
+        except OSError:
+            continue
 
 
 def copy_attributes(source: int, target: int, file_stat: object) -> None:
@@ -675,7 +685,7 @@ def copy_attributes(source: int, target: int, file_stat: object) -> None:
     if (target_stat.st_uid, target_stat.st_gid) != (file_stat.st_uid, file_stat.st_gid):
         _try_chown(target, file_stat.st_uid, file_stat.st_gid)
     mode = stat.S_IMODE(file_stat.st_mode)
-    _copy_xattrs(descriptor_path(source, "."), descriptor_path(target, "."), mode)
+    write_xattrs(descriptor_path(target, "."), read_xattrs(descriptor_path(source, "."), label=True), mode)
     os.fchmod(target, mode)
     os.utime(target, ns=(file_stat.st_atime_ns, file_stat.st_mtime_ns))
 
@@ -795,6 +805,7 @@ def create_copy(source: int, name: str, directory: int, ids: tuple, mode: int, t
     """Copy the open file `source` to the new file `name` in the open `directory`, and return whether that worked.
 
     The file gets its name only when it is complete, with its (uid, gid), mode and times, so nothing is ever left over.
+    With `times`, it also gets the extended attributes of `source`.
     This costs a fraction of a `Replacement`, but needs Linux and a file system with O_TMPFILE, and sets no label.
     """
     try:
@@ -806,9 +817,10 @@ def create_copy(source: int, name: str, directory: int, ids: tuple, mode: int, t
             pass
         if ids != (-1, -1):
             os.fchown(fd, *ids)
-        os.fchmod(fd, mode)
         if times:
+            write_xattrs(fd, read_xattrs(source), 0o600)
             os.utime(fd, ns=times)
+        os.fchmod(fd, mode)
         os.link(_PROC_FD + str(fd), name, dst_dir_fd=directory)
     except OSError:
         return False
@@ -1074,7 +1086,7 @@ class Replacement:
             os.fchown(self.fd, *requested)
         name = descriptor_path(self.fd, self.temporary)
         if source:
-            _copy_xattrs(source, name, mode)
+            write_xattrs(name, read_xattrs(source, label=True), mode)
         if any(wanted.context) and selinux_enabled():
             _apply_context(name, wanted.context, changes, False, self.path)
         os.fchmod(self.fd, mode)
