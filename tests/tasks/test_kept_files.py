@@ -14,6 +14,7 @@ LIBRARY = {
         assert module.params["word"] != "crash"
         module.exit_json(answer=module.params["word"] + os.environ.get("END", ""))
         """,
+    "library/broken.py": "from ansible.module_utils.basic import AnsibleModule\nimport missing\n",
     "library/pairs": '#!/bin/sh\n. "$1"\necho "{\\"answer\\": \\"$word\\"}"\n',
 }
 
@@ -62,12 +63,14 @@ def test_secret_input_is_not_kept(pyplay):
         - pairs: word={{ hidden }}
         - {ping: {}, environment: {A: "{{ hidden }}"}}
         - template: {src: text.j2, dest: "{{ playbook_dir }}/text"}
+        - template: {src: text.j2, dest: "{{ playbook_dir }}/text", output_encoding: utf-16}
+        - {broken: {passphrase: canary-3}, ignore_errors: true}
         """,
         *("-e@vault.yml", "--vault-password-file=password"),
     )
     kept = [path.name for path in (pyplay.root / "k t").rglob("*") if path.is_file()]
-    assert len(kept) == len(commands) == 7
-    assert set(kept) == {"ping.pyz", "user.pyz", "theirs.pyz", "pairs", "copy.pyz"}
+    assert len(kept) == len(commands) == 9
+    assert set(kept) == {"ping.pyz", "user.pyz", "theirs.pyz", "pairs", "copy.pyz", "broken.pyz"}
 
 
 def test_nothing_is_kept_without_the_setting(pyplay):

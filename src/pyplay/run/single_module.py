@@ -59,6 +59,8 @@ def pack_module(name: str, request: RunRequest, output: str | None) -> Path:
         raise OptionsError.of("no-pack", message, help=f"copy {module.main.path}")
     path = Path(output or f"{module.name.rpartition('.')[2]}.pyz")
     try:
+        if path.is_file() and path.read_bytes() == module.main.source:
+            raise OptionsError.of("no-pack", f"{path} is the module's source", help="choose another file with -o")
         path.write_bytes(_SHEBANG + module.zip_bytes)
         path.chmod(0o755)
     except OSError as error:

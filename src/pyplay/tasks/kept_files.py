@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.remote.module_utils.no_log import texts_in
+from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.transport.connection.shells import exports
 from pyplay.transport.shipping.client import plain_arguments
 from pyplay.transport.shipping.parts import REMOTE_DIRECTORY
@@ -64,10 +65,16 @@ def _holds_secret(
     environment: Mapping[str, str],
     request: RemoteRequest,
 ) -> bool:
-    if request.private or any(args.get(name) for name in module.secret_options):
+    # An `AnsibleModule` may crash before it has declared its options, so their names count too.
+    secret_options = module.secret_options if module.options else filter(names_secret, args)
+    if request.private or any(args.get(name) for name in secret_options):
         return True
-    contents = [blob.decode("utf-8", "surrogateescape") for blob in blobs.values() if isinstance(blob, bytes)]
-    return any(map(request.templar.environment.secrets.spans, [*texts_in(args), *environment.values(), *contents]))
+    secrets = request.templar.environment.secrets
+    # Content in memory was rendered or decrypted. It can be searched only if it is UTF-8.
+    contents = [blob.decode(errors="replace") for blob in blobs.values() if isinstance(blob, bytes)]
+    if secrets and any("\0" in text or "\ufffd" in text for text in contents):
+        return True
+    return any(map(secrets.spans, [*texts_in(args), *environment.values(), *contents]))
 
 
 def _input_files(

@@ -101,6 +101,7 @@ def test_a_failed_module_shows_its_result(tree: CommandLine) -> None:
         pytest.param(["run", "oours"], "did you mean `ours`?", id="no module"),
         pytest.param(["run", "ours", "-a", "{"], "are not valid JSON", id="no JSON"),
         pytest.param(["run", "ours", "-a", "@absent"], "cannot read absent", id="no file"),
+        pytest.param(["pack", "ours", "-o", "library/ours.py"], "is the module's source", id="over itself"),
         pytest.param(["pack", "speak"], "copy speak.sh", id="no Python"),
         pytest.param(["pack", "ours", "-o", "absent/x.pyz"], "cannot write absent/x.pyz", id="no directory"),
     ],
