@@ -134,10 +134,11 @@ def test_downloaded_collections_can_be_installed(project: Project, ours: Words) 
 
 
 @pytest.mark.long
-def test_errors_are_ignored_on_request(project: Project, ours: Words) -> None:
-    ours("collection", "install", "acme.nothing", "acme.base", code=1)
-    assert "acme.nothing was not installed" in ours("collection", "install", "-i", "acme.nothing", "acme.base")
-    assert project.version("acme.base") == "1.2.0"
+def test_errors_are_ignored_on_request(ours: Words) -> None:
+    ours("role", "install", "acme.nothing", "acme.web", code=1)
+    assert "acme.nothing was not installed" in ours("role", "install", "-i", "acme.nothing", "acme.web")
+    assert "acme.web" in ours("role", "list")
+    ours("collection", "install", "-i", "acme.nothing", "acme.base", code=1)  # as ansible-galaxy does
 
 
 @pytest.mark.long
