@@ -33,6 +33,11 @@ unknowns in keywords:
   handlers:
     - {name: h, command: "touch {{ d }}/handled"}
   after: {old: o, named: n, failed: "", handled: ""}
+a result has no null item:
+  tasks:
+    - {name: "+,+ make", copy: {dest: "{{ d }}/x{{ item }}", content: x}, loop: [a, null], register: r}
+    - {name: "+,? use", copy: {dest: "{{ d }}/y{{ item.item | default('b') }}", content: "y"}, loop: "{{ r.results }}"}
+  after: {old: o, xa: x, x: x, ya: "y", yb: "y"}
 a loop over results:
   tasks:
     - {name: "!,! probe", command: "echo {{ item }}", loop: [a, b], register: r, changed_when: false}

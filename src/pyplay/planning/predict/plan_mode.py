@@ -265,7 +265,8 @@ class _PlannedTask(TaskHooks):
         items: list[Any] = []
         for ended, (_, item_vars) in zip(self._run.outcomes, self._recorder.positions.values(), strict=True):
             if PREDICTED_RESULT_KEY in ended.result:
-                items.append(with_loop_variables(ended.result[PREDICTED_RESULT_KEY], item_vars))
+                listed = {name: value for name, value in item_vars.items() if name in ended.result}  # not a null item
+                items.append(with_loop_variables(ended.result[PREDICTED_RESULT_KEY], listed))
             else:
                 items.append(outcome.without_internal_keys(ended.result))
         states = {key: _state_of_loop(items, key) for key in ("changed", "failed")}
