@@ -198,6 +198,12 @@ def test_a_plugin_that_opens_nothing_is_called_again(pyplay, writer):
     assert (pyplay.root / "out").read_text() == "5"
 
 
+@pytest.mark.parametrize("path", [f"{DATA}/file", DATA])
+def test_the_removal_of_what_a_fetch_brings_is_listed(pyplay, path):
+    write(pyplay, [WRITERS["fetch"], {"name": "Remove", "file": {"path": path, "state": "absent"}}], {"wanted": "new"})
+    assert "[Remove" in succeed(pyplay, "plan", "site.yml")
+
+
 def test_a_task_that_undoes_a_fetch_is_listed(pyplay):
     restore = {"name": "Restore", "copy": {"dest": f"{DATA}/file", "content": "old"}}
     write(pyplay, [WRITERS["fetch"], restore], {"wanted": "new", "data/file": "old"})

@@ -339,11 +339,11 @@ class ItemProbe:
         )
 
     def is_overwritten(self, resources: Iterable[Resource]) -> bool:
-        """Whether a task such as `fetch` is listed as putting unknown content into the files of `resources`."""
+        """Whether a task such as `fetch` is listed as putting unknown content into the paths of `resources`."""
         if self.machine() != CONTROLLER:
             return False
         files, expected = self.files, self.forecast.expected
-        paths = (path for resource in resources for path in resource.writes if not path.endswith("/"))
+        paths = (path for resource in resources for path in resource.writes)
         return any(files.listed_writer_of([path]) not in ("", expected.writes(path)) for path in paths)
 
     def stale_source(self) -> Unknown | None:
