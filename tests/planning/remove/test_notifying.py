@@ -19,6 +19,7 @@ def write(pyplay, sites, handlers, notify=("Reload", "Tell")):
 RELOAD = {"name": "Reload the server", "listen": "Reload", "shell": "test ! -e broken && echo $(ls sites) >>{{ log }}"}
 TELL = {"name": "Tell", "debug": {}}
 APPLY = "apply", "site.yml", "--auto-approve", "--prune"
+UNDO = "undo", "last", "--auto-approve"
 STATUS = "status", "-i", "localhost,", "--exit-code"
 
 
@@ -114,6 +115,50 @@ def test_the_handlers_of_an_undo_run_at_once_or_in_the_next_apply(pyplay, at_onc
     write(pyplay, ["a", "b"], handlers)
     pyplay(*APPLY)
     assert (pyplay.root / "log").read_text() == "a b\n"
+
+
+def status_of(pyplay):
+    (row,) = json.loads(pyplay(*STATUS, "--json").out)["rows"]
+    return row["states"], row["cause"] and row["cause"]["task"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("first", [(), ("--run-handlers",)], ids=["left", "failed"])
+def test_a_repeated_undo_runs_the_handlers_that_are_still_pending(pyplay, first):
+    for sites in (["a", "b"], ["a", "c"]):
+        write(pyplay, sites, [TELL, RELOAD | {"when": "made is changed"}])
+        pyplay(*APPLY)
+    pyplay.write({"log": "", "broken": ""})
+    pyplay(*UNDO, *first)
+    (pyplay.root / "broken").unlink()
+    assert "has left handlers pending on localhost; --run-handlers" in pyplay(*UNDO).out
+    assert pyplay(*STATUS).code == 2
+    done = pyplay(*UNDO, "--run-handlers")
+    assert (done.code, (pyplay.root / "log").read_text()) == (0, "a b\n"), done
+    assert ("Ran the handler Tell" in done.out) == (not first)
+    assert status_of(pyplay) == (["reverted"], None)
+    assert pyplay(*UNDO, "--run-handlers").code == 5
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("task", "cause"), [({"fail": {}}, "Last"), ({"command": "touch it"}, "Revert: Last")])
+def test_the_handlers_of_a_repeated_undo_end_no_other_alarm(pyplay, task, cause):
+    tasks = [
+        {"copy": {"dest": "./site", "content": ""}, "notify": "Check"},
+        {"stat": {"path": "site"}, "register": "r"},
+    ]
+    tasks.append(task | {"name": "Last", "when": "r.stat.exists"})
+    handlers = [{"name": "Check", "command": "test ! -e broken"}]
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks, "handlers": handlers}
+    pyplay.write({"site.yml": json.dumps([play])})
+    pyplay(*APPLY)
+    pyplay.write({"broken": ""})
+    pyplay(*UNDO, "--run-handlers")
+    assert status_of(pyplay) == (["failed", "pending"], "Check")
+    (pyplay.root / "broken").unlink()
+    pyplay(*UNDO, "--run-handlers")
+    states, failed_task = status_of(pyplay)
+    assert ("failed" in states, "pending" in states, failed_task) == (True, False, cause)
 
 
 @pytest.mark.long

@@ -30,13 +30,15 @@ class HistorySteps:
 
     @contextmanager
     def reverting(
-        self, project: Project, stack: str, removals: Sequence[Removal], completed: Collection[Key]
+        self, project: Project, stack: str, removals: Sequence[Removal], completed: Collection[Key], undoes: str
     ) -> Generator[None]:
         """Record the hosts of a destroy or undo before the block, and then those whose `removals` are `completed`."""
         if self._console.history is None:
             yield
             return
         history = self._console.history()
+        if undoes:
+            history.journal.add("undoes", undoes)
         due = [removal for removal in removals if removal.disposition is not Disposition.KEEP]
         hosts = self._hosts_of(removals)
         playbooks = history.reverting(playbooks_of_command(project, stack), hosts)

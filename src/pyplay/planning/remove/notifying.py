@@ -33,7 +33,7 @@ from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
 from pyplay.planning.remove.order import needs_of, users_of
 from pyplay.report.names import ReporterChoice
 from pyplay.run.console import Console
-from pyplay.run.resume.pending_handlers import with_removed
+from pyplay.run.resume.pending_handlers import name_digest, with_removed
 from pyplay.run.runs import run_playbooks
 from pyplay.run.stack_names import playbook_name
 from pyplay.scheduler.context import Observer
@@ -48,6 +48,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.planning.remove.remover import Remover
     from pyplay.run.project import Project
+    from pyplay.run.resume.pending_handlers import ByHost
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.handlers import Handlers
@@ -131,6 +132,17 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     ]
 
 
+def left_pending(remover: Remover, stack: str, undone: Iterable[Removal]) -> dict[str, dict[str, str]]:
+    """Return by host the handlers that are still pending for the changes which an earlier command has `undone`."""
+    stored = stored_handlers(remover.project, None, remover.ledger, stack)
+    pending: dict[str, dict[str, str]] = {}
+    for host, address in {(each.claim.host, each.claim.address) for each in undone if remover.covers(each.claim)}:
+        for key, notifier in stored.stored(host).items():
+            if notifier.startswith(name_digest(stable_address(address))):
+                pending.setdefault(host, {})[key] = notifier
+    return pending
+
+
 class RemovalHandlers(Observer):
     """Runs the handlers of removals in `playbooks`. Without those, the handlers only become pending.
 
@@ -150,21 +162,29 @@ class RemovalHandlers(Observer):
         self._history = remover.console.history() if remover.console.history else None
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
         self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
+        self._undone: Sequence[Removal] = ()
+        self._earlier: ByHost = {}
+
+    def take_over(self, undone: Sequence[Removal], pending: ByHost) -> None:
+        """Also run the handlers that are `pending` for the changes which an earlier command has `undone`."""
+        self._undone, self._earlier = undone, pending
+        self._stored.adopt(pending)
 
     def around(self, removals: Sequence[Removal]) -> int:
         """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError."""
-        remover, planned = self._remover, _pending_for(removals)
+        remover, planned = self._remover, _pending_for(removals, self._earlier)
         self._stored.save(planned)  # first, so that a crash cannot lose them
         late = _read_by_handlers(removals) if self._playbook_of else set["Key"]()
         remover.carry_out([removal for removal in removals if removal.key not in late])
         changed_machines = {removal.machine for removal in remover.done}
         waiting = [removal for removal in removals if removal.key in late]
         notifying = [*remover.done, *(removal for removal in waiting if removal.machine in changed_machines)]
-        due = _pending_for(notifying)
+        due = _pending_for(notifying, self._earlier)
         self._stored.save({host: due.get(host, {}) for host in planned})  # drops those of failed removals
         pending = PendingNotifications(self, due, self._stored.save, warn=self._warn_if_given_up)
-        code = self._flush(notifying, pending) if due and self._playbook_of else 0
-        if waiting_hosts := sorted(host for host in due if pending.of(host)):
+        code = self._flush(notifying, pending, sorted(due)) if due and self._playbook_of else 0
+        remover.waiting_hosts = waiting_hosts = sorted(host for host in due if pending.of(host))
+        if waiting_hosts:
             apply = "the next apply" if code or not self._playbook_of else "the next apply, if its playbook has them,"
             remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; {apply} runs them.")
         remover.carry_out([removal for removal in waiting if not (code and removal.claim.host in waiting_hosts)])
@@ -174,12 +194,12 @@ class RemovalHandlers(Observer):
         if warning.code == "handler-given-up":  # `result_received` reports all else
             self._remover.project.warn(warning)
 
-    def _flush(self, removals: Sequence[Removal], pending: PendingNotifications) -> int:
+    def _flush(self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str]) -> int:
         """Run the plays that have the handlers of `removals`, and return the exit code."""
         project, recorder = self._remover.project, self._recording and self._recording.recorder
         addresses = {play for removal in removals for _, play, _ in removal.handlers}
-        plays = [play for play in project.loader.plays.values() if not addresses.isdisjoint((play.address, ""))]
-        follow_recorded_way(project, self._remover.ledger, {removal.claim.host for removal in removals})
+        plays = [play for play in project.loader.plays.values() if self._earlier or addresses & {play.address, ""}]
+        follow_recorded_way(project, self._remover.ledger, {*hosts, *(removal.claim.host for removal in removals)})
         console = Console(
             project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
         )
@@ -191,9 +211,9 @@ class RemovalHandlers(Observer):
                 mode=partial(plain_mode, recorder.ledger_view) if recorder else plain_mode,
                 observer=pending,
                 observing=recorder.observing if recorder else nullcontext,
-                tracking=self._after_apply if recorder else self._without_apply,
+                tracking=self._after_apply if recorder else partial(self._without_apply, hosts),
             )
-            pending.end_includes(() if code else _pending_for(removals))
+            pending.end_includes(() if code else hosts)
         finally:
             pending.write()
         return code
@@ -204,12 +224,11 @@ class RemovalHandlers(Observer):
         self._stored.playbook = playbook_name(self._remover.project, self._playbook_of[batch.play.id])
         self._stored.labels.update(handler_labels(batch))
 
-    def _without_apply(self, context: RunContext) -> AbstractContextManager[RunContext]:
+    def _without_apply(self, hosts: Sequence[str], context: RunContext) -> AbstractContextManager[RunContext]:
         """Return `context`, changed so that the plays only find the variables of their handlers, and flush those."""
         from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
 
         project, changed = self._remover.project, self._registered_names()
-        hosts = sorted({host for removal in self._remover.done for host, _, _ in removal.handlers})
         notifying = (task for task in project.loader.tasks.values() if task.notify)
         for name in {task.register for task in notifying if isinstance(task.register, str)}:
             for host in hosts:
@@ -234,7 +253,7 @@ class RemovalHandlers(Observer):
         """Return the host and the `register` variable of each task that has a resource among the removals."""
         tasks = self._remover.project.loader.tasks.values()
         names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
-        claims = (claim for removal in self._remover.done for claim in removal.claims)
+        claims = (claim for removal in (*self._undone, *self._remover.done) for claim in removal.claims)
         return {(claim.host, name) for claim in claims if (name := names.get(stable_address(claim.address)))}
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
@@ -263,8 +282,8 @@ def _no_task(_task: Task) -> bool:
     return False
 
 
-def _pending_for(removals: Iterable[Removal]) -> dict[str, dict[str, str]]:
-    """Return the notifications of `removals` by host, in the form in which the ledger stores pending ones."""
+def _pending_for(removals: Iterable[Removal], earlier: ByHost) -> dict[str, dict[str, str]]:
+    """Return the `earlier` notifications and those of `removals` by host, as the ledger stores pending ones."""
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
     removed: defaultdict[str, list[str]] = defaultdict(list)
     for removal in sorted(removals, key=lambda removal: removal.is_implied):
@@ -274,6 +293,8 @@ def _pending_for(removals: Iterable[Removal]) -> dict[str, dict[str, str]]:
         kinds = ("path",) if removal.is_implied else ("path", "package", "service")  # a dependency may be called `file`
         if removal.disposition is Disposition.REMOVE and removal.key.kind in kinds and not removal.entry.is_hidden:
             removed[removal.claim.host].append(removal.key.identity.partition(":")[0].removesuffix(".service"))
+    for host, handlers in earlier.items():
+        pending[host] |= handlers
     return {
         host: {key: with_removed(notifier, removed[host]) for key, notifier in handlers.items()}
         for host, handlers in pending.items()

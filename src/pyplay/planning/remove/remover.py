@@ -84,7 +84,7 @@ class Remover:
 
     `settle` is a function that computes what a ledger entry becomes after its removal. The attribute `unknown_hosts`
     collects the hosts that have claims in the ledger but are not in the inventory, and `done` the removals that have
-    changed a host. `code` is the exit code so far.
+    changed a host. `code` is the exit code so far, and `waiting_hosts` are those whose handlers are still pending.
     """
 
     def __init__(
@@ -102,6 +102,7 @@ class Remover:
         self.done: list[Removal] = []
         self._completed: set[Key] = set()
         self.code = 0
+        self.waiting_hosts: list[str] = []
 
     @cached_property
     def _declarations(self) -> Declarations:
@@ -232,7 +233,7 @@ class Remover:
         run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
         self.ledger.write(Transaction(put=[run]))
         try:
-            with self._history.reverting(project, stack, removals, self._completed) if name else nullcontext():
+            with self._history.reverting(project, stack, removals, self._completed, undoes) if name else nullcontext():
                 yield
         except KeyboardInterrupt:
             self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")
@@ -242,7 +243,7 @@ class Remover:
         body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
         is_limited = project.options.limit or self.unknown_hosts
         is_unfinished = any(each.sealed or (each.returns and each.disposition is Disposition.KEEP) for each in removals)
-        if not (self.code or is_limited or is_unfinished):
+        if not (self.code or self.waiting_hosts or is_limited or is_unfinished):
             body.pop("partly_undoes", None)
         self.ledger.write(Transaction(put=[replace(self.ledger.document(RUN, run.name), body=body)]))
 

@@ -97,7 +97,9 @@ def lock_scopes(
         yield covered
 
 
-def confirm(remover: Remover, orphans: Orphans, operation: str, *, ask: bool) -> int | None:
+def confirm(
+    remover: Remover, orphans: Orphans, operation: str, *, ask: bool, runs_handlers: bool = False
+) -> int | None:
     """Show `orphans`. Return None if their removals are to be carried out, and otherwise the exit code."""
     project, console, removals = remover.project, remover.console, orphans.removals
     document = orphans_document(orphans, partial(mask_value, mask=project.secrets.mask), partial(diff_text, safe=str))
@@ -106,13 +108,14 @@ def confirm(remover: Remover, orphans: Orphans, operation: str, *, ask: bool) ->
         console.output.line(HOW_TO_REVEAL)
     for line in cause_lines(console.output, document):
         console.output.line(line)
-    console.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
+    totals = totals_text(document) or ("only handlers to run" if runs_handlers else "nothing to do")
+    console.output.line(f"{operation.capitalize()}: {totals}.")
     if left := not_undone(removals) if operation == "undo" else ():
         console.output.line(
             f"The undo is incomplete: it leaves {pluralize(len(left), 'change')}, and exits with {FAILED}."
         )
     is_incomplete = left or _has_undecryptable(removals)
-    if project.request.check or not removals:
+    if project.request.check or not (removals or runs_handlers):
         has_only_unknown_hosts = remover.unknown_hosts and not removals
         return FAILED if is_incomplete or orphans.has_failures or has_only_unknown_hosts else 0
     return _DECLINED if ask and not is_approved(console) else None

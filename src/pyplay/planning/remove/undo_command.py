@@ -23,7 +23,7 @@ from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.record.recorded_runs import OPEN_ACTIONS
 from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.notifying import RemovalHandlers, with_all_handlers
+from pyplay.planning.remove.notifying import RemovalHandlers, left_pending, with_all_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.reverting import (
@@ -75,18 +75,26 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
             probed = with_actions(with_all_handlers(map(changes.as_shown, probed)), undoing=True)
             actions = (each for scope in covered for each in changes.actions_in(scope) if remover.covers(each.claim))
-            shown = (*probed, *(() if run.body.get("undone") else actions))
+            undone = changes.undone_before(removals)
+            pending = left_pending(remover, stack, undone)
+            shown = (*probed, *(actions if pending or not run.body.get("undone") else ()))
             notes = (*remover.notes(), *[_UNTRIED] * any(each.returns and each.changes for each in probed))
             cut_off = _cut_off_lines(run, shown)
             notes += (*interrupted_before(ledger, run), *cut_off)
-            if not run_handlers and not auto_approve and any(removal.handlers for removal in probed):
+            if pending:
+                when = "they run now" if run_handlers else "--run-handlers or the next apply runs them"
+                notes += (f"An earlier undo has left handlers pending on {join_names(sorted(pending))}; {when}.",)
+            elif not run_handlers and not auto_approve and any(removal.handlers for removal in probed):
                 notes += ("To run the handlers at once, give this command --run-handlers instead.",)
             orphans = Orphans(removals=shown, prunes=True, notes=notes, defers_handlers=not playbooks)
-            code = confirm(remover, orphans, "undo", ask=not auto_approve)
+            code = confirm(remover, orphans, "undo", ask=not auto_approve, runs_handlers=run_handlers and bool(pending))
             is_approved, handlers_code = code is None, 0
             if code is None:
-                with remover.as_run(stack, "undo", shown, run.name):
-                    handlers_code = RemovalHandlers(remover, stack, playbooks).around(probed)
+                waiting = [removal for removal in undone if removal.claim.host in pending]
+                with remover.as_run(stack, "undo", (*shown, *waiting), run.name):
+                    handlers = RemovalHandlers(remover, stack, playbooks)
+                    handlers.take_over(waiting, pending)
+                    handlers_code = handlers.around(probed)
                     remover.report_left(not_undone(shown))
                 for line in cut_off:
                     remover.print_line(line)

@@ -7,6 +7,7 @@ follow from the host's results, and from the stage that its attempt has reached 
 - `RUN`: the result of a real run, and the number of tasks that changed something;
 - `SUCCESS`, `FAILURE`: the same, if the host has completed the whole playbook, or now needs to;
 - `UNDO`: an undo has reverted one apply, which mends no failure;
+- `UNDOING` and that apply's run: how the undo has ended. It counts as a failure until the undo is finished;
 - `ERROR`: the run has ended before it reached the host;
 - `CHECK`: the number of tasks that would change something, according to a plan or check mode.
 
@@ -49,7 +50,7 @@ if TYPE_CHECKING:
 START, RUN, SUCCESS, FAILURE, ERROR, CHECK = "start", "run", "success", "failure", "error", "check"
 DRIFT, HANDLER, UPDATE, IDLE, RETIRED, MOVED = "drift", "handler ", "update", "idle", "retired", "moved"
 UNDO, PROBE, SELECTS, EXPECTS, STACK, SHARED = "undo", "probe", "selects", "expects", "stack", "shared"
-DRIFTED, IN_LOOP = "drifted ", "item"
+DRIFTED, IN_LOOP, UNDOING = "drifted ", "item", "undoing "
 NOT_REACHED, UNREAD = "not reached", "unread source"
 _BAD_RESULTS = ("unreachable", "failed", "interrupted")
 _STAGES = (BEGUN, INTENDED, UNTOLD, REVERTED, FINISHED, WITHDRAWN)
@@ -136,9 +137,10 @@ class _Log:
             if result == "ok" and "unrefreshed" in self._tables and not changed[host]:
                 result = "partial"  # it may have taken all its answers from the plan
             yield host, RUN, result, changed[host]
+            yield from ((host, UNDOING + run, result, changed[host]) for (run,) in self._tables.get("undoes", ()))
             if result == "reverted" and self._tables["run"][0][1] == "undo":
                 yield host, UNDO, result, changed[host]
-            elif result != "partial":
+            elif result != "partial" and "undoes" not in self._tables:
                 yield host, SUCCESS if result == "ok" else FAILURE, result, changed[host]
 
     def _stages(self, path: str) -> dict[str, str]:

@@ -21,7 +21,7 @@ Tables = dict[str, list[list[Any]]]
 VERSION = 5
 """Version 2 adds the status `rescued`. Version 3 adds the entries for `status` and for `resume`.
 
-Version 4 has `attempts` and `notes`; see `old_logs`. Version 5 adds `unrefreshed`.
+Version 4 has `attempts` and `notes`; see `old_logs`. Version 5 adds `unrefreshed` and `undoes`.
 """
 PROGRESS = "progress"
 _PROGRESS_LINE = f'[["{PROGRESS}",'.encode()

@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from pyplay.run.history.findings import ERROR, FAILURE, IDLE, RUN, START, SUCCESS, UNDO
+from pyplay.run.history.findings import ERROR, FAILURE, IDLE, RUN, START, SUCCESS, UNDO, UNDOING
 from pyplay.run.history.identity import HostIdentity
 
 if TYPE_CHECKING:
@@ -52,7 +52,12 @@ def _settles(later: HostIdentity, earlier: HostIdentity, ours: HostIdentity) -> 
 
 
 def _newest(findings: Iterable[sqlite3.Row]) -> Aspects:
-    return {finding["aspect"]: finding for finding in findings}
+    """Return the last finding of each aspect. That of an unfinished undo is a `FAILURE`."""
+    aspects = {finding["aspect"]: finding for finding in findings}
+    for undo in [aspects.pop(aspect) for aspect in [*aspects] if aspect.startswith(UNDOING)]:
+        if undo["result"] != "reverted" and undo["began"] > _time(aspects, FAILURE):
+            aspects[FAILURE] = undo
+    return aspects
 
 
 def _time(view: Aspects, *aspects: str) -> float:

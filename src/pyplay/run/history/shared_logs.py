@@ -42,6 +42,7 @@ _COLUMNS: dict[str, tuple[Any, ...]] = {
     "unreached": (str,),
     "concluded": (),
     "unrefreshed": (),
+    "undoes": (str,),
     "end": (_TIME, str, (int, NoneType), str),
 }
 _MAX_BYTES = 256 * 1024 * 1024
