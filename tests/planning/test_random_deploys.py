@@ -29,12 +29,14 @@ module.exit_json(changed=changed, msg="created" if changed and is_wanted else ""
 FILES = {
     "library/unknown.py": MODULE.replace("CHECKS", "True"),
     "library/unchecked.py": MODULE.replace("CHECKS", "False"),
+    "collections/ansible_collections/acme/site/plugins/modules/record.py": MODULE.replace("CHECKS", "True"),
     "library/stuck.py": MODULE.replace("CHECKS", "True"),
     "resources.yml": """
         pyplay_resources:
           stuck: {kind: lock, identity: [name], created: {msg: created}, undo: {remove: {state: absent}}}
     """,
 }
+MODULES = ("unknown", "unchecked", "acme.site.record")
 QUIET = {"changed_when": False}
 
 
@@ -89,7 +91,7 @@ def part(rng, kind, top):
         "denial": lambda: [write | QUIET, *reader(rng, top + "/log")],
         "stamp": lambda: stamped(rng, top),
         "module": lambda: [
-            {rng.choice(["unknown", "unchecked"]): {"name": new, "text": "v"}} | rng.choice([{}, QUIET]),
+            {rng.choice(MODULES): {"name": new, "text": "v"}} | rng.choice([{}, QUIET]),
             *reader(rng, new),
         ],
         "stuck": lambda: [{"stuck": {"name": new}}],
