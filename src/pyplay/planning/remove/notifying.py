@@ -186,7 +186,8 @@ class RemovalHandlers(Observer):
         remover.waiting_hosts = waiting_hosts = sorted(host for host in due if pending.of(host))
         if waiting_hosts:
             apply = "the next apply" if code or not self._playbook_of else "the next apply, if its playbook has them,"
-            remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; {apply} runs them.")
+            names = ", ".join(sorted({self._stored.label(key) for host in waiting_hosts for key in pending.of(host)}))
+            remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; {apply} runs them: {names}.")
         remover.carry_out([removal for removal in waiting if not (code and removal.claim.host in waiting_hosts)])
         return code
 

@@ -67,6 +67,16 @@ def may_need_server(removal: Removal) -> bool:
     return not traits_of(removal.claim.module).name and not removal.key.identity.startswith("/")
 
 
+def new_service_state(removal: Removal) -> str | None:
+    """Return `started` or `stopped` if `removal` does that to a service."""
+    if removal.key.kind != "service" or not removal.changes:
+        return None
+    if removal.disposition is Disposition.REMOVE:
+        return "stopped"
+    applied, former = ((attributes or {}).get("state") for attributes in (removal.entry.attributes, removal.former))
+    return former if applied not in (None, former) else None
+
+
 def in_order(removals: Sequence[Removal]) -> list[Removal]:
     """Return the removals of one machine in execution order. Unrelated resources are removed newest first.
 
@@ -98,7 +108,12 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
             dependent_count[need] -= 1
             if not dependent_count[need] and need not in placed:
                 heapq.heappush(ready, need)
-    return [ranked[number] for number in placed]
+
+    def is_last(removal: Removal) -> bool:
+        """A service starts once its files are back, unless something that was applied before its stop may need it."""
+        return new_service_state(removal) == "started" and not bisect(clients, removal.claim.order)
+
+    return sorted((ranked[number] for number in placed), key=is_last)
 
 
 class Failures:

@@ -13,7 +13,7 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
-from pyplay.planning.remove.order import Failures, may_need_server
+from pyplay.planning.remove.order import Failures, may_need_server, new_service_state
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
 
@@ -42,7 +42,7 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     probed = (apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
     units = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
     probed = [_stopped(each) if each.key in units else each for each in probed]
-    stopping = {each.key for each in probed if each.changes}
+    stopping = {each.key for each in probed if new_service_state(each) == "stopped"}
     probed = [_with_running(each, outcomes, stopping) for each in probed]
     # `destroy --only` will not reach a database whose server has gone.
     without_server = {each.machine for each in probed if each.changes and each.key.kind == "service"}

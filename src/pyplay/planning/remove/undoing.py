@@ -12,10 +12,11 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from itertools import groupby
+from itertools import dropwhile, groupby
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
@@ -24,7 +25,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
 from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, holds_its_needs, keep_needed, own_disposition
-from pyplay.planning.remove.order import in_order, needs_of
+from pyplay.planning.remove.order import in_order, needs_of, new_service_state
 from pyplay.planning.remove.undo_data import undo_data_of
 
 if TYPE_CHECKING:
@@ -55,6 +56,13 @@ class RunUndo:
                 self._add_action(record.entry, in_scope)
             else:
                 in_scope[key].append(record)
+                if key.kind == "service" and _has_started_again(in_scope[key]):
+                    self._add_restart(key.scope, _claim_of(record))
+
+    def _add_restart(self, scope: str, claim: Claim) -> None:
+        """Note that the service of `claim` will run with what the undo reverts, as after a task that restarts it."""
+        key, attributes = Key(scope, ACTION, short_name(claim.action)), {"reported": True, "restarts": True}
+        self._add_action(LedgerEntry(key=key, attributes=attributes, claims=(claim,)), {})
 
     def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
         """Note `action`, and those of the `earlier` changes that it names, or names a directory above.
@@ -119,6 +127,10 @@ class RunUndo:
         pruned = [key for key, records in self.scopes[scope].items() if key in removals and records[0].is_removal]
         ordered = [removals.pop(key) for key in reversed(pruned)]
         ordered += in_order(list(removals.values()))
+        before_files = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), ordered[::-1])
+        for early in before_files:
+            if new_service_state(early) == "started":
+                self._add_restart(scope, early.claim)
         ordered.sort(key=lambda removal: _ACCOUNTS.get(removal.key.kind, 0) if removal.returns else 0)
         # A package brings its dependencies, which then do not count as installed explicitly.
         spans = groupby(ordered, lambda removal: removal.returns and removal.key.kind == "package")
@@ -257,6 +269,12 @@ def _left_action(action: LedgerEntry) -> Removal:
     if claim.notify:
         reason += f"; it has notified {', '.join(claim.notify)}"
     return Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP, reason=reason)
+
+
+def _has_started_again(records: Sequence[ChangeRecord]) -> bool:
+    """Whether the last of `records` starts a service that was running before the first."""
+    states = (records[0].before, records[-1].before, records[-1].entry.attributes)
+    return [(attributes or {}).get("state") for attributes in states] == ["started", "stopped", "started"]
 
 
 def _has_made_directory(record: ChangeRecord) -> bool:

@@ -95,7 +95,7 @@ class StoredHandlers:
     def earlier(self, host: str) -> dict[str, str]:
         """Like `stored`, but with the loaded handlers in place of the names that notify them."""
         handlers = {each: notifier for key, notifier in self.stored(host).items() for each in self._resolved(key)}
-        self.labels.update({key: self._label(key) for key in handlers})
+        self.labels.update({key: self.label(key) for key in handlers})
         return handlers
 
     def is_of_an_apply(self, host: str, key: str) -> bool:
@@ -150,7 +150,7 @@ class StoredHandlers:
 
     def _log(self, playbook: Playbook, host: str, key: str, *, is_pending: bool) -> None:
         if self._history is not None:
-            self._history.handler_changed(playbook, host, key, self._label(key), is_pending=is_pending)
+            self._history.handler_changed(playbook, host, key, self.label(key), is_pending=is_pending)
 
     @cached_property
     def _loaded(self) -> dict[str, Task]:
@@ -166,7 +166,8 @@ class StoredHandlers:
         name = key.removeprefix(NOTIFY)
         return [each for each, task in self._loaded.items() if name in (task.name, task.label, *task.listen)] or [key]
 
-    def _label(self, key: str) -> str:
+    def label(self, key: str) -> str:
+        """Return the name of the handler `key`, for messages."""
         if key in self.labels:
             return self.labels[key]
         if key.startswith(NOTIFY):

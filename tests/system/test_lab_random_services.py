@@ -1,0 +1,109 @@
+"""An apply leaves services as a plain run does, and an undo names each service that it leaves different.
+
+A service copies its configuration when it starts or reloads, so its state shows what it runs with.
+"""
+
+import json
+import os
+import random
+import re
+
+import pytest
+from seeds import fresh_seeds
+
+pytestmark = pytest.mark.lab
+
+HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+NAMES = [f"drawn{number}" for number in range(8)]
+UNIT = """[Unit]
+StartLimitIntervalSec=0
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+RuntimeDirectory=%N
+ExecStart=cp /etc/%N.conf /run/%N/loaded
+ExecReload=cp /etc/%N.conf /run/%N/loaded
+[Install]
+WantedBy=multi-user.target
+"""
+CLEAN = "systemctl stop 'drawn*'; find /etc /run -name 'drawn?*' -prune -exec rm -r {} +; systemctl daemon-reload"
+STATE = f"""exec 2>/dev/null; for name in {" ".join(NAMES)}; do
+echo $(systemctl is-active $name; systemctl is-enabled $name; cat /etc/$name.conf /run/$name/loaded
+md5sum /etc/systemd/system/$name.service); done"""
+
+
+@pytest.fixture(autouse=True)
+def _remove_services(lab):
+    yield
+    lab.exec(HOST, CLEAN)
+
+
+def draw(rng, name):
+    """Return a script that prepares the service `name`, and the tasks that change it."""
+    unit, conf = f"/etc/systemd/system/{name}.service", f"/etc/{name}.conf"
+    module, exists = rng.choice(["service", "systemd_service"]), rng.random() < 0.7
+    script = [f"echo '{UNIT}' >{unit}", f"echo old >{conf}"]
+    script += [f"systemctl {verb} {name}" for verb in ("start", "enable") if rng.random() < 0.6]
+    tasks = []
+    if not exists or rng.random() < 0.3:
+        tasks += [{"copy": {"dest": unit, "content": UNIT}}, {"systemd_service": {"daemon_reload": True}}]
+    if not exists or rng.random() < 0.6:
+        write = {"copy": {"dest": conf, "content": "new\n"}, "register": "conf"}
+        restart = {module: {"name": name, "state": rng.choice(["restarted", "reloaded"])}, "when": "conf is changed"}
+        tasks += rng.choice([[write], [write, restart], [write | {"notify": name}]])
+    if exists and rng.random() < 0.3:
+        tasks.insert(0, {module: {"name": name, "state": "stopped"}})
+    state, enabled = {"state": rng.choice(["started", "started", "stopped"])}, {"enabled": rng.random() < 0.6}
+    command = {"command": f"systemctl {rng.choice(['start', 'stop', 'enable', 'disable'])} {name}"}
+    choices = [{module: {"name": name} | options} for options in (state, enabled, state | enabled)]
+    tasks += rng.sample([*choices, command | {"changed_when": rng.random() < 0.5}], rng.randint(1, 2))
+    return "\n".join(script if exists else []), [{"name": name} | task for task in tasks]
+
+
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in fresh_seeds(10))])
+def test_an_undo_names_each_service_that_it_leaves_different(lab, seed):
+    def state():
+        return dict(zip(NAMES, lab.exec(HOST, STATE).splitlines(), strict=True))
+
+    def deploy(*command):
+        lab.exec(HOST, "\n".join(["set -e", CLEAN, *scripts]), check=True)
+        before, done = state(), lab.pyplay(*command, "site.yml", *inventory)
+        assert done.code == 0, done.out + done.err
+        return before, state()
+
+    rng, inventory = random.Random(seed), ("-i", lab.inventory("root", hosts=HOST))
+    scripts, parts = zip(*(draw(rng, name) for name in NAMES), strict=True)
+    handlers = [{"name": name, "service": {"name": name, "state": "restarted"}} for name in NAMES]
+    tasks = [task for part in parts for task in part]
+    lab.write("site.yml", json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks, "handlers": handlers}]))
+
+    before, ran = deploy()
+    assert deploy("apply", "--auto-approve") == (before, ran)
+    undone = lab.pyplay("undo", "last", "--auto-approve", "--run-handlers", *inventory)
+    preview, _, rest = undone.out.partition("\nUndo: ")
+    summary = "\n".join(line for line in rest.splitlines() if not line.startswith("Ran the handler"))
+    for name in NAMES:
+        if f"Ran the handler {name}" in rest:  # a restart also starts a stopped service
+            before[name] = re.sub(r"^inactive (\w+) old", r"active \1 old old", before[name])
+    differing = {name: (before[name], after) for name, after in state().items() if after != before[name]}
+    unnamed = [name for name in differing if name not in preview or name not in summary]
+    assert not unnamed, f"{differing}\n{undone.out}{undone.err}"
+    without_unit = [name for name, (_, after) in differing.items() if after == "active new"]
+    assert all(f"systemctl stop {name}" in preview for name in without_unit), undone.out
+
+
+@pytest.mark.parametrize(("last_state", "code", "loaded"), [("stopped", 0, "old"), ("started", 2, "new")])
+def test_a_service_that_was_stopped_for_an_edit_gets_its_old_file_or_is_named(lab, last_state, code, loaded):
+    script = f"echo '{UNIT}' >/etc/systemd/system/drawn0.service; echo old >/etc/drawn0.conf; systemctl start drawn0"
+    lab.exec(HOST, script, check=True)
+    tasks = [
+        {"service": {"name": "drawn0", "state": "stopped"}},
+        {"copy": {"dest": "/etc/drawn0.conf", "content": "new"}},
+        {"name": "Last", "service": {"name": "drawn0", "state": last_state}},
+    ]
+    lab.write("site.yml", json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    words = "--auto-approve", "-i", lab.inventory("root", hosts=HOST)
+    lab.pyplay("apply", "site.yml", *words)
+    undone = lab.pyplay("undo", "last", *words)
+    assert (undone.code, lab.exec(HOST, "cat /run/drawn0/loaded").strip()) == (code, loaded), undone.out
+    assert (f"Not undone on {HOST}: the task 'Last'." in undone.out) == bool(code)
