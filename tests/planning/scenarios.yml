@@ -114,6 +114,12 @@ rescue after conditions that a plan cannot judge:
     - block: [{debug: {}, until: false, retries: 1, delay: 0}]
       rescue: [{name: R second, copy: {dest: "{{ d }}/b", content: b}}]
   after: {old: o, a: a, b: b}
+a condition fails after a call that depends on an earlier task:
+  tasks:
+    - {name: + make, copy: {dest: "{{ d }}/f", content: f}}
+    - {name: x* again, copy: {dest: "{{ d }}/f", content: g}, failed_when: true, ignore_errors: true}
+    - {name: x* touch, file: {path: "{{ d }}/f", state: touch}, changed_when: nope, ignore_errors: true}
+  after: {old: o, f: g}
 rescue after what surely fails:
   tasks:
     - block: [{name: x read, slurp: {src: "{{ d }}/none"}}, {name: 0 not reached, command: "false"}]

@@ -122,7 +122,9 @@ class PlannedItem:
         result, planned = self._item.outcome.result, self._draft.step
         if result.get("failed") or result.get("unreachable"):
             answer = to_stored(result) if planned is None else planned.answer
-            return (self._draft.new_step(Verdict.FAILURE, reason=str(to_stored(result.get("msg"))), answer=answer),)
+            settled = planned is None or planned.settled  # if only a condition fails, the apply still makes the call
+            reason = str(to_stored(result.get("msg")))
+            return (self._draft.new_step(Verdict.FAILURE, settled=settled, reason=reason, answer=answer),)
         return () if planned is None else (planned,)
 
     @property

@@ -102,7 +102,7 @@ def _shown_totals_of(step: JsonObject) -> Counter[str]:
 
 def _totals_of(step: JsonObject, *, as_signs: bool = False) -> Counter[str]:
     """Return what a `step` that is not settled adds to the totals of the document, or with `as_signs`, of its text."""
-    if step["harmless"] or step["settled"] or step["verdict"] == "read":
+    if step["harmless"] or step["settled"] or step["verdict"] in ("read", "failure"):
         return Counter()
     if step["verdict"] == "undecided":
         return Counter(undecided=1)
