@@ -17,4 +17,4 @@ def test_each_hook_reaches_the_wrapped_observer(hook):
     inner = SimpleNamespace(**{hook: lambda *arguments: calls.append(arguments) or "answer"})
     answer = getattr(ForwardingObserver(inner), hook)(*signature.parameters)
     assert calls == [tuple(signature.parameters)]
-    assert answer == (None if signature.return_annotation == "None" else "answer")
+    assert answer == "answer"
