@@ -19,13 +19,13 @@ _WRITER_LOCK = int.from_bytes(b"pyplay")  # the advisory lock that makes writers
 _KEEPALIVES = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 3}
 _OWN_SCHEMA = "choose a schema with ALTER ROLE … SET search_path, or with ?options=-csearch_path%3DNAME in the URL"
 _TABLE = re.compile(r"\bpyplay_")
-_SCHEMAS = """
+SCHEMAS = """
     SELECT nspname, array_position(current_schemas(false), nspname) FROM pg_class
     JOIN pg_namespace ON relnamespace = pg_namespace.oid
-    WHERE relname = ? AND (nspname = ANY (current_schemas(false))
+    WHERE relname = %s AND (nspname = ANY (current_schemas(false))
         OR current_setting('search_path') = '"$user", public' AND nspname IN (SELECT rolname FROM pg_roles))
     ORDER BY 2, 1"""
-"""The schemas with a ledger: those on the search path, and then, unless that was changed, the roles' own."""
+"""The schemas with a table: those on the search path, and then, unless that was changed, the roles' own."""
 
 
 class Postgres(Database):
@@ -55,7 +55,7 @@ class Postgres(Database):
 
     def has_schema(self) -> bool:
         """Whether the ledger's tables exist. This also finds their schema, which all roles must agree on."""
-        schemas = self.query(_SCHEMAS, "pyplay_schema")
+        schemas = self.query(SCHEMAS, "pyplay_schema")
         if len(schemas) > 1:  # reading creates the tables, so some may never have been written to
             schemas = [row for row in schemas if self._may_be_used(row[0])] or schemas[:1]
         if len(schemas) > 1 and schemas[0][1] is None:

@@ -16,6 +16,7 @@ from psycopg import errors, sql
 from psycopg.conninfo import conninfo_to_dict
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.ledger.store.postgres import SCHEMAS
 from pyplay.run.history.journal import VERSION
 
 if TYPE_CHECKING:
@@ -29,13 +30,6 @@ _CREATE = """
         received timestamptz NOT NULL DEFAULT clock_timestamp(), sender text NOT NULL DEFAULT current_user);
     CREATE INDEX ON pyplay_history (received)"""
 """A run that was deleted keeps its row, without a `log`, so that readers learn of that."""
-
-_SCHEMA = """
-    SELECT nspname FROM pg_class JOIN pg_namespace ON relnamespace = pg_namespace.oid
-    WHERE relname = 'pyplay_history' AND (nspname = ANY (current_schemas(false))
-        OR current_setting('search_path') = '"$user", public' AND nspname IN (SELECT rolname FROM pg_roles))
-    ORDER BY array_position(current_schemas(false), nspname), 1"""
-"""As with the ledger, roles that have schemas of their own must all find the table that the first has created."""
 
 
 @contextmanager
@@ -95,8 +89,8 @@ class SharedHistory:
     def __init__(self, connection: psycopg.Connection[Any]) -> None:
         self._connection = connection
         with _limited(connection):
-            schema: Sequence[str] = connection.execute(_SCHEMA).fetchone() or ()
-        self._table = sql.Identifier(*schema, "pyplay_history")
+            schema: Sequence[str] = connection.execute(SCHEMAS, ["pyplay_history"]).fetchone() or ()
+        self._table = sql.Identifier(*schema[:1], "pyplay_history")
         if not schema:
             another_was_faster = errors.DuplicateTable, errors.DuplicateObject, errors.UniqueViolation
             with _limited(connection), suppress(*another_was_faster):
