@@ -8,7 +8,7 @@ Say that a `stat` follows the command, and then a `file` with `when: not result.
 as the command may create or remove the path. So the `file` is *undecided*. If the path exists now, the `file` is
 expected to be skipped.
 
-`reevaluation` does the evaluating, and gives each loop item a *preview* of what it would do. Here, those become the
+`Reevaluation` gives each loop item a *preview* of what it would do. In `ExpectedItem`, those become the
 step's expectation, and the present values that later tasks see.
 
 An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply checks and does the same as
@@ -17,29 +17,39 @@ it would without it, and names the change in its summary.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.blocking import BlockingLookup
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.present import Assumptions, Doubt, Present
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.ledger.resources.model import Change
-from pyplay.planning.model.conditions import any_of
+from pyplay.planning.model.conditions import any_of, truth_of
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN
 from pyplay.planning.model.read_only_tasks import is_declared, suggested_declaration
-from pyplay.planning.model.steps import WHOLE_TASK, Expectation, Step
+from pyplay.planning.model.steps import WHOLE_TASK, Expectation, Step, Verdict
+from pyplay.planning.model.traits import restarts
+from pyplay.planning.predict.forecast_log import unlisted_files_of
 from pyplay.planning.predict.predicted_results import facts_changed_by
 from pyplay.planning.predict.present_values import present_result, with_loop_variables
-from pyplay.planning.predict.reevaluation import Outcome, Reach, Reevaluation, facts_of
+from pyplay.planning.predict.preview import Preview, Previewer, is_read_outdated, may_appear
+from pyplay.planning.predict.probes import has_new_source
 from pyplay.planning.record.claiming import may_destroy
+from pyplay.planning.record.item_recorder import contacts_host
+from pyplay.tasks.arguments import render_arguments
+from pyplay.tasks.loops import evaluate_loop
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
-    from pyplay.base.source.shapes import Result
+    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
+    from pyplay.language.templating.templar import Templar
     from pyplay.planning.predict.predicted_results import ResultShape
-    from pyplay.planning.predict.preview import Preview
     from pyplay.planning.predict.probed_item import ItemProbe
 
 
@@ -164,13 +174,13 @@ class ExpectedItem:
             changed = facts_changed_by(self._probe.forecast.expected, str(fact_path or ""))
             is_changed = name.removeprefix("ansible_") in changed
             return before._replace(doubt=Doubt.OUTDATED) if before and is_changed else before
-        if not all(each.runs and name in facts_of(each.preview) for each in running):
+        if not all(each.runs and name in _facts_of(each.preview) for each in running):
             return None
         last = running[-1].preview  # it overwrites what the earlier items have set
         if self._probe.has_outdated_source():
-            return Present(facts_of(last)[name], Doubt.REPLACED)
+            return Present(_facts_of(last)[name], Doubt.REPLACED)
         doubt = Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE
-        return Present(facts_of(last)[name], doubt)
+        return Present(_facts_of(last)[name], doubt)
 
 
 def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:
@@ -178,3 +188,160 @@ def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:
     diffs = tuple(each for preview in previews for each in preview.diffs)
     # Without a new diff the old one stays, since an apply shows from it how a file was edited after the plan.
     return replace(step, preview=resources, diffs=diffs or step.diffs)
+
+
+class Reach(NamedTuple):
+    """Whether the run gets as far as an item's own `when`: for certain, and if the host stays as it is now."""
+
+    is_certain: bool
+    expected: bool | None
+
+
+class Outcome(NamedTuple):
+    """What one loop item is expected to do. `runs` is None if that is unknown even with present values."""
+
+    runs: bool | None
+    preview: Preview
+    templar: Templar
+    item_vars: Variables
+
+
+class Reevaluation:
+    """The item of `probe`, which has been planned as `step`. `answer` is what its action has returned, if it ran.
+
+    Templates see present values only inside `Assumptions.call`. What the item would do with them is its *preview*,
+    while its *probe* is the check-mode call from which the step was made. The *forecast* holds the effects of earlier
+    tasks.
+    """
+
+    def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach) -> None:
+        self._step, self._probe, self._answer, self._reach = step, probe, answer, reach
+        self._item, self._task = probe.recorder.item, probe.recorder.item.task
+
+    async def outcomes(self, assumptions: Assumptions) -> list[Outcome] | None:
+        """Return the outcome of each loop item that the step stands for, or None if the items are unknown."""
+        base = self._item.templar()
+        if (probed := self._from_probe()) is not None:
+            return [Outcome(runs=True, preview=probed, templar=base, item_vars={})]
+        try:
+            items = assumptions.call(self._loop_variables, base)
+        except (AuthorError, BlockingLookup):
+            return [] if self._runs_without_items(base, assumptions) is False else None
+        outcomes: list[Outcome] = []
+        facts: dict[str, Any] = {}  # each item of a `set_fact` sees what the earlier ones have set
+        for item_vars in items:
+            templar = base.with_vars({**facts, **item_vars})
+            runs, preview = self._runs(templar, assumptions), Preview()
+            has_own_step = self._step.item != WHOLE_TASK
+            if runs is not False or has_own_step:
+                with suppress(AuthorError, BlockingLookup):
+                    preview = await self._preview(templar, assumptions, runs=bool(runs))
+            facts.update(_facts_of(preview))
+            outcomes.append(Outcome(runs, preview, templar, item_vars))
+        return outcomes
+
+    def _from_probe(self) -> Preview | None:
+        """Return what the item's own probe has found, unless present values or a run of the task would tell more."""
+        step, answer, forecast = self._step, self._answer, self._probe.forecast
+        if answer is None or step.is_uncertain or step.harmless:
+            return None
+        if step.verdict is Verdict.READ:
+            read = (each for call in self._probe.recorder.calls for each in call.resources)  # with links resolved
+            is_outdated = (
+                is_read_outdated(self._task, self._item.arguments or {}, forecast)
+                or any(map(forecast.expected.disturbs, read))
+                or may_appear(answer, forecast)
+            )
+            return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
+        outlook = self._probe.outlook
+        if step.verdict is Verdict.NONE and not outlook.changes:
+            if self._may_get_work():
+                return Preview(answer, is_outdated=True)
+            return Preview(answer, changes=False)
+        if self._probe.unknown_content is not None and not (step.replacement or step.recreated):
+            return None  # it was probed with a placeholder text, and the real one may be what the file has
+        if answer.get("skipped"):  # it has no check mode
+            is_command = traits_of(step.action).runs_command
+            return Preview(changes=True if is_command else None)
+        if outlook.revised and step.verdict is not Verdict.ACTION and not step.replacement:
+            changes = restarts(self._item.arguments or {}) or outlook.changes
+            return Preview(None if answer.get("failed") else answer, changes, outlook.revised, is_outdated=True)
+        return Preview(answer, changes=True)
+
+    def _may_get_work(self) -> bool:
+        """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
+        step, expected = self._step, self._probe.forecast.expected
+        if step.replacement or self._probe.has_outdated_source() or self._probe.is_overwritten(step.resources):
+            return True
+        if not any(step.resources):  # only its arguments tell what it depends on
+            return is_read_outdated(self._task, self._item.arguments or {}, self._probe.forecast)
+        unlisted = self._probe.journal.forecast(unlisted_files_of(self._probe.machine()))
+        if any(
+            each.id.kind == "path" and unlisted.writes(each.id.identity) for each in step.managed if not each.before
+        ):
+            return True
+        return self._probe.outlook.is_open or any(has_new_source(each, expected) for each in step.resources)
+
+    def _loop_variables(self, templar: Templar) -> Sequence[Variables]:
+        """Return the variables of each loop item that the step stands for. `[{}]` keeps the item's own variables."""
+        position, unknown = self._step.item, unknown_in(self._item.item_vars)
+        if position == WHOLE_TASK:
+            return list(evaluate_loop(self._task, templar).variables())
+        if unknown is None or unknown.present is not None:
+            return [{}]
+        with suppress(AuthorError, BlockingLookup, IndexError):  # an item such as "/srv/{{ ansible_fqdn }}"
+            all_items = list(evaluate_loop(self._task, templar).variables())
+            return [all_items[position]]
+        return [{}]
+
+    def _runs_without_items(self, templar: Templar, assumptions: Assumptions) -> bool | None:
+        """Like `_runs`, with unknown loop variables. A false `when` often guards a loop that cannot be evaluated."""
+        control = self._task.loop_control
+        custom_names = (control.loop_var, control.index_var) if control else ()
+        names = ("item", "ansible_loop", *custom_names)
+        unknown = Unknown(self._step.reason, defined=True)
+        return self._runs(templar.with_vars({str(name): unknown for name in names if name}), assumptions)
+
+    def _runs(self, templar: Templar, assumptions: Assumptions) -> bool | None:
+        """Whether the item runs if the host stays as it is now, or None if that is unknown."""
+        if not self._step.is_uncertain:
+            return True
+        if self._reach.expected is False:
+            return False
+        with suppress(AuthorError, BlockingLookup):
+            holds = assumptions.call(truth_of, templar, self._task.when, "when")
+            if not isinstance(holds, Unknown):
+                return holds and self._reach.expected
+        return None
+
+    async def _preview(self, templar: Templar, assumptions: Assumptions, *, runs: bool) -> Preview:
+        """Return what one item would do now. Arguments with unknown values are rendered again with present ones."""
+        task, args = self._task, self._item.arguments
+        if args is None or unknown_in(args) is not None:
+            args = assumptions.call(render_arguments, task, templar, self._item.context.names)
+        if not contacts_host(task):
+            return self._computed(templar, args, assumptions) if runs else Preview()
+        previewer = Previewer(self._step, self._probe, assumptions, is_reached=self._reach.is_certain)
+        preview = await previewer.preview(templar, self._probe.temporary_paths.resolved(args), runs=runs)
+        # A replacement is a change even where the module finds none.
+        return replace(preview, answer=None, changes=None) if self._step.replacement else preview
+
+    def _computed(self, templar: Templar, args: ModuleOptions, assumptions: Assumptions) -> Preview:
+        """Return the outcome of an action that needs no host."""
+        name, success = traits_of(self._task.resolved_action).name, {"changed": False, "failed": False}
+        if name == "set_fact":
+            return Preview({**success, "ansible_facts": dict(args)}, changes=False)
+        if name == "assert":
+            that = args.get("that")
+            conditions = that if is_list(that) else [that]
+            if assumptions.call(truth_of, templar, conditions, "that") is True:
+                return Preview(success, changes=False)
+        if name == "include_vars" and self._answer is not None:
+            return Preview(self._answer, changes=False, is_outdated=self._probe.has_outdated_source())
+        return Preview()
+
+
+def _facts_of(preview: Preview) -> Mapping[str, Any]:
+    """Return the variables that the item of `preview` sets."""
+    facts = (preview.answer or {}).get("ansible_facts")
+    return facts if is_map(facts) else {}

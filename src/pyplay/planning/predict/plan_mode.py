@@ -32,6 +32,7 @@ from pyplay.planning.model.conditions import any_of
 from pyplay.planning.model.forecast import GUESSED, REGROUPS
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK
 from pyplay.planning.predict.controller_files import ControllerFiles
+from pyplay.planning.predict.expectation import Reach
 from pyplay.planning.predict.forecast_log import ForecastLog, variables_of
 from pyplay.planning.predict.lookups import planned_result
 from pyplay.planning.predict.planned_conditions import PlannedConditions
@@ -39,7 +40,6 @@ from pyplay.planning.predict.planned_item import PlannedItem, uncertainty_about
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.predict.present_values import with_loop_variables
 from pyplay.planning.predict.probed_item import ItemProbe
-from pyplay.planning.predict.reevaluation import Reach
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.record.task_recorder import TaskRecorder

@@ -67,8 +67,8 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
+    from pyplay.planning.predict.expectation import Reach
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.planning.predict.reevaluation import Reach
     from pyplay.tasks.contract.messages import IncludeCall
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.remote import TaskRemote
