@@ -11,13 +11,14 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.tasks.remote import TaskRemote
 
 
 class InterceptedRemote:
     """A proxy for the remote `plain`, whose module calls go through middleware."""
 
     def __init__(self, plain: Remote, middleware: Sequence[CallMiddleware]) -> None:
-        self.plain, self._send = plain, chain(middleware, RemoteCall.send)
+        self.plain, self._send = cast("TaskRemote", plain), chain(middleware, RemoteCall.send)
 
     async def module(self, name: str, args: ModuleOptions, **options: Any) -> Result:
         """Call a module, as `Remote.module` does."""
