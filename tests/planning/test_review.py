@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from pyplay.planning.model.read_only_commands import only_reads
+from pyplay.planning.model.read_only_tasks import only_reads
 from pyplay.planning.render import markdown
 from pyplay.report.output import Output
 

@@ -32,15 +32,15 @@ from pyplay.planning.model.reports import reports_of
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.protection import check_removals, check_tasks
-from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.coverage import PlanCoverage
+from pyplay.planning.remove.destroy_command import in_reverse
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall
-from pyplay.planning.remove.replacements.choosing import choose_replacements
+from pyplay.planning.remove.remover import keep_shared
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
+from pyplay.planning.remove.replacing import choose_replacements
 from pyplay.planning.remove.staying import PlannedResources, decide
-from pyplay.planning.remove.task_order import in_reverse
 from pyplay.planning.remove.trace import Trace
 from pyplay.planning.remove.undo_module import arguments_for
 from pyplay.planning.remove.undoing import RunUndo

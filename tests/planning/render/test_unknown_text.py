@@ -7,7 +7,7 @@ import difflib
 import pytest
 
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
-from pyplay.planning.render.unknown_text import without_unknown_deletions
+from pyplay.planning.render.document import without_unknown_deletions
 
 
 @pytest.mark.parametrize(

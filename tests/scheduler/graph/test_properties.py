@@ -13,7 +13,7 @@ from pyplay.base.diagnostics.model import Origin
 from pyplay.language.playbook.model import Task
 from pyplay.ledger import model as ledger
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.task_order import in_reverse
+from pyplay.planning.remove.destroy_command import in_reverse
 from pyplay.scheduler.graph.algorithms import cycles, essential_edges, sort
 from pyplay.scheduler.graph.build import Draft, Item, Orphan, build
 from pyplay.scheduler.graph.model import Dependency, Reason

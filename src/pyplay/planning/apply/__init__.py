@@ -7,6 +7,5 @@ An apply runs the playbooks again, from the inputs that the plan saved, and comp
 3. at each module call, its arguments (`applied_item`) and the state of its resources (`applied_calls`).
 
 Each check comes before the change that it guards, and a difference stops the host. What the plan could not know, and
-what the playbook itself has brought about since, runs as in a plain run. The summary names it
-(`unshown_changes`, `unplanned`).
+what the playbook itself has brought about since, runs as in a plain run. The summary names it (`applier`, `unplanned`).
 """

@@ -14,32 +14,36 @@ not be done so early. A task that is ahead gives up there, and runs in its turn.
 from __future__ import annotations
 
 import asyncio
+import posixpath
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.blocking import refuse_ahead
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import ABSENT, VERSIONS
+from pyplay.ledger.model import WATCHES
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.apply.applied_calls import AppliedCalls
 from pyplay.planning.apply.changed_reads import differing_paths
 from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import DeviceCheck
 from pyplay.planning.apply.observations import is_forced
-from pyplay.planning.apply.removing_first import after_removal, begin_replacement
 from pyplay.planning.apply.rereads import Reread, reads_clock, reread_of
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
-from pyplay.planning.apply.temporary_files import without_temporary_files
 from pyplay.planning.apply.transfers import transfer_differences
+from pyplay.planning.calls.direct_mode import DirectAccess
 from pyplay.planning.calls.examine import Terms, examine, find_unchanged
 from pyplay.planning.calls.protocol import observing_call
 from pyplay.planning.calls.transfers import dry_run, is_transfer
 from pyplay.planning.model import traits
 from pyplay.planning.model.read_only_tasks import is_declared
-from pyplay.planning.model.removals import Status
+from pyplay.planning.model.removals import RemovalAnswer, Status
+from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.planning.model.steps import Expectation, HostStatus, Step, Verdict
-from pyplay.planning.model.values import differences, to_stored
+from pyplay.planning.model.traits import TEMPORARY_PATH
+from pyplay.planning.model.values import Pending, differences, to_stored
 from pyplay.planning.record.item_recorder import ItemRecorder, contacts_host
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 from pyplay.tasks.actions.registry import action_of
@@ -50,11 +54,11 @@ from pyplay.tasks.predictions import LACKS
 from pyplay.transport.shipping.call_status import CallState
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.lifecycle.item import ItemRules
-    from pyplay.planning.model.transfers import Transfer
+    from pyplay.planning.model.steps import Transfer
     from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.interception import InterceptedRemote
 
@@ -347,3 +351,80 @@ class AppliedItem:
             for name in differences(planned, actual)
         ]
         return lines + self._checks.causes()
+
+
+def without_temporary_files(done: Step, planned: Step) -> Step:
+    """Return `done` without the calls that have written only temporary files.
+
+    What counts is where the host has really written: a path below a temporary directory may lead out of it through a
+    link.
+    """
+    action = traits_of(done.action)
+    names = set(_temporary_names(done, planned)) if action.writes_one_file else set[str]()
+    if done.verdict is Verdict.FAILURE or not (names or action.name == "tempfile"):
+        return done
+    calls = tuple(
+        call
+        for call in done.calls
+        if any(names.isdisjoint(path.split("/")) for resource in call.resources for path in resource.writes)
+    )
+    return replace(done, calls=calls, verdict=done.verdict if calls else Verdict.NONE)
+
+
+def _temporary_names(done: Step, planned: Step) -> Iterator[str]:
+    """Yield the random names that `tempfile` has chosen for the paths among the arguments."""
+    for option, value in (planned.arguments or {}).items():
+        if isinstance(value, Pending) and value.text.partition("/")[0] == TEMPORARY_PATH:
+            path, below = str((done.arguments or {}).get(option)), value.text.removeprefix(TEMPORARY_PATH)
+            if path.endswith(below) and (name := posixpath.basename(path.removesuffix(below))):
+                yield name
+
+
+async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
+    """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none.
+
+    As in Terraform, the old resource is removed first. Under `create_before_destroy` it stays for now, and `applying`
+    removes it after all tasks. A replacement that comes from `replace_triggered_by` *watches* other tasks, and happens
+    only if one of them has really changed something in this apply.
+    """
+    replacement, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
+    if SPREAD_FROM in step.lifecycle:  # the task has `create_before_destroy` only because another task has it
+        recorder.rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
+    if WATCHES in step.lifecycle:
+        recorder.rules[WATCHES] = step.lifecycle[WATCHES]
+    if replacement is None or ledger_view is None or recorder.is_check_mode:
+        return None
+    is_same_address = step.address == item.task.address
+    # Check the triggers again. Even a trigger that was certain in the plan does not fire if the watched task failed
+    # and the host continued.
+    if replacement.watches and not ledger_view.lifecycle.history.has_fired(
+        item.host, replacement.watches, exact=is_same_address
+    ):
+        if not replacement.renames:
+            return None
+        replacement = replace(replacement, forced=False, reapplied=frozenset())
+    removed = None
+    if replacement.removes_first and replacement.removals:
+        from pyplay.planning.remove.removal_calls import remove_replaced  # noqa: PLC0415  # rarely needed
+
+        # Another host may have recorded a resource in a cloud or a database server. Only that host's machine gets the
+        # recorded arguments.
+        machine = replacement.removals[0].machine
+        target = item.target if machine == recorder.machine() else machine
+        access = DirectAccess(item.context, item.task, item.host, target)
+        removed = await remove_replaced(ledger_view.ledger, replacement.removals, ledger_view.run, access)
+        for text in removed.complaints:
+            item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
+    if removed is None or removed.status is Status.DONE:
+        rules.is_renewed = replacement.forced  # the same resource is made anew, and not one with another name
+        recorder.replacement = replace(replacement, sure=True)  # it no longer depends on a trigger
+    return removed
+
+
+def after_removal(step: Step) -> Step:
+    """Return `step`, reduced to what can still be checked after its old resources have been removed.
+
+    The arguments can still be checked. So can the values that change by themselves, such as a package's latest version.
+    """
+    calls = tuple(call for call in step.calls if any(resource.moving for resource in call.resources))
+    return replace(step, verdict=Verdict.CHANGE, calls=calls)

@@ -14,34 +14,38 @@ effect is not known.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import cached_property
+from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.apply.changed_reads import ReadTrail, are_own, explanation, flipped, source_of
 from pyplay.planning.apply.first_check import FirstCheck
 from pyplay.planning.apply.task_checks import OWN_WORK, ApplyOptions
+from pyplay.planning.apply.transfers import unlisted_deletions, unlisted_files
 from pyplay.planning.apply.unplanned import UnplannedTasks
-from pyplay.planning.apply.unshown_changes import has_come_true, unshown_changes
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.reports import key_of
-from pyplay.planning.model.steps import WHOLE_TASK, HostStatus, Plan, Step, Verdict
+from pyplay.planning.model.steps import WHOLE_TASK, Expectation, HostStatus, Plan, Step, Verdict
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.trigger_history import TriggerHistory
 from pyplay.planning.render.contradictions import halting_result
+from pyplay.planning.render.document import HIDDEN
+from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
 from pyplay.scheduler.context import Observer
 from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.language.templating.conditional import ConditionResult
@@ -49,10 +53,14 @@ if TYPE_CHECKING:
     from pyplay.language.variables.store import Store
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.replacements import Replacement
+    from pyplay.planning.model.steps import Transfer
     from pyplay.scheduler.context import RunContext, TemplarSource
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.executor import StoppedTask
     from pyplay.tasks.contract.messages import Round
+
+
+_SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
 
 
 class ReplacementProgress:
@@ -372,3 +380,72 @@ def _may_have_acted(task: Task, result: TaskResult) -> bool:
     if result.halts:  # the apply has stopped the task, but earlier items or calls may have run
         return any(step.replacement or any(call.changed for call in step.calls) for step in steps_of(result))
     return result.changed or result.failed or result.unreachable or (bool(task.changed_when) and not result.skipped)
+
+
+def has_come_true(planned: Step, done: Step) -> bool:
+    """Whether the resources of `done` have all the values that `planned` has shown for them."""
+    results = {each.id: each.after or {} for each in done.resources}
+    return all(
+        results[each.id].get(name) == value
+        for each in planned.resources
+        if each.id in results
+        for name, value in (each.after or {}).items()
+        if name not in each.unknown
+    )
+
+
+def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
+    """Yield a plan's line, such as `~ path /etc/motd`, for each change of `done` that none of `planned` has shown.
+
+    Such a change is allowed: the plan has said that the step is undecided, or is checked again. But nobody has read it,
+    so the apply's summary names it. An example is a `copy` whose `when` tests the output of an earlier command.
+    """
+    if any(step.replacement and step.replacement.sure for step in planned):  # the plan has shown a replacement
+        return
+    if done.transfer is not None:
+        if done.verdict is not Verdict.FAILURE:
+            yield from _unlisted(done.transfer, planned[0].transfer if planned else None, is_private=done.private)
+        return
+    announced = [step for step in planned if not step.is_expected_idle]
+    if any(step.verdict is Verdict.ACTION for step in announced):  # "it runs" covers whatever it does
+        return
+    changed = [each for each in done.resources if each.changes]
+    shown = _shown_as_changing(announced, {each.id for each in changed if each.change is Change.REMOVE})
+    written = (PurePosixPath(path) for each in changed if each.id in shown for path in each.writes)
+    parents = {str(each) for path in written for each in (path, *path.parents)} if len(changed) > len(shown) else ()
+    for resource in changed:
+        may_have_new_id = resource.endpoint and shown  # the id of a new cloud resource is known only now
+        is_parent = resource.implied and resource.id.identity in parents  # it is made for what the plan has shown
+        if resource.id not in shown and not may_have_new_id and not is_parent:
+            identity = HIDDEN if done.private else resource.id.identity
+            yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
+    if not changed and not shown and not any(map(_is_announced, planned)):
+        yield f"! {short_name(done.action)}"  # an action without resources, such as a command
+
+
+def _unlisted(done: Transfer, planned: Transfer | None, *, is_private: bool) -> Iterator[str]:
+    """Yield a line for each path that rsync has deleted beyond its `planned` list, and one for all that it has sent."""
+    for name in unlisted_deletions(done, planned):
+        yield f"- path {HIDDEN if is_private else PurePosixPath(done.dest, name)}"
+    if sent := unlisted_files(done, planned):
+        yield f"~ {pluralize(len(sent), 'file')} sent to {HIDDEN if is_private else done.dest}"
+
+
+def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:
+    """Return the resources for which the planned `steps` show a change, whether certain or only expected.
+
+    "May change" does not cover one that the plan has as staying, but that the apply has `removed`.
+    """
+    shown: set[ResourceId] = set()
+    for step in steps:
+        if step.verdict is Verdict.NONE and not step.settled:  # it is listed with "may change"
+            shown.update(each.id for each in step.resources if each.after is None or each.id not in removed)
+        shown.update(resource.id for resource in step.preview if resource.changes)
+        shown.update(resource.id for resource in step.resources if step.change_of(resource) is not Change.NONE)
+        shown.update(resource.id for resource in step.resources if "content" in resource.unknown)
+    return shown
+
+
+def _is_announced(step: Step) -> bool:
+    """Whether the plan has said that the action of `step` runs, or that it changes nothing whatever it reports."""
+    return step.harmless or step.verdict is Verdict.READ or step.expected is Expectation.RUNS

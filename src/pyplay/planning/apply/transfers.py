@@ -2,7 +2,7 @@
 
 rsync reads its source from disk, and works out its deletions anew. So the plan's dry run is repeated before a host's
 first task, and again right before the real call. A difference stops the host if no task of the apply can have caused
-it. Any other is named in the summary (see `unshown_changes`).
+it. Any other is named in the summary (see `applier.unshown_changes`).
 """
 
 from __future__ import annotations
@@ -17,8 +17,7 @@ from pyplay.planning.render.document import HIDDEN
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
-    from pyplay.planning.model.steps import Step
-    from pyplay.planning.model.transfers import Transfer
+    from pyplay.planning.model.steps import Step, Transfer
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.remote import TaskRemote
 

@@ -12,7 +12,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.model.snapshot import file_digest
-from pyplay.planning.model.transfers import Transfer
+from pyplay.planning.model.steps import Transfer
 from pyplay.tasks.actions.registry import action_of
 
 if TYPE_CHECKING:

@@ -18,8 +18,18 @@ from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Removal
 from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
-from pyplay.planning.model.steps import Basis, Call, Expectation, HostPlan, HostStatus, Plan, Step, Verdict, Versions
-from pyplay.planning.model.transfers import Transfer
+from pyplay.planning.model.steps import (
+    Basis,
+    Call,
+    Expectation,
+    HostPlan,
+    HostStatus,
+    Plan,
+    Step,
+    Transfer,
+    Verdict,
+    Versions,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.checkout import Checkout
     from pyplay.planning.model.replacements import Replacement
-    from pyplay.planning.model.transfers import Transfer
+
 
 WHOLE_TASK = -1
 """The `item` of a step that represents a whole loop whose items are unknown."""
@@ -348,3 +348,31 @@ class Plan:
             or any(step.is_work for host in planned for step in host.steps)
             or any(replacement.surely_removes and replacement.removals for _, _, replacement in self.replacements)
         )
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Transfer:
+    """The outcome of one dry run of rsync.
+
+    rsync reports no resources, so its own list stands for what `synchronize` sends and deletes.
+
+    Attributes:
+        source: The absolute `src` if that is on the controller, and otherwise "".
+        dest: The `dest` that was examined.
+        sent: The names that are created or updated, each with a digest of its source if that is on the controller.
+        deleted: The names that are deleted.
+        is_source_final: Whether no earlier task may write the source.
+        is_dest_final: Whether no earlier task may write the destination.
+    """
+
+    source: str
+    dest: str
+    sent: Mapping[str, str]
+    deleted: tuple[str, ...]
+    is_source_final: bool = False
+    is_dest_final: bool = False
+
+    @property
+    def changes(self) -> bool:
+        """Whether rsync has anything to do."""
+        return bool(self.sent or self.deleted)

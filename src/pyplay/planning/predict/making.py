@@ -13,22 +13,29 @@ The *document* of a plan is its JSON form, with secrets masked. The text output 
 from __future__ import annotations
 
 import tempfile
+from collections import defaultdict
 from contextlib import closing, nullcontext
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.resources.declarations import own_declarations
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.planning.edit.editing import matches
 from pyplay.planning.git import git_of
 from pyplay.planning.model.basis import compare_with_ledger
 from pyplay.planning.model.read_only_tasks import declaration_warnings
+from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.lookups import planned_in_scheduler
-from pyplay.planning.predict.other_stacks import OtherStacks
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
@@ -38,7 +45,6 @@ from pyplay.planning.record.pending_handlers import PendingNotifications, all_pe
 from pyplay.planning.record.protection import check_tasks, refuse
 from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.pruning import check_options, with_removals
-from pyplay.planning.remove.replacements.requests import requested_keys, unmet_requests
 from pyplay.planning.remove.trace import Trace
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.host_names import host_groups
@@ -50,8 +56,12 @@ from pyplay.run.runs import run_playbooks
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.model.steps import Call, Step
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.run import LoadedPlaybook
@@ -174,3 +184,112 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         for warning in unmet_requests(plan, requested):
             project.warn(warning)
     return plan
+
+
+def _overwrites(call: Call, resource: Resource) -> bool:
+    """Whether `call` changes a line or block, or copies other content over an existing file."""
+    if kind_of(resource.id.kind).is_part:
+        return resource.changes
+    before, after = resource.before, resource.after
+    sends_content = "checksum" in call.args  # as `copy` and `template` do
+    return bool(sends_content and before and after and before.get("content") != after.get("content"))
+
+
+class OtherStacks:
+    """Compares `plan`, which is that of `stack`, with the claims of other tasks. It reports through `warn`.
+
+    If another playbook writes other content to a file, the two would undo each other in every run, so the plan warns.
+    """
+
+    def __init__(self, plan: Plan, ledger: Ledger, stack: str, warn: Callable[[Diagnostic], None]) -> None:
+        self._plan, self._ledger, self._stack, self._report = plan, ledger, stack, warn
+        self._warn = cache(self._warning)  # once for all hosts
+
+    def _warning(self, code: str, message: str, hint: str) -> None:
+        self._report(Diagnostic(code, message, help=hint, severity=Severity.WARNING))
+
+    def warn_of_conflicts(self) -> None:
+        """Warn about each task that overwrites a file, or a part of one, that another stack writes too."""
+        for step, entry in self._overwritten():
+            contents = contents_by_stack(entry, self._ledger.arguments)
+            # If both wrote the same content last time, they probably share a role that has changed since.
+            our_content = contents.pop(self._stack, None)
+            for stack, content in contents.items():
+                if content == our_content:
+                    continue
+                what = "a file" if entry.key.kind == "path" else "a part of a file"
+                message = f"'{step.name}' overwrites {what} to which {stack} writes other content"
+                hint = "the two undo each other's changes; let one playbook write it"
+                self._warn("file-of-two-stacks", message, hint)
+
+    def _overwritten(self) -> Iterator[tuple[Step, LedgerEntry]]:
+        """Yield the steps that overwrite a resource which another stack claims, each with its entry."""
+        steps = self._overwriting_steps()
+        entries = self._ledger.find(list(steps)) if steps else {}
+        # The name of a line may be stored encrypted. It is then found only by reading all entries of its scope.
+        unfound_parts = (key for key in steps.keys() - entries.keys() if kind_of(key.kind).is_part)
+        for scope in {key.scope for key in unfound_parts}:
+            entries |= {key: entry for key, entry in self._ledger.entries(scope).items() if key in steps}
+        for key, entry in entries.items():
+            if any(claim.stack != self._stack for claim in entry.claims):
+                yield from ((step, entry) for step in steps[key].values())
+
+    def _overwriting_steps(self) -> Mapping[Key, dict[int, Step]]:
+        """Return the steps that overwrite each resource. Hosts share equal steps, so `id()` keeps each only once."""
+        steps: defaultdict[Key, dict[int, Step]] = defaultdict(dict)
+        for name, host in self._plan.hosts.items():
+            for step in host.steps:
+                for call in step.calls:
+                    for resource in call.resources:
+                        if _overwrites(call, resource):
+                            steps[key_of(name, step, resource)][id(step)] = step
+        return steps
+
+
+def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict[str, set[Key]]:
+    """Return the existing resources of `stack` that each address names. Raises OptionsError if one names none.
+
+    `--replace` takes a ledger key, such as `web1:path:/etc/motd`, or a task's name, id or address. It is resolved before
+    planning, so that a typo is an error at once. After planning, a request that no step has met gets a warning.
+    """
+    keys = {address: set["Key"]() for address in addresses}
+    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
+    for entry in entries:
+        # The records of this playbook's tasks that name the resource, and want it to exist.
+        claims = [claim for claim in entry.claims if claim.stack == stack and claim.present and not claim.implied]
+        if not claims:
+            continue
+        for address in addresses:
+            if matches(entry, [address]) or any(_names(address, claim) for claim in claims):
+                keys[address].add(entry.key)
+    for address in addresses:
+        if not keys[address]:
+            message = f"--replace '{address}' names no resource that {stack} has applied"
+            hint = (
+                "give a task's name or address, or a key that `pyplay ledger list` shows, such as web1:path:/etc/motd"
+            )
+            raise OptionsError.of("no-entry", message, help=hint)
+    return keys
+
+
+def _names(address: str, claim: Claim) -> bool:
+    """Whether `address` is the name, id or address of the claim's task or loop item, or a part of that address."""
+    if address == claim.name:
+        return True
+    stable = stable_address(claim.address)  # without the loop items of includes
+    spellings = (claim.address, claim.address + claim.item, stable, stable + claim.item)
+    return any(_is_part_of(address, whole) or _is_part_of(f"id:{address}", whole) for whole in spellings)
+
+
+def _is_part_of(part: str, address: str) -> bool:
+    """Whether `part` is one or more whole segments of `address`, as `Web > Copy` is of `site.yml > Web > Copy`."""
+    return f"{SEPARATOR}{part}{SEPARATOR}" in f"{SEPARATOR}{address}{SEPARATOR}"
+
+
+def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnostic]:
+    """Yield a warning for each address of which `plan` replaces nothing."""
+    replaced = {key_of(host, step, resource) for host, step, _ in plan.replacements for resource in step.managed}
+    unmet = [address for address in keys if keys[address].isdisjoint(replaced)]
+    for address in unmet:
+        hint = "the resource is gone, or its task is skipped, undecided or not selected"
+        yield Diagnostic("not-replaced", f"--replace '{address}' has no effect", help=hint, severity=Severity.WARNING)

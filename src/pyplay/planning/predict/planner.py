@@ -2,7 +2,7 @@
 
 A worker sees one task at a time. It cannot know that the task is in a `rescue` section, or is a handler whose
 notification depends on a command's result. The planner observes the scheduler, tracks that for each host (see
-`uncertainty`), and sends it along with the task.
+`Uncertainties`), and sends it along with the task.
 
 It also makes the steps of what the controller evaluates itself, such as a `meta` task with an unknown condition.
 
@@ -20,14 +20,14 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Step, Verdict
-from pyplay.planning.predict.uncertainty import Uncertainties
 from pyplay.planning.record.attachments import steps_of
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
+from pyplay.scheduler.state import Frame, HostState, Phase, Position
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 
 if TYPE_CHECKING:
@@ -38,6 +38,9 @@ if TYPE_CHECKING:
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import Round, TaskResult
+
+
+_EARLIER_FAILURE = Uncertainty("whether an earlier task fails", contingent=True)
 
 
 class Planner(Observer):
@@ -244,3 +247,117 @@ def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) 
         harmless=harmless,
         open_ended=verdict is not Verdict.FAILURE and task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE),
     )
+
+
+class Uncertainties:
+    """The reasons why the hosts of one play may not reach a task.
+
+    Planning still runs through these tasks. However, workers do not predict their changes, and mark them as
+    *undecided*. This applies to:
+
+    - the tasks of an include that is itself undecided,
+    - the tasks of a `rescue` section,
+    - a handler that may not be notified,
+    - all tasks after an undecided `meta: end_host`, `end_play` or similar.
+
+    An uncertainty's `expected` says whether the task is reached if the host stays as it is now; None means unknown. A
+    `HostState` is a host's place in the play, with one *frame* for each block that it is in.
+    """
+
+    def __init__(self) -> None:
+        # uncertainties about the rest of the play, by host; the key None means all hosts
+        self._rest: dict[str | None, Uncertainty] = {}
+        self._includes: defaultdict[str, list[tuple[Position, Uncertainty]]] = defaultdict(list)  # outermost first
+        self._handlers: defaultdict[str, dict[Task, Uncertainty | None]] = defaultdict(dict)
+        self._extended: dict[Block, Block] = {}  # for each block, its copy from `_with_rescue`
+        self._rescues: set[Block] = set()
+
+    def at(self, host: str, state: HostState) -> Uncertainty | None:
+        """Return why `host` may not reach the task at `state`, or None if the host is certain to reach it."""
+        if any(frame.block in self._rescues for frame in state.frames):
+            return _EARLIER_FAILURE
+        includes = self._includes[host]
+        # Drop the includes that the host has left.
+        while includes:
+            innermost, _ = includes[-1]
+            if state.position[: len(innermost)] == innermost:
+                break
+            includes.pop()
+        reasons: list[Uncertainty | None] = [uncertainty for _, uncertainty in includes]
+        if (handler := _handler_at(state)) is not None:
+            reasons.append(self._handlers[host].get(handler))
+        reasons += (self._rest.get(host), self._rest.get(None))
+        return _combined([reason for reason in reasons if reason is not None])
+
+    def add_rest(self, host: str | None, uncertainty: Uncertainty) -> None:
+        """Mark the rest of the play as uncertain for `host`, or for all hosts, after a task that may end it."""
+        goes_on = uncertainty.expected is False  # that task is not expected to run
+        first = self._rest.get(host, replace(uncertainty, expected=True))
+        self._rest[host] = first if goes_on else replace(first, expected=None)
+
+    def add_include(self, host: str, state: HostState, uncertainty: Uncertainty) -> None:
+        """Mark the tasks of the include at `state` as uncertain."""
+        self._includes[host].append((state.position, uncertainty))
+
+    def notify(self, host: str, handlers: Sequence[Task], uncertainty: Uncertainty | None) -> None:
+        """Record that `host` notifies `handlers`. `uncertainty` is None if the notification is certain.
+
+        If a handler is notified several times, the most certain notification counts.
+        """
+        pending = self._handlers[host]
+        for handler in handlers:
+            if handler not in pending or _likelihood(uncertainty) > _likelihood(pending[handler]):
+                pending[handler] = uncertainty
+
+    def clear_handler(self, host: str, state: HostState) -> None:
+        """If the task at `state` is a handler, clear its notifications for `host`."""
+        if (handler := _handler_at(state)) is not None:
+            self._handlers[host].pop(handler, None)
+
+    def with_rescues(self, state: HostState) -> HostState:
+        """Return `state`, changed so that each enclosing `rescue` section runs after its block's tasks.
+
+        This is used after a task that may fail, so that the plan covers both the remaining tasks and the rescue.
+        """
+        frames = tuple(map(self._with_rescue, state.frames))
+        return state if frames == state.frames else replace(state, frames=frames)
+
+    def _with_rescue(self, frame: Frame) -> Frame:
+        """Return `frame` with a copy of its block, in which the `rescue` section is appended to the tasks."""
+        block = frame.block
+        if frame.phase is not Phase.TASKS or not block.rescue:
+            return frame
+        if block not in self._extended:
+            rescue = Block(tasks=block.rescue)
+            self._rescues.add(rescue)
+            extended = self._extended[block] = replace(block, tasks=[*block.tasks, rescue])
+            self._extended[extended] = extended  # so that the section is not appended twice
+        return replace(frame, block=self._extended[block])
+
+
+def _combined(uncertainties: Sequence[Uncertainty]) -> Uncertainty | None:
+    """Return the first of the `uncertainties` about one task. The task is expected to run only if all agree on that."""
+    if not uncertainties:
+        return None
+    expectations = {each.expected for each in uncertainties}
+    if False in expectations:
+        return replace(uncertainties[0], expected=False)
+    return replace(uncertainties[0], expected=None if None in expectations else True)
+
+
+def _likelihood(uncertainty: Uncertainty | None) -> int:
+    """Rank a notification, from one that needs a failure up to a certain one."""
+    if uncertainty is None:
+        return 4
+    if uncertainty.contingent:
+        return 0
+    return {False: 1, None: 2, True: 3}[uncertainty.expected]
+
+
+def _handler_at(state: HostState) -> Task | None:
+    """Return the handler that a host in `state` is running, or None."""
+    if state.phase is not Phase.HANDLERS:
+        return None
+    frame = state.frames[-1]
+    handler = frame.items[frame.place - 1]  # the item that the host has entered last
+    return handler if isinstance(handler, Task) else None

@@ -13,6 +13,7 @@ prediction is possible, `Unknown.refuse()` raises an error that leaves the item 
 
 from __future__ import annotations
 
+import posixpath
 from contextlib import AbstractContextManager, suppress
 from typing import TYPE_CHECKING, Any, cast
 
@@ -20,22 +21,21 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, TemplateError
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.calls.examine import Finding, Terms, examine
-from pyplay.planning.calls.transfers import is_transfer
+from pyplay.planning.calls.transfers import dry_run, is_transfer
 from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, OPAQUE, PROVISIONS, UNSEEN, Author, Effect, Forecast, first_cause
 from pyplay.planning.model.read_only_tasks import is_marked_read_only, is_reading_command
 from pyplay.planning.model.steps import CONTROLLER, may_keep_content
+from pyplay.planning.model.traits import TEMPORARY_PATH, is_temporary_path
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.in_turn import InTurn, in_turn
-from pyplay.planning.predict.planned_transfers import probe_transfer
 from pyplay.planning.predict.probes import content_diffs
-from pyplay.planning.predict.temporary_paths import TemporaryPaths
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
 from pyplay.tasks.actions import fetch
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
@@ -51,12 +51,13 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable, Mapping
 
     from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.planning.model.transfers import Transfer
+    from pyplay.planning.model.steps import Transfer
     from pyplay.planning.predict.forecast_log import ForecastLog
     from pyplay.plugins.network.device import Device
     from pyplay.tasks.remote import TaskRemote
+
 
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 
@@ -396,3 +397,77 @@ def _location(templar: Templar) -> str:
         variable(templar, "ansible_ssh_extra_args") or "",
     )
     return "\n".join(map(str, parts))
+
+
+async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: ForecastLog) -> tuple[Result, Transfer]:
+    """Return the answer of `call` in check mode, and its transfer. Raises ActionFailed."""
+    connection, become = await call.remote.route()
+    recorder.claimant.take_route(connection, become)
+    dest, pulls = call.args.get("dest"), call.args.get("mode") == "pull"
+    ends = [recorder.machine(), call.host, *([CONTROLLER] if pulls else [])]
+    if isinstance(dest, str) and not (pulls or call.delegate or connection.kind == "local"):
+        # No module runs on the host that could be told of the links which earlier tasks will set.
+        real = journal.forecast(ends[0]).through_links(dest + "/").removesuffix("/")
+        call = replace(call, args={**call.args, "dest": real})
+    answer, transfer = await dry_run(call.task.resolved_action, call)
+    is_untouched = not any(each.first or each.task_with_mark(UNSEEN) for each in map(journal.forecast, ends))
+    is_source_final = is_untouched
+    if transfer.source:
+        inputs.note_path(transfer.source, is_listed=True)
+        files = ControllerFiles(journal)
+        is_source_final = files.writer_of([inputs.abspath(transfer.source) + "/"]) is None
+        if files.has_changes and not (is_source_final or answer.get("failed")):
+            answer["changed"] = True  # rsync goes by times, so it sends even what is built with the same content
+    if transfer.changes:  # with `link_dest`, the module may report none
+        answer["changed"] = True
+    if transfer.deleted and recorder.resources and call.diff:  # the entry of a tree does not show rsync's own list
+        answer["diff"] = {"before": "".join(f"{name}\n" for name in transfer.deleted), "after": ""}
+    return answer, replace(transfer, is_source_final=is_source_final, is_dest_final=is_untouched)
+
+
+class TemporaryPaths:
+    """The temporary directories of `machine`. Each has a forecast of its own in `journal`.
+
+    A write to `{{ tmp.path }}/key` counts as no change. But a task that the plan lists may have left a link there, as
+    `unarchive` or a command may. Later writes below the paths which that task names are therefore listed, too.
+    """
+
+    def __init__(self, journal: ForecastLog, machine: str) -> None:
+        self._journal, self._machine = journal, machine
+
+    def add_work(self, task: Task, args: ModuleOptions) -> None:
+        """Note where `task`, which counts as a change, may leave links."""
+        places = traits_of(task.resolved_action).makes
+        for option, value in args.items():
+            if isinstance(value, Unknown) and TEMPORARY_PATH in value.text and (places is None or option in places):
+                path = posixpath.normpath(value.text) if is_temporary_path(value) else TEMPORARY_PATH
+                effect = Effect(task=task.label, paths=(path + "/",), resources=_link_at(path, task, args))
+                self._journal.add(self._name_of(value), effect)
+
+    def may_lead_out(self, args: ModuleOptions) -> bool:
+        """Whether a path among `args` may go through a link in a temporary directory."""
+        below = (value for value in args.values() if is_temporary_path(value) and value.text != TEMPORARY_PATH)
+        return any(self._forecast_of(value).writes(posixpath.normpath(value.text)) for value in below)
+
+    def resolved(self, args: ModuleOptions) -> ModuleOptions:
+        """Return `args` with the real path for each one that goes through a known link."""
+        return {option: self._resolved(value) for option, value in args.items()}
+
+    def _resolved(self, value: Any) -> Any:
+        path = self._forecast_of(value).through_links(value.text) if is_temporary_path(value) else ""
+        return path if path.startswith("/") else value
+
+    def _forecast_of(self, path: Unknown) -> Forecast:
+        return self._journal.forecast(self._name_of(path))
+
+    def _name_of(self, path: Unknown) -> str:
+        return f"{path.reason} on {self._machine}"  # the reason names the `tempfile` task
+
+
+def _link_at(path: str, task: Task, args: ModuleOptions) -> tuple[Resource, ...]:
+    """Return the link that `task` makes at `path`, if both its ends are known."""
+    state, target = args.get("state"), args.get("src")
+    makes_link = traits_of(task.resolved_action).name == "file" and isinstance(state, str) and state == "link"
+    if not (makes_link and isinstance(target, str) and path != TEMPORARY_PATH):
+        return ()
+    return (Resource(id=ResourceId("path", path), change=Change.CREATE, after={"target": str.__str__(target)}),)

@@ -8,7 +8,7 @@ a positive reason. Whatever is unknown keeps the resource, and `selection` gives
 A prune goes through these modules in order:
 
 1. `trace` collects which tasks the plan has evaluated on each host, and what they have read.
-2. `vanished` and `misspellings` compare those reads with a claim's record.
+2. `vanished` compares those reads with a claim's record.
 3. `doubts` says which reads are no evidence, and `open_tasks` follows that through variables, groups and includes.
 4. `possible_owners` finds the tasks that may still want the resource, and `coverage` whether its own was evaluated.
 5. `orphans` puts that together for each claim, and `evidence` decides whether it has ended.

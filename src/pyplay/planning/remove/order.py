@@ -1,7 +1,7 @@
 """Order removals so that each resource is removed before its dependencies.
 
 A file goes before its directory, and before the user who owns it. The dependencies come from the ledger and from the
-paths themselves, so no playbook is needed. `task_order` adds those that only a playbook knows.
+paths themselves, so no playbook is needed. `destroy_command` adds those that only a playbook knows.
 """
 
 from __future__ import annotations

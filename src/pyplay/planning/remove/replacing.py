@@ -11,40 +11,44 @@ decides that afterwards, with the rules in `replacements`. The removals are then
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.model.replacements import CREATE_FIRST
-from pyplay.planning.model.reports import claimant_of
+from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
+from pyplay.planning.model.reports import claimant_of, key_of
+from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.record.protection import Protections, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
+from pyplay.planning.remove.order import needs_of
 from pyplay.planning.remove.remover import Remover, by_scope
-from pyplay.planning.remove.replacements.choosing import choose_replacements
-from pyplay.planning.remove.replacements.forced import downgrade_to_reapply
+from pyplay.planning.remove.replacements.forced import ForcedReplacements, downgrade_to_reapply
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
-from pyplay.planning.remove.replacements.spreading import spread
+from pyplay.planning.remove.replacements.successors import Successors
 from pyplay.planning.render.removals_document import shown_reason
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.lineage import Lineage
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Task
     from pyplay.ledger.model import Key
     from pyplay.planning.model.replacements import Replacement
-    from pyplay.planning.model.steps import Basis, Plan, Step
+    from pyplay.planning.model.steps import Basis, Plan
     from pyplay.run.project import Project
+
 
 _ORDINAL = re.compile(r"#\d+( > |$)")  # as in `site.yml > Web > Copy#2`, the second task of that name
 
@@ -206,3 +210,119 @@ def _check_replacement(
             planned_rules = {removal.key: [step.lifecycle]} if step.lifecycle.get(PREVENT_DESTROY) else {}
             protections = Protections({removal.key: replace(removal.entry, claims=claims)}, planned_rules, "")
             yield from protections.against(removal.key, f"'{step.name}' at {step.place} would replace")
+
+
+def choose_replacements(
+    inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: dict[Key, Change]
+) -> Iterator[Step]:
+    """Yield `steps` with their `replacement` filled in. The removals have not been checked on the host yet.
+
+    A step may recreate its resource under the same name, as with `--replace` (see `forced`). Or it may name another
+    resource than before, as when `dest: /srv/v1` becomes `dest: /srv/v2` (see `successors`).
+
+    `chosen_removals` collects the resources to be removed, so that no two steps remove the same one.
+    """
+    successors = Successors(inputs, host, steps, chosen_removals)
+    forced = ForcedReplacements(inputs, host, steps, chosen_removals)
+    for number, step in enumerate(steps):
+        chosen = step.replacement
+        if step.verdict in (Verdict.NONE, Verdict.CHANGE) and step.managed:
+            scope = key_of(host, step, step.managed[0]).scope
+            if chosen is not None:  # the step has asked for a forced replacement
+                chosen = forced.replacement(number, scope, chosen)
+            if chosen is None or not chosen.removes_first:
+                chosen = _combine(chosen, successors.replacement(number, scope))
+        if chosen is not None:
+            chosen_removals.update(dict.fromkeys((removal.key for removal in chosen.removals), chosen.change))
+        yield step if chosen is None else replace(step, replacement=chosen)
+
+
+def _combine(forced: Replacement | None, successor: Replacement | None) -> Replacement | None:
+    """Combine a step's forced replacement with the replacement of its earlier, differently named resource."""
+    if forced is None or successor is None:
+        return forced or successor
+    notes = (*forced.notes, *successor.notes)
+    return replace(
+        successor, reapplied=forced.resources, forced=True, sure=forced.sure, watches=forced.watches, notes=notes
+    )
+
+
+class ReplacementError(AuthorError):
+    """The rules of a plan's tasks require an impossible order."""
+
+    exit_code = 1  # the same as for a failed plan
+
+
+def spread(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) -> list[Step]:
+    """Return the steps of one host with the rule propagated. Raises ReplacementError if rules conflict.
+
+    `create_before_destroy` passes from a task to the tasks that it depends on.
+
+    With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed
+    last, too.
+
+    Say that a server has the rule, and both it and its network are replaced. The old server lives until the end of the
+    apply, so the old network must, too.
+
+    Given a task's address, `needed_tasks` returns the addresses of the tasks that it names or whose results it reads.
+    """
+    needs = _needs(steps, needed_tasks)
+    # A breadth-first search from the steps that have the rule. The chain that leads to a step is kept for errors.
+    pending: list[tuple[int, tuple[Step, ...]]] = [
+        (number, (step,)) for number, step in enumerate(steps) if step.lifecycle.get(CREATE_FIRST)
+    ]
+    visited = {number for number, _ in pending}
+    result = list(steps)
+    while pending:
+        number, chain = pending.pop(0)
+        step = steps[number]
+        _check_chain(chain)
+        inherits_rule = len(chain) > 1
+        if inherits_rule and step.managed:
+            result[number] = replace(step, lifecycle={**step.lifecycle, CREATE_FIRST: True, SPREAD_FROM: chain[0].name})
+        for needed in sorted(needs(number) - visited):
+            visited.add(needed)
+            pending.append((needed, (*chain, steps[needed])))
+    return result
+
+
+def _needs(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) -> Callable[[int], set[int]]:
+    """Return a function that maps a step's position to the positions of the earlier steps that it depends on."""
+    by_task: defaultdict[str, list[int]] = defaultdict(list)
+    by_resource: defaultdict[tuple[str, ResourceId], list[int]] = defaultdict(list)  # with its server or machine
+    for number, step in enumerate(steps):
+        by_task[step.address].append(number)
+        for resource in step.managed:
+            by_resource[resource.endpoint or step.scope, resource.id].append(number)
+
+    def needs(number: int) -> set[int]:
+        step = steps[number]
+        needed_resources = {
+            (resource.endpoint or step.scope, need)
+            for resource in step.managed
+            for need in needs_of(resource.id, resource.needs)
+        }
+        positions = {position for resource in needed_resources for position in by_resource[resource]}
+        positions |= {position for task in needed_tasks(step.address) for position in by_task[task]}
+        return {position for position in positions if position < number}
+
+    return needs
+
+
+def _check_chain(chain: Sequence[Step]) -> None:
+    """Raise ReplacementError if the last step in `chain` cannot follow `create_before_destroy`.
+
+    The first step has the rule, and each step depends on the next.
+    """
+    first, last = chain[0], chain[-1]
+    needs = ", which needs ".join(f"'{step.name}' ({step.place})" for step in chain[1:])
+    start = f"'{first.name}' ({first.place}) has {CREATE_FIRST}"
+    if needs:
+        start += f" and needs {needs}"
+    if last.lifecycle.get(CREATE_FIRST) is False:
+        hint = f"remove `{CREATE_FIRST}: false`: the old resource's dependencies cannot be removed before it"
+        raise ReplacementError.of("create-before-destroy", f"{start}, which turns it off", help=hint)
+    if any(resource.change is Change.REPLACE for resource in last.managed):
+        hint = f"set the rule on '{last.name}' itself, so that its module receives it" if needs else "remove the rule"
+        message = f"{start}, but {last.action} would remove the old resource first"
+        raise ReplacementError.of("create-before-destroy", message, help=hint)

@@ -74,7 +74,7 @@ class Stop:
 
     Attributes:
         description: Where it stopped, such as `failed at 'Install'`.
-        places: The tasks that failed or were running, and those whose work was `uncommitted`.
+        places: The tasks that failed or were running, and those whose work was uncommitted.
         unstarted: The addresses of the tasks that the graph strategy had left for later, in favour of following ones.
         pending: Its pending handlers; see `pending_handlers`.
         uncertainties: Why further tasks would run again, besides those that failed or were running.
