@@ -37,7 +37,7 @@ def changed_elsewhere(entry: LedgerEntry | None, report: Report) -> set[str]:
     return {name for name in names if before[name] == after.get(name)}
 
 
-class _Change(NamedTuple):
+class _ItemChange(NamedTuple):
     """What a loop item has changed in a scope. It `is_new` if it has created a resource that it had no claim on."""
 
     item: str
@@ -51,7 +51,9 @@ class FiredTriggers:
 
     def __init__(self, ledger: Ledger) -> None:
         self._ledger = ledger
-        self._changes: defaultdict[tuple[str, str, str], set[_Change]] = defaultdict(set)  # by stack, host and address
+        self._changes: defaultdict[tuple[str, str, str], set[_ItemChange]] = defaultdict(
+            set
+        )  # by stack, host and address
         self._made: set[Key] = set()
 
     def note(self, previous: LedgerEntry | None, report: Report) -> None:
@@ -69,7 +71,7 @@ class FiredTriggers:
             self._made.add(report.key)
         was_claimed = previous is not None and any(each.claimant == claim.claimant for each in previous.claims)
         is_new = creates and not was_claimed and not report.replaces
-        change = _Change(claim.item, report.key.scope, frozenset(attributes), is_new)
+        change = _ItemChange(claim.item, report.key.scope, frozenset(attributes), is_new)
         self._changes[claim.stack, claim.host, claim.address].add(change)
 
     def tainting_batch(self, decided: Collection[Key]) -> Transaction:

@@ -126,5 +126,5 @@ def test_every_module_has_a_case_and_every_kind_has_synonyms() -> None:
     assert {kinds.get(call_of(case)[0]) for case in CALLS.values() if "synonyms" in case} >= set(kinds.values())
 
 
-def test_a_plain_call_ships_no_state_reader() -> None:
+def test_a_plain_call_ships_no_survey() -> None:
     assert not [part.name for part in BUILDER.build("copy").parts if "resources" in part.name]

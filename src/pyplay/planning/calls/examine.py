@@ -30,11 +30,11 @@ from pyplay.planning.calls.protocol import (
     FOR_CHANGES,
     OBSERVE,
     RESOURCES,
-    STATE_READERS,
+    SURVEY_PACKAGE,
     UNSURE,
     Check,
     Finding,
-    readers_of,
+    surveys_of,
     take_marks,
 )
 from pyplay.planning.calls.routes import machine_identity_of
@@ -241,18 +241,18 @@ class _Examiner:
             return builder.with_parts(module, EXAMINERS + "examination"), {"identify": True}
         only_observes = OBSERVE in self._args  # the call reads resources by name; see `observing_call`
         # "survey" is the host's name for the class that reads the state of a module's resources.
-        reader_class = "observation.Observation" if only_observes else self._table.get("resource", {}).get("survey")
-        if reader_class is None:  # the module has no resources
+        survey_class = "observation.Observation" if only_observes else self._table.get("resource", {}).get("survey")
+        if survey_class is None:  # the module has no resources
             return module, None
         instructions = self._serialized_terms() | {
-            "survey": STATE_READERS + reader_class,
+            "survey": SURVEY_PACKAGE + survey_class,
             "observe": self._args.get(OBSERVE),
         }
-        reader_module = reader_class.partition(".")[0]
-        parts = EXAMINERS + "examination", STATE_READERS + reader_module
+        survey_module = survey_class.partition(".")[0]
+        parts = EXAMINERS + "examination", SURVEY_PACKAGE + survey_module
         if only_observes:
             kinds = (kind for kind, *_ in self._args[OBSERVE])
-            return builder.with_parts(module, *parts, late=readers_of(kinds)), instructions
+            return builder.with_parts(module, *parts, late=surveys_of(kinds)), instructions
         only_checks = self._terms.is_probe or self._terms.each
         parts_for_changes = () if only_checks else FOR_CHANGES
         return builder.with_parts(module, *parts, *parts_for_changes), instructions

@@ -3,8 +3,8 @@
 That code wraps a module call, and adds to its result which resources the call manages. `examine` sends it and reads the
 answer.
 
-A *state reader* is the class in `remote.module_utils.resources` that reads one kind of resource; the host side calls it
-a `Survey`. A *part* is a source file that is sent to the host with a module.
+A *survey* is the class in `remote.module_utils.resources` that reads one kind of resource. A *part* is a source
+file that is sent to the host with a module.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
 
 EXAMINERS = "pyplay.remote.module_utils.examining."
-STATE_READERS = "pyplay.remote.module_utils.resources."
+SURVEY_PACKAGE = "pyplay.remote.module_utils.resources."
 
 FOR_CHANGES = EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
 """The parts that `examination` imports only when the call is about to change something."""
@@ -47,10 +47,10 @@ Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Re
 """Takes the resources that a host has reported and the call's result. Returns the valid resources, or raises."""
 
 
-def readers_of(kinds: Iterable[str] = SURVEYS) -> tuple[str, ...]:
+def surveys_of(kinds: Iterable[str] = SURVEYS) -> tuple[str, ...]:
     """Return the parts with which a host reads or undoes resources of these `kinds` without their modules."""
     classes = (SURVEYS[kind] for kind in kinds if kind in SURVEYS)  # each as "module.Class"
-    return tuple(sorted({STATE_READERS + name.partition(".")[0] for name in classes}))
+    return tuple(sorted({SURVEY_PACKAGE + name.partition(".")[0] for name in classes}))
 
 
 def take_marks(result: Result) -> dict[str, str]:

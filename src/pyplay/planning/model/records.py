@@ -17,7 +17,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Removal
 from pyplay.planning.model.replacements import Replacement, Watch
-from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
+from pyplay.planning.model.snapshot import Failure, FileStatus, LargeFile, Snapshot
 from pyplay.planning.model.steps import (
     Basis,
     Call,
@@ -67,7 +67,7 @@ RECORDS: Mapping[str, type] = {
     "entry-key": Key,
     "expectation": Expectation,
     "file-error": Failure,
-    "file-status": Status,
+    "file-status": FileStatus,
     "host-plan": HostPlan,
     "host-status": HostStatus,
     "inventory-group": GroupPart,

@@ -25,7 +25,7 @@ VARIABLE = "variable"
 """The kind of record for the environment."""
 
 
-class Status(NamedTuple):
+class FileStatus(NamedTuple):
     """The part of an `os.stat_result` that runs use."""
 
     st_mode: int
@@ -35,7 +35,7 @@ class Status(NamedTuple):
     st_mtime_ns: int
 
     @classmethod
-    def of(cls, stat_result: Any) -> Status:
+    def of(cls, stat_result: Any) -> FileStatus:
         """Return the relevant fields of an `os.stat_result`."""
         return cls(
             stat_result.st_mode, stat_result.st_size, stat_result.st_uid, stat_result.st_mtime, stat_result.st_mtime_ns
@@ -51,7 +51,7 @@ class Failure(NamedTuple):
 class LargeFile(NamedTuple):
     """A file that is too large to store. `digest` is its SHA-256, or "" if that has not been computed yet."""
 
-    status: Status
+    status: FileStatus
     digest: str = ""
 
 

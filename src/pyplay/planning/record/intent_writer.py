@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 
-class IntentWriter:
+class GroupCommit:
     """Writes the intents of the run named `run`."""
 
     def __init__(self, ledger: Ledger, run: str) -> None:

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.drift.file_texts import SentText
     from pyplay.planning.model.steps import Step
-    from pyplay.planning.record.intent_writer import IntentWriter
+    from pyplay.planning.record.intent_writer import GroupCommit
     from pyplay.planning.record.protection import Protections
     from pyplay.planning.record.recorded_answers import RecordedAnswers
     from pyplay.planning.record.recorded_ids import RecordedIds
@@ -111,11 +111,11 @@ class LedgerView:
     # -- what a worker has to record -----------------------------------------------------------------------------
 
     @cached_property
-    def intent_writer(self) -> IntentWriter:
+    def intent_writer(self) -> GroupCommit:
         """Writes *intents*, which announce each change of an apply beforehand, in case the apply crashes."""
         from pyplay.planning.record import intent_writer  # noqa: PLC0415  # only an apply needs it
 
-        return intent_writer.IntentWriter(self.ledger, self.run)
+        return intent_writer.GroupCommit(self.ledger, self.run)
 
     def _running_task(self, host: str, address: str) -> _RunningTask:
         # A `defaultdict` would not do: it reaches a cluster's worker as a plain dict.

@@ -41,24 +41,24 @@ class Evidence(NamedTuple):
     has_record: bool = True
 
 
-class Judgement(NamedTuple):
+class Ruling(NamedTuple):
     """Whether a claim has ended. `reason` says why, or else what is missing."""
 
     has_ended: bool
     reason: str
 
 
-def judge(evidence: Evidence) -> Judgement:
+def judge(evidence: Evidence) -> Ruling:
     """Decide whether a claim has ended."""
     if evidence.gap:
-        return Judgement(has_ended=False, reason=evidence.gap)
+        return Ruling(has_ended=False, reason=evidence.gap)
     if not evidence.task_exists:
-        return Judgement(has_ended=True, reason=TASK_IS_GONE)
+        return Ruling(has_ended=True, reason=TASK_IS_GONE)
     if not evidence.has_record:
-        return Judgement(has_ended=False, reason=NO_RECORD)
+        return Ruling(has_ended=False, reason=NO_RECORD)
     if evidence.is_in_play and evidence.is_evaluated:
-        return Judgement(has_ended=True, reason=NOT_ASKED_FOR)
+        return Ruling(has_ended=True, reason=NOT_ASKED_FOR)
     if not evidence.is_in_play and evidence.has_same_sources:
-        return Judgement(has_ended=True, reason=HOST_HAS_LEFT)
+        return Ruling(has_ended=True, reason=HOST_HAS_LEFT)
     missing = "its task was not reached" if evidence.is_in_play else "it was recorded without its inventory sources"
-    return Judgement(has_ended=False, reason=missing)
+    return Ruling(has_ended=False, reason=missing)

@@ -25,7 +25,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
-from pyplay.planning.remove.evidence import Evidence, Judgement, judge
+from pyplay.planning.remove.evidence import Evidence, Ruling, judge
 from pyplay.planning.remove.order import needs_of, users_of
 from pyplay.planning.remove.possible_owners import PossibleOwners
 from pyplay.planning.remove.staying import PlannedResources
@@ -129,10 +129,10 @@ class ScopeView:
 
     def ends(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` has ended."""
-        judgement = self.judgement(entry, claim)
-        return judgement is not None and judgement.has_ended
+        ruling = self.ruling(entry, claim)
+        return ruling is not None and ruling.has_ended
 
-    def judgement(self, entry: LedgerEntry, claim: Claim) -> Judgement | None:
+    def ruling(self, entry: LedgerEntry, claim: Claim) -> Ruling | None:
         """Decide whether `claim` has ended. Return None if the plan renews it, or is not about it.
 
         A task that installs nginx also gets an *implied* claim on its dependency nginx-common, whose `along` lists
@@ -151,14 +151,14 @@ class ScopeView:
         if has_lost_rule and self._is_managed_elsewhere(entry, claim):
             return None  # the resource stays anyway, and dropping this claim would silently lift its protection
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:
-            return Judgement(has_ended=True, reason="")
+            return Ruling(has_ended=True, reason="")
         if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
             return None
-        judgement = judge(self._evidence(entry, claim))
+        ruling = judge(self._evidence(entry, claim))
         # The task only looks deleted if a colleague has added it in a commit that this git checkout lacks.
-        if judgement.has_ended and (newer := coverage.newer_checkout(entry, claim)):
-            return Judgement(has_ended=False, reason=newer)
-        return judgement
+        if ruling.has_ended and (newer := coverage.newer_checkout(entry, claim)):
+            return Ruling(has_ended=False, reason=newer)
+        return ruling
 
     def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
         coverage = self._coverage
@@ -174,8 +174,8 @@ class ScopeView:
 
     def is_unwanted(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` has ended, or is not renewed by a checkout that is too old to judge it."""
-        judgement = self.judgement(entry, claim)
-        return judgement is not None and (judgement.has_ended or bool(self._coverage.newer_checkout(entry, claim)))
+        ruling = self.ruling(entry, claim)
+        return ruling is not None and (ruling.has_ended or bool(self._coverage.newer_checkout(entry, claim)))
 
     def is_complete(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the task that renews `claim` is known to ask for all that the user wants of the resource."""

@@ -17,7 +17,7 @@ import pyplay
 from pyplay.base.source.shapes import JsonObject, is_list, is_map
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.entries import resources_of
-from pyplay.planning.calls.protocol import readers_of
+from pyplay.planning.calls.protocol import surveys_of
 from pyplay.planning.model.removals import Disposition, Neighbours, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH, with_loss
 from pyplay.planning.remove.rules import bare_name
@@ -39,7 +39,7 @@ def uses_undo_module(removal: Removal) -> bool:
 
 def build_undo_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
     """Return the undo module, which is sent instead of `ping`. It has no name, so no playbook can call it."""
-    return builder.with_parts(builder.build_file(_MODULE), *readers_of()), None
+    return builder.with_parts(builder.build_file(_MODULE), *surveys_of()), None
 
 
 def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str, Any]:

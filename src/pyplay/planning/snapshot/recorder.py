@@ -31,9 +31,9 @@ from pyplay.planning.model.snapshot import (
     STAT,
     VARIABLE,
     Failure,
+    FileStatus,
     LargeFile,
     Snapshot,
-    Status,
     file_digest,
     records_of,
 )
@@ -74,14 +74,14 @@ class Recorder(SnapshotView):
                 return None
             try:
                 value = self._read(path) if kind == CONTENT else function(path)
-                self._add(key, Status.of(value) if kind == STAT else value)
+                self._add(key, FileStatus.of(value) if kind == STAT else value)
             except OSError as error:
                 self._add(key, Failure(error.errno or errno.EIO))
         return self.records[key]
 
     def _read(self, path: str) -> bytes | LargeFile:
         with inputs.open_on_disk(path) as file:
-            stat_result = Status.of(os.stat(path))  # noqa: PTH116  # a tree has many files
+            stat_result = FileStatus.of(os.stat(path))  # noqa: PTH116  # a tree has many files
             if stat_result.st_size > min(_MAX_EAGER_BYTES, MAX_TOTAL - self._size):
                 return LargeFile(stat_result)
             self._size += stat_result.st_size
@@ -156,6 +156,6 @@ class Recorder(SnapshotView):
 def _read_large_file(path: str, large: LargeFile, *, whole: bool) -> bytes | LargeFile:
     with suppress(OSError):
         record = Path(path).read_bytes() if whole else LargeFile(large.status, file_digest(path))
-        if Status.of(Path(path).stat()) == large.status:
+        if FileStatus.of(Path(path).stat()) == large.status:
             return record
     raise AuthorError.of("plan-source", f"{path} changed during planning; make a new plan")

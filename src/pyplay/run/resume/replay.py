@@ -77,7 +77,7 @@ class Choices:
     confirmed_loops: frozenset[tuple[str, str]] = frozenset()
 
 
-class _Selection:
+class _MatchingHosts:
     """The hosts that `pattern` matches, also among those that the run adds to `inventory`."""
 
     def __init__(self, inventory: Inventory, pattern: str) -> None:
@@ -109,8 +109,8 @@ class Replay(ProgressJournal):
         self.orders = {play: [*hosts] for play, hosts in checkpoint.orders.items()}
         self.private_answers = set(self.answers.keys() - checkpoint.answers.keys())
         self.cursors = {host: Cursor(steps, checkpoint.stops.get(host)) for host, steps in checkpoint.steps.items()}
-        self._limit = None if choices.limit is None else _Selection(context.inventory, choices.limit)
-        self._done = () if choices.done is None else _Selection(context.inventory, choices.done)
+        self._limit = None if choices.limit is None else _MatchingHosts(context.inventory, choices.limit)
+        self._done = () if choices.done is None else _MatchingHosts(context.inventory, choices.done)
         self._left: set[str] = set()  # the held hosts that have come to their place
         self._keys: dict[int, StepKey] = {}  # by task id
         self._revised: set[tuple[str, int]] = set()  # by host and task id, the includes whose list has changed
