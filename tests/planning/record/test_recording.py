@@ -70,9 +70,9 @@ def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: An
     pyplay.play(FILES)
     assert "Applied: no changes" in pyplay("apply", "site.yml", "--auto-approve").out
     with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
-        applied, serial = stored(), ledger.serial()
+        applied, entries = stored(), ledger.entries("localhost")
         pyplay("apply", "site.yml", "--auto-approve")
-        assert ledger.serial() == serial + 4, "only its beginning, what it wanted and read, and its end"
+        assert ledger.entries("localhost") == entries, "none has a new version"
     pyplay.play(FILES, PYPLAY_LEDGER="always", PYPLAY_LEDGER_URL=str(pyplay.root / "other.db"))
     with closing(ledger_at(pyplay.root / "other.db")) as ledger:
         assert stored() == applied
