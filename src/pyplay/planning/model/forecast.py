@@ -321,5 +321,5 @@ def _directories_above(path: str) -> Iterator[str]:
 
 
 def first_cause(causes: Iterable[str]) -> str:
-    """Return the first non-empty task name in `causes`, or ""."""
+    """Return the first of `causes` that is not empty, or ""."""
     return next(filter(None, causes), "")

@@ -15,11 +15,12 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
 from pyplay.language.variables.magic import FALLBACKS
+from pyplay.planning.model.forecast import first_cause
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.profiles import names_set_by
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable
 
     from pyplay.base.source.read_log import Read
     from pyplay.language.playbook.model import Play, Task
@@ -84,29 +85,32 @@ class Doubts:
         `earlier_doubt` applies to all variables of the host, as after a rescued failure. `has_facts` says whether the
         host's facts had been gathered.
         """
-        return next(filter(None, self._doubts(sorted(reads), play, earlier_doubt, has_facts=has_facts)), "")
+        reads = sorted(reads)
+        variables = [read for read in reads if read.kind == read_log.VARIABLE and read.name not in CONSTANTS]
+        specific = (  # users see only one doubt, so the most telling ones come first
+            self.about_sources(reads)
+            or first_cause(self.variables.get(read.name, "") for read in variables)
+            or self._about_hosts({read.name for read in variables}, play)
+            or first_cause(read.name for read in reads if read.kind == read_log.STATE)  # such a name is a phrase
+            or first_cause(self._about_variable(read, has_facts=has_facts) for read in variables)
+        )
+        if specific or not variables:
+            return specific
+        return earlier_doubt or self.all_variables
 
     def about_sources(self, reads: Iterable[Read]) -> str:
         """Like `about`, but only look for missing inputs, such as a forgotten `-e` (see `vanished`)."""
         return min((self._missing_inputs[read] for read in reads if read in self._missing_inputs), default="")
 
-    def _doubts(self, reads: list[Read], play: Play, earlier_doubt: str, *, has_facts: bool) -> Iterator[str]:
-        """Yield doubts and empty strings. Users see only the first doubt, so the most specific ones come first."""
-        variables = [read for read in reads if read.kind == read_log.VARIABLE and read.name not in CONSTANTS]
-        names = {read.name for read in variables}
-        yield self.about_sources(reads)
-        yield from (self.variables.get(read.name, "") for read in variables)
-        if "hostvars" in names:
-            yield self._limit or self.play_hosts
-        if not names.isdisjoint(_PLAY_HOSTS):
-            yield self._limit if self._limit and self._is_limited(play) else ""
-            yield self.play_hosts or self.groups or self.patterns.get(play.id, "")
-        if not names.isdisjoint(_GROUPS):
-            yield self.groups
-        yield from (read.name for read in reads if read.kind == read_log.STATE)  # such a name is itself a phrase
-        yield from (self._about_variable(read, has_facts=has_facts) for read in variables)
-        if variables:
-            yield earlier_doubt or self.all_variables
+    def _about_hosts(self, names: set[str], play: Play) -> str:
+        """Return why the variables `names` may list fewer hosts than usual."""
+        if "hostvars" in names and (doubt := self._limit or self.play_hosts):
+            return doubt
+        if names.isdisjoint(_PLAY_HOSTS):
+            return "" if names.isdisjoint(_GROUPS) else self.groups
+        if self._limit and self._is_limited(play):
+            return self._limit
+        return self.play_hosts or self.groups or self.patterns.get(play.id, "")
 
     def _about_variable(self, read: Read, *, has_facts: bool) -> str:
         """Return the doubt about a magic variable or a fact. There is none here about any other variable."""

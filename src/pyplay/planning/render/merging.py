@@ -1,5 +1,8 @@
 """Merge the entries of many hosts, so that each change is there once. Nothing is left out here.
 
+An *entry* is a title, such as `~ path /etc/motd`, with the lines below it. Its *variants* are the texts that it has on
+different hosts. If those differ only in `+port=80` and `+port=81`, they become one entry, with both lines in one *row*.
+
 First, the entries are matched by their titles. Then the variants of an entry are compared with the most common ones,
 line by line. No two hosts are compared otherwise, so the work is linear in the hosts.
 """
@@ -40,7 +43,7 @@ class MergedEntry:
     def __init__(self, variant: HostLines) -> None:
         self.hosts = list(variant.hosts)
         self._base = [line.text for line in variant.lines]
-        # By the position in `_base`, and then by the position among the lines that are inserted after that.
+        # (3, 0) is the row of line 3 of `_base`. (3, 1) and (3, 2) are those of lines that variants insert after it.
         self._rows = {(number, 0): {line: list(variant.hosts)} for number, line in enumerate(variant.lines)}
 
     @property
@@ -91,19 +94,23 @@ def _keys(titles: Sequence[HostLines]) -> list[list[Hashable]]:
     """
     titles = _without_own_names(titles, 1)
     host_counts = _host_counts(titles)
-    own_titles = Counter(
-        task for text in titles for task in {_task_key(line) for line in text.lines if host_counts[line] == 1}
-    )
-    keys: list[list[Hashable]] = []
+    hosts_with_own_title: Counter[Hashable] = Counter()  # by task
     for text in titles:
-        seen: Counter[Hashable] = Counter()  # a host may have a title twice
-        keys.append([])
-        for line in text.lines:
-            is_own = host_counts[line] == 1 and own_titles[_task_key(line)] > MAX_SPELLED_OUT
-            key = _task_key(line) if is_own else line
-            seen[key] += 1
-            keys[-1].append((key, seen[key]))
-    return keys
+        hosts_with_own_title.update({_task_key(title) for title in text.lines if host_counts[title] == 1})
+
+    def key_of(title: Line) -> Hashable:
+        goes_by_task = host_counts[title] == 1 and hosts_with_own_title[_task_key(title)] > MAX_SPELLED_OUT
+        return _task_key(title) if goes_by_task else title
+
+    return [list(_numbered(map(key_of, text.lines))) for text in titles]
+
+
+def _numbered(keys: Iterable[Hashable]) -> Iterator[Hashable]:
+    """Yield each key with its count so far, since a host may have a title twice."""
+    seen: Counter[Hashable] = Counter()
+    for key in keys:
+        seen[key] += 1
+        yield key, seen[key]
 
 
 def _task_key(title: Line) -> tuple[str, ...]:
@@ -112,7 +119,7 @@ def _task_key(title: Line) -> tuple[str, ...]:
 
 
 def _in_order(sequences: Iterable[Sequence[Hashable]]) -> list[Hashable]:
-    """Return each key once. A key that earlier sequences lack goes right before its successor in its own."""
+    """Return each key once. A new key goes right before its successor, so `a b d` and `a c d` give `a b c d`."""
     previous: dict[Hashable, Hashable] = {None: None}  # a linked list that starts and ends with None
     for sequence in sequences:
         successor = None
@@ -128,6 +135,7 @@ def _in_order(sequences: Iterable[Sequence[Hashable]]) -> list[Hashable]:
 
 
 def _merge(variants: Iterable[HostLines]) -> list[MergedEntry]:
+    """Merge the `variants` of one entry, the most common first. One that is like no earlier one stays apart."""
     hosts_by_lines: defaultdict[tuple[Line, ...], list[str]] = defaultdict(list)
     for variant in variants:
         hosts_by_lines[tuple(variant.lines)] += variant.hosts
@@ -144,8 +152,7 @@ def _without_own_names(texts: Sequence[HostLines], threshold: int) -> list[HostL
 
     So `primary=db1` stays as it is on db1, too, if all hosts get that line.
     """
-    general = [HostLines(text.hosts, [_generalized(line, text.hosts[0]) for line in text.lines]) for text in texts]
-    general = [new if len(old.hosts) == 1 else old for old, new in zip(texts, general, strict=True)]
+    general = [HostLines(hosts, [_generalized(line, hosts) for line in lines]) for hosts, lines in texts]
     before, after = _host_counts(texts), _host_counts(general)
 
     def more_common(old: Line, new: Line) -> Line:
@@ -157,9 +164,10 @@ def _without_own_names(texts: Sequence[HostLines], threshold: int) -> list[HostL
     ]
 
 
-def _generalized(line: Line, host: str) -> Line:
-    short = host.partition(".")[0]
-    if line.exact or short not in line.text + line.task:
+def _generalized(line: Line, hosts: Sequence[str]) -> Line:
+    """Return `line` with placeholders for the names of its host, if it has only one."""
+    host, short = hosts[0], hosts[0].partition(".")[0]
+    if len(hosts) > 1 or line.exact or short not in line.text + line.task:
         return line
     for name, placeholder in ((host, HOST), (short, SHORT_HOST)):
         if name and not name.isdigit():  # the start of an address is no name
