@@ -249,7 +249,7 @@ class OtherStacks:
 def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict[str, set[Key]]:
     """Return the existing resources of `stack` that each address names. Raises OptionsError if one names none.
 
-    `--replace` takes a ledger key, such as `web1:path:/etc/motd`, or a task's name, id or address. It is resolved before
+    `--replace` takes a ledger key, like `web1:path:/etc/motd`, or a task's name, id or address. It is resolved before
     planning, so that a typo is an error at once. After planning, a request that no step has met gets a warning.
     """
     keys = {address: set["Key"]() for address in addresses}

@@ -62,8 +62,8 @@ class Causes:
         return [replace(removal, cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
 
     def _of_claim(self, entry: LedgerEntry, claim: Claim, view: ScopeView) -> str:
-        judgement = view.judgement(entry, claim)  # there is none for a user who only leaves groups
-        reason = judgement.reason if judgement else ""
+        ruling = view.ruling(entry, claim)  # there is none for a user who only leaves groups
+        reason = ruling.reason if ruling else ""
         if reason == HOST_HAS_LEFT:
             return "the host has left the play"
         if reason == TASK_IS_GONE:

@@ -65,7 +65,7 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
         return None
     # A removal is made in the name of one task: the one that had asked for most of these groups.
     claim = max(conclusive, key=lambda claim: len(granted & watched_groups(claim.watched)))
-    judgement = view.judgement(entry, claim)
+    ruling = view.ruling(entry, claim)
     # A rule's `roll_back` options, which are for `pyplay undo`, would be used instead of the groups in `former`.
     rule = replace(remover.rule(entry, claim), roll_back={})
     return Removal(
@@ -74,7 +74,7 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
         disposition=Disposition.RESTORE,
         rule=rule,
         former={**entry.attributes, "groups": sorted(groups_of(entry.attributes) - granted)},
-        evidence=f"leaves {', '.join(sorted(granted))}; {judgement.reason if judgement else NOT_ASKED_FOR}",
+        evidence=f"leaves {', '.join(sorted(granted))}; {ruling.reason if ruling else NOT_ASKED_FOR}",
         revoked=tuple(sorted(granted)),
     )
 

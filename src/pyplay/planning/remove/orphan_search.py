@@ -131,8 +131,8 @@ def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:
     """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
     if removal.disposition is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
         removal = replace(removal, command=removal_command(project.request, [removal.entry]))
-    judgement = view.judgement(removal.entry, removal.claim)
-    return replace(removal, evidence=judgement.reason if judgement else "")
+    ruling = view.ruling(removal.entry, removal.claim)
+    return replace(removal, evidence=ruling.reason if ruling else "")
 
 
 def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
@@ -140,10 +140,10 @@ def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Remov
     for entry in entries:
         if entry.attributes is None or view.manages(entry):
             continue
-        judged = ((claim, view.judgement(entry, claim)) for claim in entry.claims if not claim.implied)
-        for claim, judgement in judged:
-            if judgement is not None and not judgement.has_ended:
-                yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=judgement.reason)
+        judged = ((claim, view.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
+        for claim, ruling in judged:
+            if ruling is not None and not ruling.has_ended:
+                yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=ruling.reason)
                 break
 
 
