@@ -33,6 +33,11 @@ unknowns in keywords:
   handlers:
     - {name: h, command: "touch {{ d }}/handled"}
   after: {old: o, named: n, failed: "", handled: ""}
+a result has no null item:
+  tasks:
+    - {name: "+,+ make", copy: {dest: "{{ d }}/x{{ item }}", content: x}, loop: [a, null], register: r}
+    - {name: "+,? use", copy: {dest: "{{ d }}/y{{ item.item | default('b') }}", content: "y"}, loop: "{{ r.results }}"}
+  after: {old: o, xa: x, x: x, ya: "y", yb: "y"}
 a loop over results:
   tasks:
     - {name: "!,! probe", command: "echo {{ item }}", loop: [a, b], register: r, changed_when: false}
@@ -109,6 +114,12 @@ rescue after conditions that a plan cannot judge:
     - block: [{debug: {}, until: false, retries: 1, delay: 0}]
       rescue: [{name: R second, copy: {dest: "{{ d }}/b", content: b}}]
   after: {old: o, a: a, b: b}
+a condition fails after a call that depends on an earlier task:
+  tasks:
+    - {name: + make, copy: {dest: "{{ d }}/f", content: f}}
+    - {name: x* again, copy: {dest: "{{ d }}/f", content: g}, failed_when: true, ignore_errors: true}
+    - {name: x* touch, file: {path: "{{ d }}/f", state: touch}, changed_when: nope, ignore_errors: true}
+  after: {old: o, f: g}
 rescue after what surely fails:
   tasks:
     - block: [{name: x read, slurp: {src: "{{ d }}/none"}}, {name: 0 not reached, command: "false"}]

@@ -17,9 +17,19 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.checkout import Checkout
 from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Removal
 from pyplay.planning.model.replacements import Replacement, Watch
-from pyplay.planning.model.snapshot import Failure, LargeFile, Snapshot, Status
-from pyplay.planning.model.steps import Basis, Call, Expectation, HostPlan, HostStatus, Plan, Step, Verdict, Versions
-from pyplay.planning.model.transfers import Transfer
+from pyplay.planning.model.snapshot import Failure, FileStatus, LargeFile, Snapshot
+from pyplay.planning.model.steps import (
+    Basis,
+    Call,
+    Expectation,
+    HostPlan,
+    HostStatus,
+    Plan,
+    Step,
+    Transfer,
+    Verdict,
+    Versions,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -57,7 +67,7 @@ RECORDS: Mapping[str, type] = {
     "entry-key": Key,
     "expectation": Expectation,
     "file-error": Failure,
-    "file-status": Status,
+    "file-status": FileStatus,
     "host-plan": HostPlan,
     "host-status": HostStatus,
     "inventory-group": GroupPart,

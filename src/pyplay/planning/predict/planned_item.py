@@ -67,8 +67,8 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
+    from pyplay.planning.predict.expectation import Reach
     from pyplay.planning.predict.probed_item import ItemProbe
-    from pyplay.planning.predict.reevaluation import Reach
     from pyplay.tasks.contract.messages import IncludeCall
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.remote import TaskRemote
@@ -122,7 +122,9 @@ class PlannedItem:
         result, planned = self._item.outcome.result, self._draft.step
         if result.get("failed") or result.get("unreachable"):
             answer = to_stored(result) if planned is None else planned.answer
-            return (self._draft.new_step(Verdict.FAILURE, reason=str(to_stored(result.get("msg"))), answer=answer),)
+            settled = planned is None or planned.settled  # if only a condition fails, the apply still makes the call
+            reason = str(to_stored(result.get("msg")))
+            return (self._draft.new_step(Verdict.FAILURE, settled=settled, reason=reason, answer=answer),)
         return () if planned is None else (planned,)
 
     @property
