@@ -4,12 +4,12 @@
     python -m random_modules --cache DIR --edges --only ^null apt  # each option null; also ^empty and ^delegated
     python -m random_modules --cache DIR --measure --lines apt   # the share, and the lines that nothing reaches
 
-A module's cases are the hand-picked ones of its table and `--count` random ones; `draw` describes the tables. The comparison
+A module's cases are the chosen ones of its table and `--count` random ones; `draw` describes the tables. The comparison
 prints each case that differs, with lines of the form "pyplay's for ansible-core's", then the totals of each module.
 
 The measure runs only ansible-core, on the same cases and on the module's written case; `reach` describes what it counts.
 The cache keeps ansible-core's record and trace of each case, and several processes can share it. A changed `prepare`, `reset`
-or `observe` makes all cases of that table new, and changed values give other random cases. Hand-picked cases stay.
+or `observe` makes all cases of that table new, and changed values give other random cases. Chosen cases stay.
 The figures in the manual are those of the default seeds.
 
 PYPLAY_ORACLE, PYPLAY_ORACLE_COLLECTIONS and PYPLAY_PARITY_HOSTS apply as in test_modules.py.

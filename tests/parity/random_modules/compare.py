@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections import Counter
 from operator import itemgetter
@@ -18,6 +19,8 @@ if TYPE_CHECKING:
 
 DOCUMENTED = yaml.safe_load(Path(__file__).with_name("documented.yml").read_text(encoding="utf-8"))
 DOCUMENTED += [entry for name in modules("local", "lab") for entry in table(name).get("documented", [])]
+TRAFFIC = re.compile(r"sent [\d,]+ bytes .*? bytes/sec|speedup is [\d.,]+")
+"""rsync's statistics, which depend on the time and on the order of a directory."""
 
 
 class Verdict(NamedTuple):
@@ -33,6 +36,7 @@ def _status(result: dict[str, Any]) -> str:
 
 def _normal(result: dict[str, Any], own: Table) -> dict[str, Any]:
     """Return a result without an empty diff, and with its unordered lists sorted."""
+    result = json.loads(TRAFFIC.sub("TRAFFIC", json.dumps(result)))
     kept = {key: value for key, value in result.items() if key != "diff" or value not in ("", {}, {"prepared": ""})}
     return kept | {key: sorted(kept[key], key=itemgetter("path")) for key in own.get("unordered", []) if key in kept}
 

@@ -11,7 +11,7 @@
     always: {option: values}  # options that every case has
     options: {option: values} # options that some cases have
     forms: [{states, always, options}]  # one of them is added to each case; an empty list of values withdraws an option
-    cases: [[shell, options, keywords]]  # hand-picked: a state, the options and, if needed, keywords of the task
+    cases: [[shell, options, keywords]]  # chosen: a state, the options and, if needed, keywords of the task
     once: [[shell, options, keywords]]   # the same, but run only once and for real: for what is refused or only reads
     plain: [[shell, options, keywords]]  # ordinary cases, from which `edges` starts
     left_out: {kind: places}  # statements of ansible-core that the measure leaves out, see `reach`
@@ -23,6 +23,9 @@
 A table without `always` and `forms` has no random cases. Among the keywords of a case, `where` moves it, `runs` names
 some of check, first and again, and `host` is another host of `edges`. The files of `modules/files` are next to the playbook.
 `like` does not pass on the entries from `cases` to `documented`.
+
+A chosen state may be a list, so that cases can share parts of it. In the lab, it can change the system for its case alone:
+`aside PATH…` moves files out of the way, `program NAME BODY` installs a stand-in, and `system ID [VERSION]` names another Linux.
 
 Booleans, choices and aliases need no entry: they come from ansible-core's documentation. The options that all modules for
 files share are in `FILE_OPTIONS`. $HTTP, $HTTPS, $SOCKET and $PKI lead to the servers of `tests/support/web.py`.
@@ -147,10 +150,17 @@ def draw(module: str, seed: int, specification: Table) -> Draw:
     return Draw(module, f"seed {seed}", [line for line in state if line], options)
 
 
+def lines_of(state: str | list[Any]) -> list[str]:
+    """Return the state of a chosen case, which is a text or nested lists of them, as one list."""
+    if isinstance(state, list):
+        return [line for part in state for line in lines_of(part)]
+    return [state] if state else []
+
+
 def picked(module: str) -> list[Draw]:
-    """Return the hand-picked cases of a module."""
+    """Return the chosen cases of a module."""
     return [
-        Draw(module, f"{word} {number}", [state] if state else [], options, runs | dict(*keywords))
+        Draw(module, f"{word} {number}", lines_of(state), options, runs | dict(*keywords))
         for key, word, runs in (("cases", "case", {}), ("once", "once", {"runs": ["first"]}))
         for number, (state, options, *keywords) in enumerate(table(module).get(key, []), 1)
     ]

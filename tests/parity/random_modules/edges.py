@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from module_cases import PYTHON, inventory
-from random_modules.draw import Draw, draw, is_random, picked, table
+from random_modules.draw import Draw, draw, is_random, lines_of, picked, table
 
 if TYPE_CHECKING:
     from random_modules.draw import Table
@@ -52,7 +52,7 @@ def inventory_with_delegates(where: str, host: str) -> str:
 
 def _bases(module: str, specification: Table) -> list[Draw]:
     own = table(module)
-    bases = [Draw(module, "", [state] if state else [], *rest) for state, *rest in own.get("plain", [])]
+    bases = [Draw(module, "", lines_of(state), *rest) for state, *rest in own.get("plain", [])]
     if not bases:
         drawn = [draw(module, seed, specification) for seed in SEEDS if is_random(module)]
         bases = sorted(drawn, key=lambda case: len(case.options)) or picked(module)

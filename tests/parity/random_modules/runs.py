@@ -37,6 +37,16 @@ find . -name .git -prune -o -type f -size -2000c -printf '%p: size=%s\n' -exec g
 find . -name .git -prune -o -type f -size +1999c -exec cksum {} +
 find . -name .git -prune -o \( -type f -o -type d \) -exec lsattr -d {} + 2>/dev/null | grep '^[^ ]*[dA]'
 """
+FUNCTIONS = r"""
+aside() { for p; do [ ! -e $p ] && [ ! -h $p ] || mv -T $p $p.aside; echo $p >> $D/../aside; done; }
+program() {
+  [ -e /usr/local/sbin/$1 ] || aside /usr/local/sbin/$1
+  printf '#!/bin/sh\n%s\n' "$2" > /usr/local/sbin/$1; chmod +x /usr/local/sbin/$1
+}
+system() { aside /etc/os-release; printf 'ID=%s\nNAME=%s\nVERSION_ID=%s\n' $1 $1 ${2-3} > /etc/os-release; }
+[ ! -e $D/../aside ] || { for p in $(tac $D/../aside); do rm -rf $p; mv -T $p.aside $p 2>/dev/null; done; rm $D/../aside; }
+"""
+"""What states in the lab may call, see `draw`. The last line takes back what the previous case has done with it."""
 
 Record = dict[str, Any]
 """For each run, the task's `result` and the lines of the `host`'s state. ansible-core's also has the `trace`."""
@@ -77,9 +87,12 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
     tasks: list[dict[str, Any]] = []
     looking: list[str] = []  # the last look at a case shares its task with the next start: tasks are expensive
     fresh = "cd / && { rm -rf $D || { chattr -R -ia $D; rm -rf $D; }; } 2>/dev/null; mkdir -p $D && cd $D || exit"
+    functions = [FUNCTIONS] if cases[0].where == "lab" else []
     for number, case in enumerate(cases):
+        looking += functions
         own = table(case.module)
-        if not number or cases[number - 1].module != case.module:  # no table sees the fixtures of another
+        if not number or cases[number - 1].module != case.module:  # no table sees what another has left
+            looking += ["(", table(cases[number - 1].module).get("reset", ""), "true)"] if number else []
             looking += ["rm -rf $F; mkdir $F; (cd $F; set -e", own.get("prepare", ""), "); [ $? = 0 ] || exit 1"]
         start = shell("$D", *looking, fresh, own.get("reset", ""), "set -e", *case.state, "cd $D", AGE + " || true")
         tasks.append(start | {"register": f"start_{number}", "ignore_errors": True})
@@ -92,9 +105,8 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
             looking = ["(", own.get("observe", ""), "cd $D", LOOK, "cat $D/../trace; : > $D/../trace", f"); echo {END}"]
             if run != case.runs[-1]:
                 tasks.append(shell("$D", *looking) | {"register": f"host_{run}_{number}"})
-    tasks.append(shell("$D", *looking) | {"register": f"start_{len(cases)}"})
-    resets = {table(case.module).get("reset", "") for case in cases}
-    return tasks + [shell("$D", lines, "chattr -R -ia $D", "true") for lines in resets]
+    tasks.append(shell("$D", *looking, *functions) | {"register": f"start_{len(cases)}"})
+    return [*tasks, shell("$D", table(cases[-1].module).get("reset", ""), "chattr -R -ia $D", "true")]
 
 
 def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool) -> list[dict[str, Any]]:

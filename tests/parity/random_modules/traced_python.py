@@ -27,6 +27,13 @@ def trace_modules() -> None:
             name = path.rpartition("/")[2].partition(".")[0]
             os.write(descriptor, f"reached modules/{name} {' '.join(map(str, lines))}\n".encode())
 
+    def write_and_exit(status, leave=os._exit):  # a module's forks end without `atexit`
+        try:
+            write()
+        finally:
+            leave(status)
+
+    os._exit = write_and_exit
     descriptor = os.open(TRACE, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
     atexit.register(write)
     threading.settrace(on_call)
