@@ -130,6 +130,7 @@ OPTIONS = {
     },
 }
 
+_MAY_BE_EMPTY = ("chain", "gateway", "rule_num", "wait")
 PROGRAMS = {"ipv4": ("iptables",), "ipv6": ("ip6tables",), "both": ("iptables", "ip6tables")}
 
 
@@ -334,6 +335,9 @@ def manage_rule(tables, arguments):
 def run(module):
     """Bring rule, chain or policy into the wanted state."""
     args = module.args
+    empty = sorted(name for name, value in args.items() if value == "" and name not in _MAY_BE_EMPTY)
+    if empty:  # without that condition, the rule would match more packets than was meant
+        module.fail("%s cannot be empty: leave the option out, or pass omit" % ", ".join(empty))
     if (args["log_prefix"] is not None or args["log_level"] is not None) and args["jump"] not in (None, "LOG"):
         module.fail("log_prefix and log_level need jump=LOG, not jump=%s" % args["jump"])
     result = {

@@ -40,4 +40,12 @@ cases:
 documented:
   - {row: '`iptables` with `chain_management` and a rule for a missing chain', case: '^iptables: .*("jump": "ACCEPT", "chain_management")', lines: ''}
   - {row: '`iptables` names only a chain, without `chain_management`', case: '^iptables: .*(\{"chain": "NEW"\}|"absent", "numeric")', lines: 'status'}
-  - {row: '`rule` in the result of `iptables`, with an implied `REJECT` or `LOG`', case: '^iptables: .*(reject_with|log_level)', lines: 'rule|host'}
+  - {row: '`rule` in the result of `iptables`, with an implied `REJECT` or `LOG`', case: '^iptables: .*"(reject_with|log_level)": "\w', lines: 'rule|host'}
+  - {row: '`iptables` with an empty', case: '^iptables: .*"(match_set|src_range|dst_range)": ""', lines: 'status: failed for changed|host: .*size=0.\] for'}
+once:
+  - ["tables; echo iptables filter INPUT -p tcp -j ACCEPT > rules", {<<: *rule, state: absent}]
+  - [tables, {chain: NEW, chain_management: true}]
+  - [tables, {<<: *rule, source: " "}]
+left_out:
+  dead: [append_wait]
+  version: [890-892]
