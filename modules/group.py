@@ -63,7 +63,7 @@ def run(module):
             return {"changed": True}
         if changed:
             programs.remove_group(name)
-        return {"changed": changed, "name": name, "state": "absent"}
+        return dict(programs.output(), changed=changed, name=name, state="absent")
     if entry is None:
         changed = True
         if module.check_mode:
@@ -74,7 +74,7 @@ def run(module):
         if not module.check_mode:
             programs.change_group(name)
     entry = accounts.find_group(name, local)
-    result = {"changed": changed, "name": name, "state": "present", "system": args["system"]}
+    result = dict(programs.output(), changed=changed, name=name, state="present", system=args["system"])
     if entry is not None:
         result["gid"] = entry.gr_gid
     return result

@@ -28,6 +28,7 @@ OPTIONS = {
         "groups": {
             "type": "list",
             "elements": "str",
+            "nullable": True,
             "doc": "Supplementary groups; an empty list removes the user from all of them.",
         },
         "append": {"type": "bool", "default": False, "doc": "Add the user to `groups` and keep other memberships."},
@@ -232,7 +233,7 @@ def create(account):
         change.update(groups=groups, append=False)
     own_group = accounts.find_group(account.name, args["local"]) is None
     account.apply_change(account.programs.add_user, account.name, change, own_group)
-    if args["password"] is not None:
+    if args["password"] is not None or account.programs.no_password:
         set_password(account)
     elif args["password_lock"]:
         account.apply_change(account.programs.change_user, account.name, {"lock": True})
@@ -243,7 +244,7 @@ def check_password(account):
     """Fail if the password cannot be a field of /etc/shadow."""
     if re.search(r"[:\n]", account.args["password"] or ""):
         text = "the password has a colon or a line break, so it is not a hash: use the filters password_hash and trim"
-        account.module.fail(text, name=account.name, rc=3)
+        account.module.fail(text, name=account.name, rc=3 if account.entry is None else 1)
 
 
 def check_home(account):
@@ -259,8 +260,11 @@ def set_password(account):
     """Store the password's hash, locked if the task asks for that."""
     if not account.module.check_mode:
         check_password(account)
-    prefix = account.programs.lock_prefix if account.args["password_lock"] else ""
-    account.apply_change(account.programs.set_password, account.name, prefix + account.args["password"])
+    programs, password, locked = account.programs, account.args["password"], account.args["password_lock"]
+    if locked is None and programs.keeps_lock and account.shadow is not None:
+        locked = account.shadow.locked
+    password = programs.no_password if password is None else password
+    account.apply_change(programs.set_password, account.name, (programs.lock_prefix if locked else "") + password)
 
 
 def set_ages(account, options=_PASSWORD_AGE_OPTIONS):
@@ -337,13 +341,15 @@ def lock_change(account):
     wanted = account.args["password_lock"]
     if wanted is None or account.shadow is None or wanted == account.shadow.locked:
         return {}
+    if not wanted and account.programs.no_password and not account.shadow.hashed:
+        return {}  # anyone could log in; usermod refuses that by itself
     return {"lock": wanted}
 
 
 def has_other_password(account):
     """Whether the password differs and is to be replaced."""
     wanted = account.args["password"]
-    if wanted is None or account.args["update_password"] == "on_create" or not accounts.may_read_shadow():
+    if wanted is None or account.args["update_password"] == "on_create":
         return False
     current = account.shadow.hashed if account.shadow is not None else ""
     return current != wanted.lstrip("!")
@@ -554,10 +560,7 @@ def run(module):
     if ages and not account.programs.ages:
         module.fail("%s needs chage, which is not installed: install the shadow package" % ", ".join(ages))
     result = ensure_absent(account) if args["state"] == "absent" else ensure_present(account)
-    for key, text in (("stdout", account.programs.out), ("stderr", account.programs.err)):
-        if text:
-            result[key] = text
-    return dict(result, changed=account.changed)
+    return dict(result, changed=account.changed, **account.programs.output())
 
 
 if __name__ == "__main__":

@@ -82,7 +82,7 @@ def adduser(options: Options, words: list[str]) -> None:
     make_user(words[0], options.get("-u"), options.get("-G"), about)
 
 
-def deluser(options: Options, words: list[str]) -> None:
+def delgroup(options: Options, words: list[str]) -> None:
     """busybox."""
     if len(words) == 2:
         table = rows("group")
@@ -91,7 +91,7 @@ def deluser(options: Options, words: list[str]) -> None:
                 row[3] = ",".join(name for name in row[3].split(",") if name != words[0])
         write("group", table)
     else:
-        drop("passwd", words[0])
+        drop("group", words[0])
 
 
 def addgroup(options: Options, words: list[str]) -> None:
@@ -99,15 +99,9 @@ def addgroup(options: Options, words: list[str]) -> None:
     make_group(words[0], options.get("-g"))
 
 
-def delgroup(options: Options, words: list[str]) -> None:
+def deluser(options: Options, words: list[str]) -> None:
     """busybox."""
-    drop("group", words[0])
-
-
-def passwd(options: Options, words: list[str]) -> None:
-    """busybox."""
-    have = next(row[1] for row in rows("shadow") if row[0] == words[0])
-    change("shadow", words[0], {1: "!" + have if "-l" in options else have.lstrip("!")})
+    drop("passwd", words[0])
 
 
 def chpasswd(options: Options, words: list[str]) -> None:
@@ -201,7 +195,7 @@ def luseradd(options: Options, words: list[str]) -> None:
 
 
 KNOWN = {
-    adduser: "h:g:s:G:SDHu:k:", deluser: "", addgroup: "g:S", delgroup: "", passwd: "lu", chpasswd: "e",
+    adduser: "h:g:s:G:SDHu:k:", deluser: "", addgroup: "g:S", delgroup: "", chpasswd: "e",
     useradd: "u:og:NG:c:d:s:Z:e:mk:K:Mr", usermod: "u:og:aG:c:d:ms:Z:e:LU", userdel: "fr",
     groupadd: "g:orK:", groupmod: "g:o", groupdel: "f", luseradd: "rc:d:k:s:u:g:Mn",
 }  # fmt: skip

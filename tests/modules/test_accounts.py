@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 FAMILIES = {
     "shadow": "useradd usermod userdel groupadd groupmod groupdel chpasswd",
-    "busybox": "adduser deluser addgroup delgroup passwd chpasswd",
+    "busybox": "adduser deluser addgroup delgroup chpasswd",
     "freebsd": "pw",
 }
 STAND_INS = Path(__file__).with_name("account_stand_ins.py")
@@ -84,7 +84,11 @@ STEPS: list[tuple[str, dict[str, Any], dict[str, list[str]]]] = [
         },
         {
             "shadow": ["useradd -u 2001 -g web -G staff -c Ann B -d /nowhere/ann -s /bin/sh -M ann"],
-            "busybox": ["adduser -D -g Ann B -h /nowhere/ann -s /bin/sh -G web -u 2001 -H ann", "adduser ann staff"],
+            "busybox": [
+                "adduser -D -g Ann B -h /nowhere/ann -s /bin/sh -G web -u 2001 -H ann",
+                "adduser ann staff",
+                "chpasswd -e",
+            ],
             "freebsd": ["pw useradd -n ann -u 2001 -c Ann B -d /nowhere/ann -g web -s /bin/sh -G staff"],
         },
     ),
@@ -111,7 +115,7 @@ STEPS: list[tuple[str, dict[str, Any], dict[str, list[str]]]] = [
         {"name": "ann", "groups": ["wheel"], **HOME},
         {
             "shadow": ["usermod -G wheel ann"],
-            "busybox": ["deluser ann staff"],
+            "busybox": ["delgroup ann staff"],
             "freebsd": ["pw usermod -n ann -G wheel"],
         },
     ),
@@ -123,7 +127,7 @@ STEPS: list[tuple[str, dict[str, Any], dict[str, list[str]]]] = [
     (
         "user",
         {"name": "ann", "password_lock": True, **HOME},
-        {"shadow": ["usermod -L ann"], "busybox": ["passwd -l ann"], "freebsd": ["pw lock ann"]},
+        {"shadow": ["usermod -L ann"], "busybox": ["chpasswd -e"], "freebsd": ["pw lock ann"]},
     ),
     (
         "user",
@@ -192,20 +196,30 @@ def test_only_force_replaces_an_ssh_key(module: RunModule, family: Callable[[str
     assert outcomes == [(False, True), (True, True), (True, False)]
 
 
+def test_busybox_never_spoils_an_account(module: RunModule, family: Callable[[str], Path]) -> None:
+    top = family("busybox")
+    (top / "etc/shadow").write_text("root:!:19000::::::\n")
+    before = {path.name: path.read_text() for path in (top / "etc").iterdir()}
+    assert module("user", name="root", local=True, create_home=False, password_lock=False)["changed"] is False
+    assert "colon" in module("user", name="root", local=True, comment="a:b")["msg"]
+    assert "in use" in module("group", name="staff", local=True, gid=0)["msg"]
+    assert {path.name: path.read_text() for path in (top / "etc").iterdir()} == before
+
+
 def test_what_busybox_wrote_to_its_files(module: RunModule, family: Callable[[str], Path]) -> None:
     top = family("busybox")
     module("user", name="ann", local=True, uid=2001, **HOME)
     module("user", name="ann", local=True, uid=2002, comment="Ann", shell="/bin/x", expires=86400 * 20000, **HOME)
     assert (top / "etc/passwd").read_text().splitlines()[1] == "ann:x:2002:1001:Ann:/nowhere/ann:/bin/x"
-    assert (top / "etc/shadow").read_text() == "ann:!:19000:0:99999:7::20000:\n"
+    assert (top / "etc/shadow").read_text() == "ann:*:19000:0:99999:7::20000:\n"
     module("user", name="ann", local=True, expires=-1, **HOME)
-    assert (top / "etc/shadow").read_text() == "ann:!:19000:0:99999:7:::\n"
+    assert (top / "etc/shadow").read_text() == "ann:*:19000:0:99999:7:::\n"
 
 
 @pytest.mark.parametrize(
     ("name", "what", "args", "message"),
     [
-        ("busybox", "user", {"non_unique": True, "uid": 0}, "install the shadow package"),
+        ("busybox", "user", {"umask": "077"}, "install the shadow package"),
         ("busybox", "user", {"uid_min": 500}, "uid_min"),
         ("busybox", "group", {"gid_max": 500}, "gid_max"),
         ("busybox", "user", {"password_expire_max": 5}, "chage"),

@@ -14,21 +14,31 @@ import os
 import re
 import time
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import accounts, files
 
 _SECONDS_PER_DAY = 86400
 _USER_BUSY = 8  # the exit status of usermod and userdel if the user still has a process
 # systemd stops a user's manager 10 seconds after the last logout. Source: UserStopDelaySec in logind.conf(5).
 _LOGOUT_SECONDS = 20
+_BEYOND_BUSYBOX = ("uid_min", "uid_max", "gid_min", "gid_max", "umask", "seuser", "non_unique")
 
 
 def choose(module: object) -> "ShadowUtils":
     """Return the implementation for the account tools that this host has."""
     if os.uname().sysname in ("FreeBSD", "DragonFly"):
         return Pw(module)
-    if module.find_program("useradd") is None and module.find_program("adduser") is not None:
+    prefers_busybox = _is_busybox_system() and not any(map(module.args.get, _BEYOND_BUSYBOX))
+    if (prefers_busybox or module.find_program("useradd") is None) and module.find_program("adduser") is not None:
         return BusyBox(module)
     return LibUser(module) if module.args["local"] else ShadowUtils(module)
+
+
+def _is_busybox_system() -> bool:
+    """Whether ansible-core would use BusyBox here, even next to shadow-utils. Their defaults differ."""
+    try:
+        return bool(re.search(rb'(?m)^ID="?(alpine|buildroot)\b', files.read_bytes("/etc/os-release")))
+    except OSError:
+        return False
 
 
 def _wait_for_logout(error_message: str) -> bool:
@@ -59,6 +69,8 @@ class ShadowUtils:
     ages = True  # whether the tools support password aging
     login_classes = False
     lock_prefix = "!"  # what a locked password's hash starts with
+    no_password = None  # what to store for a new user without a password, if the tool's own choice will not do
+    keeps_lock = False  # whether a locked account stays locked when it gets a new password
 
     def __init__(self, module: object) -> None:
         """Store the module, and start collecting the programs' output."""
@@ -77,16 +89,17 @@ class ShadowUtils:
             rc, out, err = self.module.run_command([path] + list(argv), prepare=self.view, **run_options)
         if rc != 0:
             reason = (err or out).strip() or "%s exited with status %d" % (path, rc)
-            self.module.fail(reason, name=self.args["name"], **self._rc_fields(rc))
+            self.fail(reason, rc)
         self.out += out
         self.err += err
 
-    def _rc_fields(self, rc: int) -> dict:
-        """Return the extra fields of a failed result.
+    def fail(self, reason: str, rc: int = 1) -> None:
+        """Fail the module. Only the module `user`, which has the option `uid`, reports `rc`."""
+        self.module.fail(reason, name=self.args["name"], **({"rc": rc} if "uid" in self.args else {}))
 
-        Only the module `user`, which has the option `uid`, reports `rc`.
-        """
-        return {"rc": rc} if "uid" in self.args else {}
+    def output(self) -> dict:
+        """Return what the tools have printed, as keys of a result."""
+        return {key: text for key, text in (("stdout", self.out), ("stderr", self.err)) if text}
 
     def _id_option(self, option: str, letter: str) -> list:
         value = self.args[option]
@@ -221,25 +234,35 @@ class BusyBox(ShadowUtils):
     If these tools cannot make a change, the files in /etc are edited directly.
     """
 
-    ages = False
+    no_password = "*"  # adduser stores "!", with which an sshd without PAM refuses even a key
+    keeps_lock = True
+
+    def __init__(self, module: object) -> None:
+        """Look for chage, which BusyBox lacks."""
+        super().__init__(module)
+        self.ages = module.find_program("chage") is not None
 
     def add_group(self, name: str) -> None:
         """Make a group."""
-        self._reject_options("gid_min", "gid_max", "non_unique")
+        self._reject_options("gid_min", "gid_max")
         number = ["-g", str(self.args["gid"])] if self.args["gid"] is not None else []
         self.run("addgroup", *number + (["-S"] if self.args["system"] else []) + [name])
 
     def change_group(self, name: str) -> None:
         """Set the group's gid."""
+        if accounts.find_group(self.args["gid"], local=True) and not self.args["non_unique"]:
+            self.fail("the gid %d is in use" % self.args["gid"])
         _edit_passwd_line("/etc/group", name, {2: str(self.args["gid"])})
 
     def remove_group(self, name: str) -> None:
         """Remove a group."""
+        if self.args["force"]:
+            self.fail("busybox cannot force the removal of a group")
         self.run("delgroup", name)
 
     def add_user(self, name: str, change: dict, own_group: bool) -> None:  # noqa: ARG002  # adduser ignores `own_group`
         """Make a user, then put it into its groups."""
-        self._reject_options("uid_min", "uid_max", "non_unique", "seuser")
+        self._reject_options("uid_min", "uid_max", "umask", "seuser")
         args = self.args
         argv = ["-D"]
         for key, letter in (("comment", "-g"), ("home", "-h"), ("shell", "-s"), ("group", "-G")):
@@ -265,18 +288,22 @@ class BusyBox(ShadowUtils):
             self._reject_options("seuser")
         fields = {"uid": 2, "group": 3, "comment": 4, "home": 5, "shell": 6}
         values = {number: str(change[key]) for key, number in fields.items() if key in change}
-        if change.get("move_home") and "home" in change:
-            self.module.fail("busybox cannot move a home directory: install the shadow package")
-        if values:
-            _edit_passwd_line("/etc/passwd", name, values)
+        if re.search("[:\n]", "".join(values.values())):
+            self.fail("comment, home and shell cannot have a colon or a line break")
+        if change.get("move_home") and self.module.find_program("usermod") is None:
+            self.fail("busybox cannot move a home directory: install the shadow package")
         for group in sorted(change.get("add_groups", ())):
             self.run("adduser", name, group)
         for group in sorted(change.get("drop_groups", ())):
-            self.run("deluser", name, group)
+            self.run("delgroup", name, group)
+        if change.get("move_home"):
+            self.run("usermod", "-d", change["home"], "-m", name)
+        if values:
+            _edit_passwd_line("/etc/passwd", name, values)
         if "expires" in change:
             self._set_expiry(name, change["expires"])
         if "lock" in change:
-            self.run("passwd", "-l" if change["lock"] else "-u", name)
+            self.set_password(name, ("!" if change["lock"] else "") + accounts.find_shadow(name).hashed)
 
     def remove_user(self, name: str) -> None:
         """Remove a user."""
@@ -288,7 +315,7 @@ class BusyBox(ShadowUtils):
     def _reject_options(self, *options: str) -> None:
         unsupported = [name for name in options if self.args[name] not in (None, False)]
         if unsupported:
-            self.module.fail("busybox does not support %s: install the shadow package" % ", ".join(unsupported))
+            self.fail("busybox does not support %s: install the shadow package" % ", ".join(unsupported))
 
 
 class Pw(ShadowUtils):

@@ -24,5 +24,18 @@ cases:
   - ["libuser; groupadd pg", {name: pg, local: true, state: absent}, *fakes]
 documented:
   - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^group: .*(can not be used with|already exists with)', lines: ''}
+once:
+  - - &busybox |  # as for `user`
+      system alpine; aside /usr/sbin/useradd
+      program addgroup 'case $* in *-K*) exit 1;; esac; groupadd $(echo "$*" | sed s/-S/-r/)'; program delgroup 'groupdel $1'
+    - {name: pg, gid: 470, system: true}
+  - [*busybox, {name: pg, gid_min: 3000, gid_max: 3500}]
+  - [*busybox, {name: pg, gid: 4700, non_unique: true}]
+  - [&made [groupadd pg, *busybox], {name: pg, gid: 4700}, {runs: [check, first, again]}]
+  - [*made, {name: pg, gid: 1}]
+  - [*made, {name: pg, state: absent}]
+  - [*made, {name: pg, state: absent, force: true}]
+  - ["program groupadd 'echo said; echo warned >&2; /usr/sbin/groupadd $1'", {name: pg}]
 left_out:
-  platform: [SunOS, AIX, FreeBsdGroup, DarwinGroup, OpenBsdGroup, NetBsdGroup]
+  platform: [SunOS, AIX, FreeBsdGroup, DarwinGroup, OpenBsdGroup, NetBsdGroup, Group.group_del]
+  race: [270, 274]

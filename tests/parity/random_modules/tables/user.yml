@@ -102,15 +102,57 @@ cases:
   - ["libuser; useradd -M -G audio pu", {name: pu, local: true, groups: [games], expires: 1893456000, home: /home/pu2, move_home: true}, *fakes]
   - ["libuser; useradd -m -G audio -e 2031-01-01 pu", {name: pu, local: true, groups: [games], append: true, expires: -1}, *fakes]
   - ["libuser; useradd -m pu", {name: pu, local: true, state: absent, force: true}, *fakes]
+  - - &busybox |  # Debian's BusyBox lacks these programs, so stand-ins pass their options on
+      system alpine; aside /usr/sbin/useradd /usr/sbin/usermod
+      program adduser '[ $1 != pu ] || exec usermod.aside -aG $2 $1; m=-m; o=
+        while getopts Du:G:g:h:s:Hk:S l 2>/dev/null; do case $l in D) ;; H) m=-M;; S) o="$o -r";; \?) exit 1;; *) o="$o -$(echo $l | tr Ggh gcd) $OPTARG";; esac; done
+        useradd.aside $m $o pu || exit 1'
+      program deluser 'case $* in *--remove-home*) userdel -r pu 2>/dev/null;; pu) userdel pu;; *) delgroup "$@";; esac'
+      program delgroup 'gpasswd -d $1 $2 >/dev/null'
+    - {name: pu}
+  - [[&old "useradd -m -G audio -c Old -p '$6$salt$old' pu", *busybox], {name: pu, uid: 4700, group: users, groups: [games], comment: New, shell: /bin/odd, password_lock: true}]
 documented:
   - {row: '`user` fails to make an account or its SSH key', case: '^user: .*(a/b", "uid": 1|"ssh_key_bits": 5)', lines: 'host'}
   - {row: 'the parent of the `home` of a new `user` is missing', case: '^user: .*(/home/pu2/a/b)', lines: 'stderr|/link l'}
   - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^user: .*(can not be used with|Failed to create ssh directory)', lines: ''}
   - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser)', lines: '\.std(out|err)'}
   - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser.*-a flag)', lines: ''}
-left_out:
-  platform: [FreeBsdUser, OpenBSDUser, NetBSDUser, SunOS, DarwinUser, AIX, HPUX]
+  - {row: '`user` with BusyBox, and `expires`', case: '^user: .*("expires"|"groups": \[\]).*system alpine', lines: 'status: changed for ok|host: '}
+  - {row: '`user` with BusyBox, and a colon', case: '^user: .*("a:b"|"move_home")(?!.*ln -s useradd).*system alpine', lines: 'status: failed for changed|host: '}
 once:
   - ["", {name: pu, comment: New, expires: 1893456000, password: "*"}]
   - ["groupadd pu", {name: pu}]
   - ["useradd -m -g games pu", {name: pu, group: games, groups: [games, audio], expires: 1893456000}]
+  - [*busybox, {name: pu, uid: 4700, group: users, groups: [games, users], comment: New, home: /home/pu2, shell: /bin/sh, skeleton: $F/skeleton, password: "$6$a$b"}]
+  - [[*busybox, aside /etc/shells], {name: pu, system: true, create_home: false, password_lock: true, shell: /bin/sh}]
+  - [*busybox, {name: pu, umask: "077"}]
+  - [*busybox, {name: pu, uid_min: 3000, uid_max: 3500}]
+  - [*busybox, {name: pu, group: missing}]
+  - [*busybox, {name: pu, non_unique: true, uid: 4700, password_expire_max: 9}]
+  - [*busybox, {name: pu, expires: 1893456000}]
+  - [[*busybox, &shadow "ln -s useradd.aside /usr/sbin/useradd; ln -s usermod.aside /usr/sbin/usermod"], {name: pu}]
+  - [[*busybox, "program chpasswd 'cat >/dev/null; exit 1'"], {name: pu}]
+  - [[*old, *busybox], {name: pu, state: absent, remove: true}]
+  - [[*old, *busybox], {name: pu, group: missing}]
+  - [[*old, *busybox], {name: pu, groups: [], comment: ""}]
+  - [[*old, *busybox, "aside /etc/passwd; cp /etc/passwd.aside /etc/passwd"], {name: pu, comment: "a:b"}]
+  - [[*old, *busybox], {name: pu, home: /home/pu2, move_home: true}]
+  - [[*old, *busybox, *shadow], {name: pu, home: /home/pu2, move_home: true}]
+  - [[*old, *busybox, *shadow, mkdir /home/pu2], {name: pu, home: /home/pu2, move_home: true}]
+  - [[*old, usermod -L pu, *busybox], {name: pu, password_lock: false}]
+  - [[*old, usermod -L pu, *busybox], {name: pu, password: "$6$a$b"}]
+  - [[useradd -m pu, *busybox], {name: pu, password_lock: false}]
+  - [[*old, *busybox, "program adduser 'exit 1'"], {name: pu, groups: [games], comment: New}]
+  - [[*old, *busybox, "program delgroup 'exit 1'"], {name: pu, groups: [games]}]
+  - [[*old, *busybox, "program chpasswd 'cat >/dev/null; exit 1'"], {name: pu, password: "$6$a$b"}]
+  - ["system rhel 9; aside /etc/redhat-release; : > /etc/redhat-release; groupadd pu", {name: pu}]
+  - ["system sles 12; aside /etc/SuSE-release; : > /etc/SuSE-release; groupadd pu", {name: pu}]
+  - [*old, {name: pu, groups: [missing]}]
+  - [*old, {name: pu, groups: null, append: true}]
+  - ["", {name: pu, group: games, groups: [games, audio], password: plain}]
+  - [*old, {name: pu, password: "$6$a$b"}, {vars: {ansible_become: true, ansible_become_user: deploy}}]
+left_out:
+  platform: [FreeBsdUser, OpenBSDUser, NetBSDUser, SunOS, DarwinUser, AIX, HPUX, User.backup_shadow]
+  version: [771, 905, 972-973]
+  dead: [1091, 1100, 3522]
+  race: [1160, 1214, 1335, 1341, 1423, 1436, 3548-3549]
