@@ -1,4 +1,4 @@
-"""Manage services on hosts without systemd: System V init scripts, OpenRC and FreeBSD's rc.d."""
+"""Manage services on hosts without systemd: System V init scripts, OpenRC, Upstart and FreeBSD's rc.d."""
 
 import glob
 import os
@@ -6,7 +6,10 @@ import re
 import shlex
 import time
 
-from pyplay.remote.module_utils import phrases
+from pyplay.remote.module_utils import files, phrases
+
+_NOT_RUNNING = (1, 2, 3, 4, 69)  # exit statuses of `status`. Source: LSB "Init Script Actions", and sysexits(3).
+_MANUAL = re.compile(r"(?m)^manual[ \t]*$\n?")
 
 
 class InitScript:
@@ -51,22 +54,21 @@ class InitScript:
     def running(self, trusts_words: bool = False) -> bool:
         """Whether the service is running, judging by the option `pattern` or else by the script's status.
 
-        With `trusts_words`, a script that says "is running" is believed, whatever it exits with.
+        Many scripts exit with 0 whatever they say, so a status of one line counts. With `trusts_words`, it even counts
+        before the exit status, and the process list decides if neither tells.
         """
         pattern = self.module.args.get("pattern")
         if pattern:
             return any(pattern in line for line in process_lines())
-        rc, out, err = self._call("status")
-        if trusts_words and "is running" in out and out.count("\n") <= 1:
+        rc, out, _ = self._call("status")
+        text = out.lower().replace(self.name.lower(), "") if out.count("\n") <= 1 else ""
+        if re.search(r"stop|not .*run|is dead|dead but|not access pid", text):
+            return False
+        if rc in _NOT_RUNNING:
+            return trusts_words and "is running" in text
+        if rc == 0 or re.search("run|start", text):
             return True
-        if rc in (1, 2, 3):
-            return False
-        text = (out + err).lower()
-        if re.search(r"not running|is stopped|stop/|is dead|dead but|not access pid|inactive|unrecognized", text):
-            return False
-        if rc == 4 or "usage" in text:
-            return any(self.name in line for line in process_lines())
-        return rc == 0
+        return trusts_words and any(self.name in line for line in process_lines())
 
     def _call(self, verb: str) -> tuple:
         tool = self.module.find_program("service")
@@ -104,6 +106,12 @@ class OpenRc(InitScript):
         level = self.module.args.get("runlevel") or "default"
         self.module.run_command([tool, "add" if wanted else "delete", self.name, level], check=True)
 
+    def act(self, verb: str) -> tuple:
+        """Run the script with `verb`. A crashed service counts as started, so it is reset before a start."""
+        if verb == "start" and "crashed" in self._call("status")[2]:
+            self._call("zap")
+        return super().act(verb)
+
     def restart(self, _pause: int) -> None:
         """Restart the service, and with it those that depend on it."""
         self.act("restart")
@@ -111,6 +119,32 @@ class OpenRc(InitScript):
     def _call(self, verb: str) -> tuple:
         tool = self.module.find_program("rc-service", required=True)
         return self.module.run_command([tool, self.name, verb] + self._extra_arguments())
+
+
+class Upstart(InitScript):
+    """A job of Upstart, disabled by the line `manual` in its override file. Source: init(5) of Upstart."""
+
+    def __init__(self, module: object) -> None:
+        """Read the override file."""
+        self.module = module
+        self.name = module.args["name"]
+        self.path = "/etc/init/%s.override" % self.name
+        self.override = files.Original(self.path)
+
+    def enabled(self) -> bool:
+        """Whether the job starts by itself."""
+        if _MANUAL.search(files.Original("/etc/init/%s.conf" % self.name).text()):
+            self.module.fail("the job %s is manual in its own file: move that line to %s" % (self.name, self.path))
+        return not _MANUAL.search(self.override.text())
+
+    def enable(self, wanted: bool) -> None:
+        """Edit the override file."""
+        text = self.override.text()
+        text = _MANUAL.sub("", text) if wanted else (text and text + "\n") + "manual\n"
+        files.replace_content(self.path, text.encode("utf-8", "surrogateescape"), original=self.override)
+
+    def _call(self, verb: str) -> tuple:
+        return self.module.run_command([self.module.find_program("initctl"), verb, self.name] + self._extra_arguments())
 
 
 class RcScript(InitScript):
@@ -165,6 +199,8 @@ def choose(module: object) -> InitScript:
     if os.path.exists("/sbin/openrc") or os.path.exists("/sbin/openrc-run"):
         return OpenRc(module)
     name = module.args["name"]
+    if os.path.exists("/etc/init/%s.conf" % name) and module.find_program("initctl"):
+        return Upstart(module)
     if os.path.exists("/run/runit") and not os.path.exists("/etc/init.d/" + name):
         module.fail("this host uses runit: use community.general.runit")
     if os.path.exists("/run/s6") and not os.path.exists("/etc/init.d/" + name):

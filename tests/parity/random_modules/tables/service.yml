@@ -44,7 +44,43 @@ cases:
   - ["", {name: missing, state: stopped, use: service}, *once]
   - ["", {name: cron, state: started, sleep: 1, pattern: cron, arguments: --now, runlevel: default}, *once]
 documented:
-  - {row: 'an init script''s status is an unknown number', case: '^service: .*(exit 9)', lines: ''}
+  - {row: 'an init script''s status is an unknown number', case: '^service: .*''exit 9', lines: ''}
   - {row: 'an empty `use`', case: '^service: .*"use": ""', lines: 'status: failed for changed|host: '}
+  - {row: '`service` with `use: service` disables', case: '^service: .*"missing", "enabled"', lines: 'status: failed for ok'}
+once:
+  - - &upstart |
+      sysv; rm /etc/init.d/pv; aside /etc/init; mkdir init; ln -s $D/init /etc/init; echo start on boot > init/pv.conf
+      program initctl 'case $1 in version) echo "initctl (upstart 1.12)";; status) [ -e /run/pv.on ] && echo pv start/running || echo pv stop/waiting;; *) sh $F/script $1;; esac'
+    - {<<: *started, enabled: false}
+    - &thrice {runs: [check, first, again]}
+  - [[*upstart, "printf 'nice 1\\nmanual\\n' > init/pv.override"], {<<: *started, state: restarted, enabled: true}]
+  - [[*upstart, "echo nice 1 > init/pv.override"], *disabled]
+  - [*upstart, *enabled]
+  - [[*upstart, "echo manual >> init/pv.conf"], *enabled]
+  - [[*upstart, "ln -s missing/x init/pv.override"], *disabled]
+  - ["sysv; echo 'sleep 3 &' > start", *started]
+  - ["sysv; aside /usr/sbin/service", *started]
+  - ["sysv; echo 'echo pv stopped; exit 0' > status", *started]
+  - ["running; echo 'echo pv is running; echo 2 workers inactive; exit 0' > status", {<<: *started, state: stopped}]
+  - ["running; echo 'echo pv is running, memory usage 1M; exit 0' > status", {<<: *started, state: stopped}]
+  - ["running; echo 'echo pv is running; exit 9' > status", {<<: *started, state: stopped}]
+  - ["sysv; echo 'exit 4' > status", *started]
+  - ["sysv; update-rc.d pv defaults; aside /usr/sbin/update-rc.d; program update-rc.d 'echo no >&2; exit 1'", *disabled]
+  - ["sysv; update-rc.d pv defaults; aside /usr/sbin/update-rc.d; program update-rc.d 'echo no; exit 1'", *disabled]
+  - ["sysv; aside /usr/sbin/update-rc.d; program update-rc.d 'echo no; exit 1'", *enabled]
+  - ["sysv; aside /usr/sbin/update-rc.d; program insserv 'echo enable service >&2; exit 1'", *enabled]
+  - ["sysv; update-rc.d pv defaults; aside /usr/sbin/update-rc.d; program insserv 'echo remove service >&2; exit 1'", *disabled]
+  - [[*openrc, "fake rc-update '[ $1 = show ] || { echo no >&2; exit 1; }'"], *enabled, *fakes]
+  - [[*openrc, "fake rc-update '[ $1 = show ]'"], *enabled, *fakes]
+  - [[*openrc, "fake rc-update 'echo a \\| boot; echo pv \\| boot'"], *disabled, *fakes]
+  - [[*openrc, "fake rc-service '[ $2 = status ] || exec /etc/init.d/pv $2; echo status: crashed >&2; exit 32'"], *started, *fakes]
+  - [sysv, {<<: *started, state: restarted}, {runs: [check]}]
+  - - &unit "aside /etc/systemd/system/pw.service; printf '[Service]\\nType=oneshot\\nExecStart=test -e $D/go\\n' > /etc/systemd/system/pw.service; systemctl daemon-reload"
+    - {name: pw, enabled: false, use: service}
+  - [[*unit, "! systemctl start pw"], {name: pw, state: stopped, use: service}]
+  - ["", {name: missing, enabled: false, use: service}]
+  - ["aside /usr/bin/systemctl; program systemctl 'exit 1'", {name: cron, state: started, use: service}]
 left_out:
-  platform: [FreeBsdService, DragonFlyBsdService, OpenBsdService, NetBsdService, SunOSService, AIX, Service.service_enable_rcconf]
+  platform: [FreeBsdService, DragonFlyBsdService, OpenBsdService, NetBsdService, SunOSService, AIX, Service.service_enable_rcconf, 232-241, 337]
+  version: [699-700]
+  dead: [319, 534, 681, 953, 964, 974, 1593-1599, action 89]

@@ -46,3 +46,11 @@ cases:
 documented:
   - {row: '`sysvinit` with `runlevels`, but without `enabled`', case: '^sysvinit: .*("started", "runlevels")', lines: ''}
   - {row: '`sysvinit` enables a script without links, or in an unknown runlevel', case: '^sysvinit: .*("runlevels": \[(9\]|2\]\} after \["sysv"\]))', lines: ''}
+once:
+  - ["running; aside /usr/sbin/service", *started]
+  - ["sysv; aside /etc/init.d/iptables; install $F/script /etc/init.d/iptables; echo 'echo policy ACCEPT; exit 0' > status", {name: iptables, state: stopped}]
+  - ["sysv; aside /etc/init.d/sshd; install $F/script /etc/init.d/sshd; echo 'exit 9' > status", {name: sshd, state: started}]
+  - ["sysv; echo 'echo pv stopped; exit 0' > status", *started]
+  - ["running; echo 'echo pv is running; echo 2 workers inactive; exit 0' > status", {name: pv, state: stopped}]
+left_out:
+  dead: [212]
