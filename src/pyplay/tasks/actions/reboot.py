@@ -28,6 +28,7 @@ OPTIONS = {
         "connect_timeout": {
             "type": "float",
             "aliases": ["connect_timeout_sec"],
+            "blank_unset": True,
             "doc": "Connection timeout in seconds.",
         },
         "msg": {"type": "str", "default": "Reboot initiated by pyplay", "doc": "The message for logged-in users."},
@@ -72,6 +73,8 @@ _RETRY_DELAY = 2.0
 async def run(call: ActionCall) -> Result:
     """Reboot the host. Raises ActionFailed if it does not come back in time."""
     args = _OPTIONS.check(call.args)
+    if args.get("reboot_command") == "":
+        raise ActionFailed("reboot_command cannot be empty: leave the option out, or pass omit")
     if await call.remote.is_local():
         raise ActionFailed(
             "Running reboot with local connection would reboot the control node.", elapsed=0, rebooted=False
@@ -88,7 +91,7 @@ async def run(call: ActionCall) -> Result:
     except HostNotReadyError as error:
         elapsed = int(time.monotonic() - started)
         raise ActionFailed(
-            f"Timed out waiting for the host to come back: {error}", changed=True, elapsed=elapsed, rebooted=True
+            f"Timed out waiting for the host to come back: {error}", elapsed=elapsed, rebooted=True
         ) from error
     return {"changed": True, "elapsed": int(time.monotonic() - started), "rebooted": True}
 
@@ -109,7 +112,7 @@ async def _shut_down(call: ActionCall, args: dict[str, Any]) -> None:
     """Run the shutdown command. Losing the connection is expected."""
     delay = max(0, args["pre_reboot_delay"])
     minutes = int(delay // 60)
-    command = args.get("reboot_command") or _shutdown_command(args["search_paths"], minutes, args["msg"])
+    command = _shutdown_command(args, minutes)
     start = datetime.now(UTC).isoformat()
     try:
         async with asyncio.timeout(args["reboot_timeout"]):  # detecting a dead connection can take minutes
@@ -127,14 +130,20 @@ async def _shut_down(call: ActionCall, args: dict[str, Any]) -> None:
     await asyncio.sleep(minutes * 60)
 
 
-def _shutdown_command(paths: list[str], minutes: int, message: str) -> str:
-    """Return a shell line that finds shutdown in `paths` and runs it.
+def _shutdown_command(args: dict[str, Any], minutes: int) -> str:
+    """Return a shell line that runs `reboot_command`, or else shutdown from `search_paths`. Alpine has only reboot.
 
-    PATH is changed only for the search, because shutdown may be a script that needs the host's own PATH.
+    The program keeps the host's own PATH, because it may be a script that needs it.
     """
-    error_message = shlex.quote(f"shutdown not found in {', '.join(paths)}")
-    program = f"$(PATH={shlex.quote(':'.join(paths))}; command -v shutdown)"
-    return f"s={program} || {{ echo {error_message} >&2; exit 127; }}; $s -r +{minutes} {shlex.quote(message)}"
+    paths = shlex.quote(":".join(args["search_paths"]))
+    if command := args.get("reboot_command"):
+        return command if command.startswith("/") else f"PATH={paths}:$PATH; {command}"
+    error_message = shlex.quote(f"shutdown not found in {', '.join(args['search_paths'])}")
+    return (
+        f"set -- shutdown -r +{minutes} {shlex.quote(args['msg'])}; "
+        "grep -qsx ID=alpine /etc/os-release && set -- reboot; "
+        f's=$(PATH={paths}; command -v $1) || {{ echo {error_message} >&2; exit 127; }}; shift; $s "$@"'
+    )
 
 
 async def _wait_for_new_boot(call: ActionCall, args: dict[str, Any], old_boot_id: str) -> None:
