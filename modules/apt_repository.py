@@ -78,12 +78,14 @@ def read_source_files():
     return by_file
 
 
-def file_name(line, filename):
+def file_name(line, args):
     """Return the path of the file that a new source goes into."""
-    if filename:
-        return os.path.join(DIRECTORY, filename + ".list")
-    url = _LINE.match(line).group(3)
+    if args["filename"] is not None:
+        return os.path.join(DIRECTORY, args["filename"] + ".list")
+    url, suite = _LINE.match(line).group(3, 4)
     location = re.sub(r"^[\w+.-]+://", "", url).rpartition("@")[2]
+    if args["repo"].startswith("ppa:"):
+        location = "%s %s" % (args["repo"], suite)
     return os.path.join(DIRECTORY, re.sub(r"[^a-zA-Z0-9]+", "_", location).strip("_") + ".list")
 
 
@@ -113,16 +115,22 @@ def fetch_key(module, owner, name, launchpad="https://launchpad.net/", keyserver
     target = "/etc/apt/trusted.gpg.d/%s-%s.asc" % (owner, name)
     if os.path.exists(target):
         return
+    apt_key = module.find_program("apt-key")
     base = "%sapi/1.0/~%s/+archive/%s" % (launchpad, owner, name)
     request = {"validate_certs": module.args["validate_certs"]}
     try:
         data = urls.content(urls.Request(base, headers={"Accept": "application/json"}, **request))
         fingerprint = json.loads(data.decode("utf-8"))["signing_key_fingerprint"]
+        if apt_key and module.run_command([apt_key, "export", fingerprint])[1].strip():
+            return
         address = keyserver + "pks/lookup?op=get&options=mr&search=0x" + fingerprint
         key = urls.content(urls.Request(address, **request))
     except (urls.RequestFailed, OSError, ValueError, KeyError) as error:
         module.fail("cannot fetch the key of ppa:%s/%s: %s" % (owner, name, error))
-    files.replace_content(target, key, files.WantedAttributes(mode=0o644))
+    if apt_key:
+        module.run_command([apt_key, "add", "-"], stdin=key, check=True)
+    else:
+        files.replace_content(target, key, files.WantedAttributes(mode=0o644))
 
 
 def compute_changes(lines_by_path, line, path, state):
@@ -192,7 +200,7 @@ def run(module):
     module.lock(DIRECTORY)
     originals = read_source_files()
     lines_by_path = {path: original.text().splitlines() for path, original in originals.items()}
-    changes = compute_changes(lines_by_path, line, file_name(line, args["filename"]), args["state"])
+    changes = compute_changes(lines_by_path, line, file_name(line, args), args["state"])
     added = [path for path in changes if path not in lines_by_path]
     removed = [path for path, lines in changes.items() if not lines]
     result = {"changed": bool(changes), "repo": args["repo"], "state": args["state"]}

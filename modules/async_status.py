@@ -80,7 +80,7 @@ def run(module):
         msg = "the job ended without a result: the host rebooted while it was running"
         module.fail(msg, **dict(base, finished=True))
     result = dict(base, **status)
-    result.update(started=True, finished=bool(status.get("finished")))
+    result.update(started=True, finished=bool(status.get("finished", "started" not in status)))
     return result
 
 

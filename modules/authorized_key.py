@@ -173,9 +173,11 @@ def update(module, path, entry, requested, directory, prepare):
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
     before = (data or b"").decode("utf-8", "surrogateescape")
-    lines = edit(before.splitlines(), requested, args)
+    old_lines = before.splitlines()
+    lines = edit(old_lines, requested, args)
     after = "".join(line + "\n" for line in lines)
-    changed = lines != before.splitlines()
+    # As in ansible.posix, a key that moves to where it was is a change. A plan compares the lines instead.
+    changed = lines is not old_lines if module.terms is None else lines != old_lines
     attributes = (
         files.WantedAttributes(mode=0o600)
         if entry is None

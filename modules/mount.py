@@ -209,6 +209,7 @@ def remount(module):
     if args["state"] == "remounted" and args["opts"] not in (None, "", "defaults"):
         run_or_fail(module, argv)
     elif module.run_command([module.find_program("mount", required=True)] + argv[1:])[0] != 0:
+        run_or_fail(module, ["mount"])  # what is unmounted stays so if the program does not work at all
         run_or_fail(module, ["umount", args["path"]])
         mount(module, args["state"] == "ephemeral")
 
@@ -241,7 +242,6 @@ class MountTask:
         if not self.module.check_mode:
             if args["backup"] and os.path.exists(path):
                 self.result["backup_file"] = files.backup(path)
-            files.make_directories(os.path.dirname(path))
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
             self.rollback.callback(files.replace_content, path, original.data or b"")
         self.module.notes["content"] = after
@@ -320,6 +320,9 @@ def run(module):
         for option in args["opts"].split(","):
             module.hide(option.partition("=")[2])
     task = MountTask(module)
+    if state != "ephemeral" and not module.check_mode and not os.path.lexists(task.fstab):  # as in ansible.posix
+        files.make_directories(os.path.dirname(task.fstab))
+        files.replace_content(task.fstab, b"")
     if state == "present":
         task.write_fstab(True)
     elif state in ("mounted", "ephemeral"):

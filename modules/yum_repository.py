@@ -14,7 +14,7 @@ OPTIONS = {
             "required": True,
             "doc": "The repository's id, which is the name of its section in the file.",
         },
-        "description": {"type": "str", "doc": "A human-readable name."},
+        "description": {"type": "str", "nullable": True, "doc": "A human-readable name."},
         "state": {
             "type": "str",
             "default": "present",
@@ -23,9 +23,14 @@ OPTIONS = {
         },
         "file": {"type": "str", "doc": "Name of the file without .repo; the repository's id if unset."},
         "reposdir": {"type": "path", "default": "/etc/yum.repos.d", "doc": "Directory of the .repo files."},
-        "baseurl": {"type": "list", "elements": "str", "doc": "The repository's URL; list several for mirrors."},
-        "metalink": {"type": "str", "doc": "URL of a metalink file that lists mirrors."},
-        "mirrorlist": {"type": "str", "doc": "URL of a list of mirrors."},
+        "baseurl": {
+            "type": "list",
+            "elements": "str",
+            "nullable": True,
+            "doc": "The repository's URL; list several for mirrors.",
+        },
+        "metalink": {"type": "str", "nullable": True, "doc": "URL of a metalink file that lists mirrors."},
+        "mirrorlist": {"type": "str", "nullable": True, "doc": "URL of a list of mirrors."},
         "enabled": {"type": "bool", "doc": "Whether the repository is enabled."},
         "gpgcheck": {"type": "bool", "doc": "Check signatures of packages."},
         "gpgkey": {"type": "list", "elements": "str", "no_log": False, "doc": "URLs of the keys that sign packages."},
@@ -191,6 +196,8 @@ def edit(parser, args):
 def run(module):
     """Bring the repository's section into the wanted state."""
     args = module.args
+    if args["file"] == "":
+        module.fail("file cannot be empty, since dnf ignores .repo: leave the option out, or pass omit")
     if not os.path.isdir(args["reposdir"]):
         module.fail("the directory %s does not exist" % args["reposdir"], lacks=("path", args["reposdir"]))
     path = os.path.join(args["reposdir"], (args["file"] or args["name"]) + ".repo")
@@ -212,6 +219,9 @@ def run(module):
             "after_header": path,
         }
     wanted = files.WantedAttributes.from_args(args)
+    if original.is_link and wanted.mode is not None:
+        module.warn("%s is a link: mode does not apply to its target %s" % (path, original.target))
+        wanted = wanted.copy_with(mode=None)
     if changed and not module.check_mode:
         if parser.sections():
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), wanted, original=original)

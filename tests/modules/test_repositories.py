@@ -349,6 +349,7 @@ def test_certificates_are_validated_when_fetching_a_ppa_key(
     load: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, untrusted: str, *, validate: bool
 ) -> None:
     monkeypatch.setenv("no_proxy", "*")
+    monkeypatch.setenv("PATH", str(tmp_path))  # a host without apt-key
     loaded = load("apt_repository")
     key = tmp_path / "etc/apt/trusted.gpg.d/owner-name.asc"
     key.parent.mkdir(parents=True)

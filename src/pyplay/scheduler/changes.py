@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import InventoryError
-from pyplay.tasks.actions.base import REQUEST_KEY
+from pyplay.tasks.actions.base import REQUEST_KEY, group_request
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -56,7 +56,7 @@ class InventoryChanges:
         if values[REQUEST_KEY] == "add_host":
             outcome = _try_change(self.add_host, values["add_host"])
         else:
-            outcome = _try_change(self.add_group, item.host, values)
+            outcome = _try_change(self.add_group, item.host, group_request(values))
         self._item_outcomes.setdefault(item.host, []).append(outcome)
         _store_outcome(values, outcome)
         return replace(item, result=values)

@@ -6,7 +6,7 @@ import traceback
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.tasks.actions.base import REQUEST_KEY
+from pyplay.tasks.actions.base import REQUEST_KEY, group_request
 from pyplay.tasks.contract import outcome
 
 if TYPE_CHECKING:
@@ -93,10 +93,9 @@ def with_requests(finished: TaskResult, outcomes: Sequence[ItemOutcome]) -> Task
     ]
     if not requests:
         return finished
-    keys = ("add_group", "parent_groups")
     stats = tuple(result["ansible_stats"] for kind, result in requests if kind == "stats" and not result["failed"])
     hosts = tuple(result["add_host"] for kind, result in requests if kind == "add_host")
-    groups = tuple({key: result[key] for key in keys} for kind, result in requests if kind == "add_group")
+    groups = tuple(group_request(result) for kind, result in requests if kind == "add_group")
     may_fail = hosts or groups  # the controller may find that the change cannot be made
     ignored = any(item.ignore_errors for item in outcomes) if may_fail else finished.ignored
     return replace(finished, stats=stats, add_hosts=hosts, add_groups=groups, ignored=ignored)

@@ -106,6 +106,8 @@ def test_each_difference_is_found(pyplay):
 def test_the_reference_has_no_difference_that_the_doctor_forgets():
     page = (Path(__file__).parents[3] / "docs/reference/differences.md").read_text()
     table = page.partition("## Differences that can change a host")[2].partition("\n##")[0]
+    introduction, _, table = table.partition("| case |")
+    assert "the order of `union`" in introduction
     unseen = (
         "the network fails",
         "a role's templated",
@@ -114,8 +116,10 @@ def test_the_reference_has_no_difference_that_the_doctor_forgets():
         "a task's",
         "a `become_user`",
     )
-    rows = [line for line in table.splitlines() if line.startswith("| ")][1:]
-    assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(DIFFERENCES)
+    rows = [line for line in table.splitlines() if line.startswith("| ")]
+    assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(
+        DIFFERENCES.keys() - {"set_order"}
+    )
 
 
 def test_files_that_only_a_run_can_name(pyplay):

@@ -56,7 +56,8 @@ if TYPE_CHECKING:
         pytest.param(
             "<% if tf %>y<% endif %>", {"block_start_string": "<%", "block_end_string": "%>"}, "y", id="block marks"
         ),
-        pytest.param("a\nb\n", {"newline_sequence": "\r\n"}, "a\r\nb\r\n", id="newline_sequence"),
+        pytest.param("a\n{{ n }}\n", {"newline_sequence": "\r\n"}, "a\r\n5\r\n", id="newline_sequence"),
+        pytest.param("a\nb\r\n", {"newline_sequence": "\r"}, "a\nb\r\n", id="a file without tags stays as it is"),
         pytest.param('{{ "a\\nb" }}', {}, "a\nb", id="escapes are Jinja's"),
         pytest.param("{{ unsafe }}", {}, "{{ n }}", id="data stays data"),
         pytest.param("{# note #}x", {}, "x", id="comment"),

@@ -272,10 +272,6 @@ def _without_error_words(run: Told, _project: Project) -> Told:
     return _rewritten(run, lambda text: re.sub(r"<< error \d+ - .*>>", "<< error >>", text))
 
 
-def _with_dashes(run: Told, _project: Project) -> Told:
-    return _rewritten(run, lambda text: re.sub(r"'k_[^']*'", lambda name: name[0].replace(" ", "-"), text))
-
-
 def _without_racing_banners(run: Told, project: Project) -> Told:
     """Under free, `included:` lines are below whichever banner was printed last, and names are of any host."""
     if project.ordered:
@@ -299,7 +295,6 @@ def _without_names_of_batches(run: Told, project: Project) -> Told:
 
 DISPLAY: dict[str, Callable[[Told, Project], Told]] = {
     "worded differently": _without_error_words,
-    "`group_by` with spaces": _with_dashes,
     "a templated task name under `free`": _without_racing_banners,
     "a templated task name under `serial`": _without_names_of_batches,
 }

@@ -172,7 +172,7 @@ def test_template_sees_its_own_variables(bench: Bench, tmp_path: Path, there: Pa
         pytest.param("trim_blocks: false", "{% if v %}\nx\n{% endif %}\n", b"\nx\n", id="trim_blocks"),
         pytest.param("lstrip_blocks: true", "  {% if v %}\nx\n  {% endif %}\n", b"x\n", id="lstrip_blocks"),
         pytest.param("trim_blocks: true", "a\r\nb\n", b"a\r\nb\n", id="no tags, own line endings"),
-        pytest.param("newline_sequence: '\\r\\n'", "a\nb\n", b"a\r\nb\r\n", id="newline_sequence"),
+        pytest.param("newline_sequence: '\\r\\n'", "a\n{{ v }}\n", b"a\r\n5\r\n", id="newline_sequence"),
         pytest.param("newline_sequence: '\\r\\n'", "{{ v }}\n\n\n", b"5" + b"\r\n" * 4, id="CR ends the count"),
         pytest.param("", "{{ v }}\r\n\r\n", b"5\n", id="CR ends the count in the source"),
         pytest.param("output_encoding: latin-1", "é", b"\xe9", id="output_encoding"),

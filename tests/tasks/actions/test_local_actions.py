@@ -147,7 +147,7 @@ def test_verbosity_enables_debug_output(bench: Bench) -> None:
 def test_work_for_the_controller_is_returned_separately(bench: Bench) -> None:
     result = bench.run("add_host: {name: '{{ item }}'}\nloop: [a, b]")
     assert [call["host_name"] for call in result.add_hosts] == ["a", "b"]
-    assert bench.run("group_by: {key: k}").add_groups == ({"add_group": "k", "parent_groups": ["all"]},)
+    assert bench.run("group_by: {key: k l}").add_groups == ({"add_group": "k l", "parent_groups": ["all"]},)
     assert bench.run("set_stats: {data: {a: 1}}").stats == ({"data": {"a": 1}, "per_host": False, "aggregate": True},)
 
 

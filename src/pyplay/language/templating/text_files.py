@@ -68,6 +68,8 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     """
     if content.startswith(BOM):
         warn_of_bom(templar.notices, path)
+    if not has_markup(content, options):  # ansible-core keeps the line endings of such a file
+        return str.__str__(content)
     set_options = {name: value for name, value in options.items() if value is not None}
     body, header = split_header(content, path, templar.notices if templar.environment.accepts_legacy_syntax else None)
     set_options.update(header)
@@ -98,9 +100,15 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
         state.leave(outer)
 
 
+def has_markup(content: str, options: dict[str, Any]) -> bool:
+    """Whether `content` has a header, or anything that Jinja would act on with these `options`."""
+    starts = {"block_start_string": "{%", "variable_start_string": "{{", "comment_start_string": "{#"}
+    marks = [options.get(name) or usual for name, usual in starts.items()]
+    marks += filter(None, map(options.get, ("line_statement_prefix", "line_comment_prefix")))
+    return content.removeprefix(BOM).startswith(HEADER) or any(str(mark) in content for mark in marks)
+
+
 def _restore_newlines(value: Any, content: str, newline: str) -> Any:
-    if value is None and not content.strip("\r\n"):  # an empty file gives "", but a file with only a comment gives None
-        value = ""
     if not isinstance(value, str):
         return value
     return value + newline * (_newlines_at_end(content) - _newlines_at_end(value))

@@ -24,6 +24,8 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.result import CallResult
 
 
+GROUP_KEY = "_ansible_group"
+"""The result key with the group that `group_by` asks for. As in ansible-core, `add_group` shows it with dashes."""
 REQUEST_KEY = "_ansible_asks"
 """The result key with which an action asks the controller for a change: "add_host", "add_group" or "stats".
 
@@ -220,3 +222,8 @@ class Action(Protocol):
     def __call__(self, call: ActionCall) -> Awaitable[Result]:
         """Run the action for one host and item."""
         ...
+
+
+def group_request(result: Result) -> dict[str, Any]:
+    """Return the group and its parents from a result that asks for "add_group"."""
+    return {"add_group": result.get(GROUP_KEY, result["add_group"]), "parent_groups": result["parent_groups"]}

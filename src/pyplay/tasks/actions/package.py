@@ -59,7 +59,7 @@ _MODULE_FOR_MANAGER = {"yum": "dnf", "dnf4": "dnf"}
 
 async def run(call: ActionCall) -> Result:
     """Run the package manager's module with the task's options."""
-    manager = text(_OPTIONS.check(call.args), "use") or "auto"
+    manager = text(_OPTIONS.check(call.args), "use") or "unknown"
     if manager == "auto":
         manager = str(await call.render(read_option, call.templar, "ansible_package_use") or "auto")
     if manager == "auto":

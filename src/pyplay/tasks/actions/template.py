@@ -5,10 +5,9 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.source.decoding import BOM
 from pyplay.language.templating.file_variables import RUN_DATE, file_variables
 from pyplay.language.templating.read_hook import report_clock
-from pyplay.language.templating.text_files import HEADER, decode_template
+from pyplay.language.templating.text_files import decode_template, has_markup
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content, read_bytes, search, with_mode
@@ -133,15 +132,13 @@ def render_template(call: ActionCall, path: str) -> bytes:
     templar = call.templar.with_vars(file_variables(path, src, dest, call.templar.scope, call.settings))
     newline = _newline(args)
     output = templar.render_text(
-        content.replace("\r\n", "\n") if newline != "\n" else content,
+        content.replace("\r\n", "\n") if newline != "\n" and has_markup(content, args) else content,
         path=path,
         trim_blocks=boolean(args, "trim_blocks", default=True),
         lstrip_blocks=boolean(args, "lstrip_blocks"),
         newline_sequence=newline,
         **{name: text(args, name) for name in _DELIMITERS},
     )
-    if newline == "\n" and not _has_markup(content, args):  # ansible-core keeps the line endings of such a file
-        output = content
     secrets = templar.environment.secrets
     if secrets and data.decode("utf-8", "replace").strip() in secrets:  # the file is encrypted
         secrets.add(output, derived=True)
@@ -149,12 +146,6 @@ def render_template(call: ActionCall, path: str) -> bytes:
         return output.encode(encoding, "surrogateescape")  # undecodable bytes pass through unchanged
     except (LookupError, UnicodeEncodeError) as error:
         raise ActionRefused(f"the template {path} cannot be encoded as {encoding}: {error}") from error
-
-
-def _has_markup(content: str, args: dict[str, Any]) -> bool:
-    starts = {"block_start_string": "{%", "variable_start_string": "{{", "comment_start_string": "{#"}
-    has_header = content.removeprefix(BOM).startswith(HEADER)
-    return has_header or any((text(args, name) or usual) in content for name, usual in starts.items())
 
 
 def _newline(args: dict[str, Any]) -> str:

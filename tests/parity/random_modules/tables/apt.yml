@@ -123,8 +123,25 @@ documented:
   - {row: '`apt` with a half-configured package', case: '^apt: .*(have failing1)', lines: ''}
   - {row: '`apt` with a virtual package that has several providers, one of them installed', case: '^apt: .*(p-many)', lines: 'status'}
   - {row: 'an empty `dpkg_options`', case: '^apt: .*"dpkg_options": (null|"")', lines: 'status: changed for failed|host: '}
-left_out:
-  version: [502, 579, 586-589, 598, 1440]
-  dead: [1057, 1621]
+  - {row: '`deb822_repository` without python3-debian', case: '^apt: .*ends with .*python3-apt', lines: 'status: changed for failed|host: '}
 once:
   - ["", {name: hello, autoremove: true, allow_downgrade: true}, {diff: false}]
+  - [offer a1, {name: p-a=1, policy_rc_d: 101}]
+  - [offer, {name: p-a, policy_rc_d: 101, default_release: "*"}]
+  - [offer, {name: p-many}]
+  - ["offer; aside /usr/bin/apt-mark", {name: p-a}]
+  - ["mkdir s; printf 'Package: p-a\\nBinary: p-a\\nVersion: 1\\nArchitecture: all\\nBuild-Depends: p-b\\n' > s/Sources; aside /etc/apt/sources.list /etc/apt/apt.conf.d/own; cp /etc/apt/sources.list.aside /etc/apt/sources.list || true; echo deb-src [trusted=yes] file:$D/s ./ >> /etc/apt/sources.list; echo 'APT::Build-Essential \"dpkg\";' > /etc/apt/apt.conf.d/own; offer", {name: p-a, state: build-dep}, {runs: [first, again]}]
+  - ["aside /var/lib/dpkg/arch; dpkg --add-architecture i386; have a1", {deb: $F/repo/p-a1.deb}]
+  - [have a1, {name: p-a, state: absent}, {diff: false}]
+  - ["", {autoremove: true}, {diff: false}]
+  - [offer a1, {upgrade: dist}, {diff: false, runs: [check]}]
+  - ["program apt-get 'echo no >&2'", {clean: true}]
+  - ["", {update_cache: true, lock_timeout: 1, update_cache_retries: 1}, &deploy {vars: {ansible_become: true, ansible_become_user: deploy}}]
+  - ["", {name: hello, policy_rc_d: 101, lock_timeout: 0}, *deploy]
+  - [&bare "aside /usr/lib/python3/dist-packages/apt", {name: hello, update_cache: false, install_recommends: false}, *both]
+  - - [*bare, "program apt-get 'case $* in *python3-apt*) ln -s apt.aside /usr/lib/python3/dist-packages/apt;; *) exec /usr/bin/apt-get \"$@\";; esac'"]
+    - {name: hello, install_recommends: true}
+left_out:
+  version: [502, 579, 586-589, 598, 1440]
+  dead: [1057, 1621, 640, 1168-1171]
+  race: [480, 488, 1341]

@@ -33,4 +33,40 @@ cases:
 documented:
   - {row: '`apt_repository` finds the source with other spaces, or its options in another order', case: '^apt_repository: .*(b=2 a=1|have .deb  file)', lines: ''}
   - {row: '`apt_repository` edits a file', case: '^apt_repository: .*main#note', lines: ''}
-  - {row: '`apt_repository` with an empty', case: '^apt_repository: .*"filename": ""', lines: 'file_p.list'}
+  - {row: '`deb822_repository` without python3-debian', case: '^apt_repository: .*ends with .*python3-apt', lines: 'status: changed for failed|host: '}
+  - {row: 'a module fails before it runs a program, or runs another one', case: '^apt_repository: .*"ppa:.* and fails$', lines: '^first\.(cmd|command|rc|stderr(_lines)?): '}
+once:
+  - - &launchpad |  # a server on the host's loopback stands in for Launchpad and the key server, until its directory is removed
+      aside /etc/hosts /run/site; { cat /etc/hosts.aside; echo 127.0.0.1 launchpad.net api.launchpad.net keyserver.ubuntu.com; } > /etc/hosts
+      program apt-key 'case $1 in export) cat $D/trusted 2>/dev/null || echo nothing exported >&2;; adv) echo key > $D/trusted;; add) cat > $D/trusted;; esac'
+      mkdir -p /run/site/1.0/~a/+archive /run/site/pks; cd /run/site; ln -s . api; echo key > pks/lookup
+      echo '{"signing_key_fingerprint": "F00D"}' > 1.0/~a/+archive/b
+      openssl req -x509 -newkey ed25519 -nodes -subj /CN=site -keyout key -out cert 2>/dev/null
+      setsid -w python3 -c 'if True:
+        import http.server as h, os, ssl
+        h.HTTPServer.allow_reuse_port, h.HTTPServer.timeout = True, 0.05
+        server, tls = h.HTTPServer(("127.0.0.1", 443), h.SimpleHTTPRequestHandler), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain("cert", "key")
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
+        if not os.fork():
+          while os.path.exists("key"): server.handle_request()' >/dev/null 2>&1
+      cd $D
+    - &ppa {<<: *line, repo: "ppa:a/b", codename: jammy, validate_certs: false}
+    - {runs: [check, first, again]}
+  - [[*launchpad, "echo key > trusted; have '# c\\n'"], {<<: *ppa, filename: p}]
+  - [*launchpad, {<<: *ppa, repo: "ppa:a/missing"}]
+  - [[*launchpad, "program apt-key '[ $1 = export ] && echo nothing exported >&2'"], *ppa]
+  - - [*launchpad, &gpg "rm /usr/local/sbin/apt-key; aside /usr/bin/apt-key /etc/apt/keyrings /etc/apt/trusted.gpg.d; mkdir /etc/apt/keyrings /etc/apt/trusted.gpg.d; program gpg 'echo key'"]
+    - *ppa
+  - [[*launchpad, *gpg, "program gpg 'echo F00D'"], *ppa]
+  - [[*launchpad, *gpg, "program gpg ''; rm /run/site/pks/lookup"], *ppa]
+  - [": > file", {<<: *line, filename: $D/file/p}]
+  - ["", {<<: *line, filename: /proc/p}]
+  - [&bare "aside /usr/lib/python3/dist-packages/apt", {<<: *line, install_python_apt: false}, {runs: [check, first]}]
+  - [[*bare, "program apt-get 'exit 1'"], *line]
+  - [[*bare, "program apt-get '[ $1 = update ]'"], *line]
+  - [[*bare, "program apt-get ''"], *line]
+  - [[*bare, "program apt-get 'ln -sfT apt.aside /usr/lib/python3/dist-packages/apt'"], *line]
+left_out:
+  dead: [222, 298, 469, SourcesList.add_source, SourcesList.remove_source, 647-648]
+  race: [410, 567-568, 708]

@@ -6,3 +6,5 @@ once:
   - ["", {that: "true", success_msg: [1]}]
 left_out:
   dead: [action 57]
+documented:
+  - {row: 'options that ansible-core refuses', case: '^assert: .*_msg": null', lines: 'status: ok for failed'}

@@ -9,3 +9,4 @@ left_out:
   dead: [158]
 documented:
   - {row: "`async_status` finds an empty", case: '^async_status: .*": > job', lines: 'status: failed for ok'}
+  - {row: '`async_status` finds an empty', case: '^async_status: .*"jid": (null|"")', lines: 'status: failed for ok'}

@@ -21,5 +21,13 @@ cases:
   - ["", *source, {runs: [check, first]}]
 documented:
   - {row: '`deb822_repository` with a `file://`', case: '^deb822_repository: .*"signed_by": "file://', lines: 'key_filename|repo|size|host: '}
-  - {row: '`deb822_repository` without python3-debian', case: '^deb822_repository: .*python3-debian is not installed', lines: 'status: changed for failed|host: '}
+  - {row: '`deb822_repository` without python3-debian', case: '^deb822_repository: .*ends with .*python3-debian', lines: 'status: changed for failed|host: '}
   - {row: 'an empty `name` of', case: '^deb822_repository: .*"name": (null|"")', lines: 'status: failed for'}
+once:
+  - ["program apt 'exit 1'", &installs {<<: *source, install_python_debian: true}]
+  - ["program apt '[ $1 = update ]'", *installs]
+  - ["program apt ''", *installs]
+  - ["program apt 'cp -r $F/library/debian /usr/lib/python3/dist-packages'", *installs]
+left_out:
+  dead: [400]
+  race: [529]

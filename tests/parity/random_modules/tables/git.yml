@@ -105,8 +105,23 @@ documented:
   - {row: '`--diff` of `git` in check mode, for a commit that is not yet fetched', case: '^git: .*(clone --depth)', lines: '^check\.diff'}
   - {row: '`git` with a `version` that the remote does not have', case: '^git: .*"version": ("missing"|""|null)', lines: 'host'}
   - {row: '`git` with a tag that the remote has moved', case: '^git: .*(would clobber)', lines: ''}
-left_out:
-  version: [write_ssh_wrapper, 503-509, 627, 640, 647, 957-958, 1358-1359]
 once:
   - ["", {repo: "file://$F/origin", dest: $D/t, umask: "077", accept_newhostkey: true, ssh_opts: -v}]
   - ["", {repo: "file://$F/origin"}]
+  - ["git clone -q --bare file://$F/origin $F/bare; git -C $F/bare update-ref refs/heads/main v1", {<<: *origin, dest: $F/bare, bare: true}]
+  - ["", {<<: *origin, archive: $F/git.zip, accept_hostkey: true, ssh_opts: -v}]
+  - [clone, {<<: *origin, archive: $F/git.zip}, {runs: [check]}]
+  - [clone, {<<: *origin, separate_git_dir: /proc/elsewhere}]
+  - [clone, {<<: *origin, version: 0123456789012345678901234567890123456789}, {runs: [check, first]}]
+  - ["clone --depth 1 --no-single-branch", {<<: *origin, depth: 1, version: dev}]
+  - ["clone; git -C t checkout -q v1; rm t/.git/refs/remotes/origin/HEAD", *origin]
+  - ["clone; git -C t checkout -q dev; echo mine > t/h; : > t/.git/index.lock", {<<: *origin, version: main}]
+  - ["from=outer; clone --recursive; git -C t/s remote set-url origin /missing", *outer, *local]
+  - ["from=outer; clone --recursive; git -C t/u remote rename origin other", {<<: *outer, track_submodules: true}, *local]
+  - ["fake ssh 'exit 1'", {<<: *origin, accept_newhostkey: true}, {environment: {PATH: "$D/bin:/usr/bin"}}]
+  - ["fake git 'exit 1'", {<<: *origin, executable: $D/bin/git, single_branch: true}]
+  - ["fake git 'case $1 in --version) echo odd;; *) exit 1;; esac'", {<<: *origin, executable: $D/bin/git, separate_git_dir: $F/elsewhere}]
+left_out:
+  version: [write_ssh_wrapper, 503-509, 627, 640, 647, 957-958, 1358-1359]
+  dead: [395, 1447-1448, 1467-1468]
+  race: [1208, 1215]

@@ -26,5 +26,17 @@ cases:
 documented:
   - {row: '`hostname` with `use: generic`', case: '^hostname: .*("generic"|Unable to locate HOSTNAME|No such file)', lines: 'status: changed for failed|host: '}
   - {row: 'an empty `name` of', case: '^hostname: .*"name": (null|"")', lines: 'status: failed for|host: '}
+  - {row: '`hostname` with `use: generic`', case: '^hostname: .*(program hostname |static\\+ status|can only concatenate)', lines: 'status: changed for failed|host: '}
+once:
+  - ["system unknown", {name: new}]
+  - ["program hostname 'exit 1'", {name: new, use: alpine}]
+  - ["program hostnamectl 'case $* in *--static\\ status*) exit 1;; esac; exec /usr/bin/hostnamectl \"$@\"'", {name: new}]
+  - ["program hostnamectl 'case $* in *--transient\\ set*) exit 1;; esac; echo old'", {name: new}]
+  - ["mkdir -p /etc/sysconfig/network", {name: new, use: redhat}]
+  - ["mkdir /etc/conf.d; printf '\\377' > /etc/conf.d/hostname", {name: new, use: openrc}]
+  - ["system unknown; aside /run/systemd/system /usr/bin/systemctl", {name: new}]
+  - ["mkdir /etc/sysconfig; echo HOSTNAME=old > /etc/sysconfig/network", {name: new, use: redhat}, &deploy {vars: {ansible_become: true, ansible_become_user: deploy}}]
+  - ["mkdir /etc/sysconfig; install -m 600 /dev/null /etc/sysconfig/network", {name: new, use: redhat}, *deploy]
 left_out:
-  platform: [OpenBSDStrategy, SolarisStrategy, FreeBSDStrategy, DarwinStrategy]
+  platform: [OpenBSDStrategy, SolarisStrategy, FreeBSDStrategy, DarwinStrategy, CommandStrategy]
+  dead: [135, 140-146, 152-158, 261, 308, 626, 632]

@@ -47,11 +47,18 @@ cases:
   - ["echo /a swap swap sw 0 0 > fstab", {<<: *tmpfs, src: /b, path: swap, fstype: swap, state: present}, *once]
 documented:
   - {row: '`mount` removes an entry that has a comment or only four fields', case: '^mount: .*(absent_from_fstab.*printf)', lines: ''}
-  - {row: '`mount` when the fstab file is missing', case: '^mount: .*(after \[\])', lines: 'host: \[\] for \[.\./(new/)?fstab: f'}
+  - {row: '`mount` when the fstab file is missing', case: '^mount: .*(after \[\])', lines: '^check host: \[\] for \[.\./(new/)?fstab: f'}
   - {row: '`mount` repeats an ephemeral bind mount from another file system', case: '^mount: .*(bind,ro.*already mounted)', lines: '^again status'}
   - {row: 'two swap entries in `mount`', case: '^mount: .*("path": "swap")', lines: 'host'}
   - {row: '`mount` with a null or empty', case: '^mount: .*"(opts|dump|passno)": (null|"")', lines: '\.(dump|passno): |status: changed for failed|host: '}
   - {row: '`mount` without `src`', case: '^mount: .*"(src|fstype|path)": (null|"")', lines: 'host: '}
+once:
+  - [mounted, {<<: *tmpfs, state: unmounted}]
+  - ["listed; mkdir /srv/pm; mount --bind /etc/skel /srv/pm", {<<: *tmpfs, state: unmounted}]
+  - ["listed; mkdir /srv/pm; mount --bind /etc/skel /srv/pm", {<<: *tmpfs, src: /etc/skel, fstype: none, opts: bind, state: ephemeral}]
+  - ["mounted; program mount 'exit 1'", {<<: *tmpfs, state: ephemeral}]
+  - ["", {<<: *tmpfs, state: present}, {vars: {ansible_become: true, ansible_become_user: deploy}}]
 left_out:
-  platform: [285, 320, 358, 409, 456, 469, 493-494, 536-539, 549-550, 573, 800-808, 823]
+  platform: [285, 320, 358, 409, 456, 469, 493-494, 536-539, 549-550, 573, 800-808, 823, 1011]
   dead: [1006]
+  race: [577, 667, 986, 992]

@@ -49,10 +49,19 @@ once:
   - ["", {<<: *push, dest: "other:/to"}, *far]
   - ["", {<<: *push, dest: "me@other:/to"}, *far]
   - ["", *push, {<<: *far, vars: {<<: *noting, ansible_password: secret}}]
-left_out:
-  dead: [action 174]
+  - ["", {src: $F/tree/, dest: $D/t, checksum: true}, {diff: false}]
+  - ["", {src: $F/missing, dest: $D/t}]
+  - ["", {<<: *push, rsync_opts: [""]}, *far]
+  - ["", *push, {<<: *far, vars: {<<: *noting, ansible_syslog_facility: LOG_USER}}]
+  - ["program sshpass 'shift; [ $# = 0 ] || exec \"$@\"'", *push, {<<: *far, vars: {<<: *noting, ansible_password: secret}}]
+  - ["", *push, {vars: {<<: *noting, ansible_connection: ssh, ansible_host: "::1", ansible_port: 9}}]
+  - ["", *push, {vars: {<<: *noting, ansible_connection: ssh, ansible_host: localhost, ansible_port: 9}}]
 documented:
   - {row: "`synchronize` with `delay_updates", case: '^synchronize: .*"delay_updates": (false|"no")', lines: 'skip|size'}
   - {row: "`synchronize` pulls", case: '^synchronize: .*"pull"', lines: '--no-D'}
   - {row: '`synchronize` with an empty', case: '^synchronize: .*"(src|dest)": ""', lines: 'status: failed for ok|host: '}
   - {row: '`synchronize` on a local delegate', case: '^synchronize: .*"where": "local".*"host": "198.18.0.250", "delegate_to": "named"', lines: 'host: .* for .*Port=22 '}
+left_out:
+  dead: [action 174, action 218]
+  version: [action 325]
+  race: [622-623]

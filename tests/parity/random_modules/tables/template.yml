@@ -18,7 +18,6 @@ forms:
   - always: {variable_start_string: ["[["], variable_end_string: ["]]"]}
   - always: {block_start_string: ["<%"], block_end_string: ["%>"], comment_start_string: ["(#"], comment_end_string: ["#)"]}
 documented:
-  - {row: "`newline_sequence` for a template", case: '^template: .*undefined\.j2.*"variable_start_string".*"newline_sequence": "\\+r', lines: 'checksum|md5sum|size|diff|host: '}
   - {row: "`--diff` for content that is not UTF-8", case: '^template: .*latin-1', lines: '\.diff\[0\]\.\w+: .*\\xe9.* for .*\\udce9'}
   - {row: 'a null delimiter of', case: '^template: .*_string": null', lines: 'status: changed for failed|host: '}
 plain:
@@ -31,5 +30,6 @@ once:
   - ["mkdir s", {src: $D/s, dest: $D/t}]
   - ["printf '{' > s; printf '{ none }}' >> s", {src: $D/s, dest: $D/t}]
   - ["", {src: $F/plain.j2, dest: $D/t, output_encoding: ascii}]
+  - ["printf 'a\\nb\\r\\n' > s", {src: $D/s, dest: $D/t, newline_sequence: "\r\n"}]
 left_out:
   dead: [action 40, action 52, action 61]

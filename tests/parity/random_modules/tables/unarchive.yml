@@ -82,7 +82,19 @@ once:
   - ["mkdir t bin; ln -s /usr/bin/unzip bin", *fixture, &path {environment: {PATH: $D/bin}}]
   - ["mkdir t bin", {src: $F/a.tar, dest: $D/t, remote_src: true}, *path]
   - ["mkdir t; python3 -c 'import zipfile as z\nwith z.ZipFile(\"$F/bare.zip\", \"w\") as a:\n    for name, flags in (\"d/\", 16), (\"d/f\", 0o100000 << 16):\n        member = z.ZipInfo(name, (2004, 1, 2, 3, 4, 6)); member.external_attr = flags\n        a.writestr(member, \"\")'", {src: $F/bare.zip, dest: $D/t, remote_src: true}]
+  - ["mkdir t", {src: "file://$F/a.zip", dest: $D/t, remote_src: true, extra_opts: [-q]}]
+  - ["mkdir t; tar xf $F/a.tar -C t; chmod 777 t/app/a", {src: $F/a.tar, dest: $D/t, remote_src: true}]
+  - ["mkdir t", {src: $F/a.zip, dest: $D/t, remote_src: true, extra_opts: [-j]}]
+  - - |
+      mkdir t; member() { python3 -c 'import sys, zipfile as z
+      with z.ZipFile("a.zip", "a") as a:
+          member = z.ZipInfo(sys.argv[1], (int(sys.argv[2]), 1, 2, 3, 4, 6)); member.create_system, member.external_attr = map(int, sys.argv[3:])
+          a.writestr(member, "")' "$@"; }
+      member late 2040 3 2175008768; member a.exe 2004 11 32; member a.txt 2004 11 32; member b.exe 2004 0 128
+    - *zip
+  - ["mkdir t; cp $F/a.zip .; sed -i 's/PK\\x01\\x02/PK\\x01\\x09/' a.zip", *zip]
+  - ["mkdir t bin; printf '#!/bin/sh\\nexit 1\\n' > bin/unzip; chmod +x bin/unzip", *fixture, *path]
 left_out:
-  platform: [599, 828]
-  dead: [action 35, 293, 297, shell_escape, 435, 439, 443, 446, 506, 527, 562-563, 605, 1116]
+  platform: [599, 828, 437]
+  dead: [action 35, 293, 297, shell_escape, 435, 439, 443, 446, 506, 527, 562-563, 605, 1116, 622-626]
   race: [384-385, 421-422, 1095, 1112, 1139, 1172]

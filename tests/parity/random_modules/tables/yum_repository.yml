@@ -39,4 +39,5 @@ cases:
   - ["", {<<: *epel, reposdir: $D/missing}, *once]
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^yum_repository: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
-  - {row: '`yum_repository` with `mode`', case: '^yum_repository: .*"mode".*ln -s', lines: 'host: .*real: f 600'}
+  - {row: 'a required module option is null', case: '^yum_repository: .*"name": null', lines: 'status: failed for changed|host: \[\] for'}
+  - {row: 'an empty `file` of', case: '^yum_repository: .*"file": ""', lines: 'status: failed for changed|host: \[\] for'}

@@ -27,7 +27,7 @@ class AptSource(Survey):
             sources = self.code["read_source_files"]().items()
             return [path for path, file in sources if normal(line) in map(normal, file.text().splitlines())]
 
-        writes = files_with_line() or [self.code["file_name"](line, self.args["filename"])]
+        writes = files_with_line() or [self.code["file_name"](line, self.args)]
         reads = ["/etc/apt/sources.list", self.code["DIRECTORY"] + "/"]
         identity, wanted = without_login(normal(line)), {} if self.present else None
         return [Target("apt_repository", identity, lambda: {} if files_with_line() else None, wanted, reads, writes)]

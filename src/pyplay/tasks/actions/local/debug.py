@@ -51,7 +51,7 @@ async def run(call: ActionCall) -> Result:
     if call.verbosity < args["verbosity"]:
         return {"skipped": True, "skipped_reason": "Verbosity threshold not met."}
     result: Result = {"_ansible_verbose_always": True}
-    if "var" in args:
+    if args.get("var") not in (None, ""):
         result.update(await call.render(_evaluate_var, call, args["var"]))
     elif args["msg"] is not None:
         result["msg"] = args["msg"]

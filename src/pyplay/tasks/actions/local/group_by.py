@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.tasks.actions.base import REQUEST_KEY, ActionFailed
+from pyplay.tasks.actions.base import GROUP_KEY, REQUEST_KEY, ActionFailed
 from pyplay.tasks.actions.local.computed_names import refuse_host_names
 from pyplay.tasks.actions.options import Options, strings
 
@@ -15,13 +15,18 @@ if TYPE_CHECKING:
 TRAITS = {"terse_errors": True, "ordered": True, "sets_variables": True, "regroups": True, "loads_variables": True}
 OPTIONS = {
     "options": {
-        "key": {"type": "str", "required": True, "doc": "Name of the group; spaces become dashes."},
-        "parents": {"type": "list", "elements": "str", "default": ["all"], "doc": "The parent groups."},
+        "key": {"type": "str", "required": True, "doc": "Name of the group."},
+        "parents": {
+            "type": "list",
+            "elements": "str",
+            "default": ["all"],
+            "doc": "The parent groups; spaces become dashes.",
+        },
     },
     "check_mode": "full",
     "diff": False,
     "platforms": "all",
-    "returns": {"add_group": "The group.", "parent_groups": "The parent groups."},
+    "returns": {"add_group": "The group, with dashes for spaces.", "parent_groups": "The parent groups."},
 }
 _OPTIONS = Options("group_by", OPTIONS)
 
@@ -31,12 +36,18 @@ async def run(call: ActionCall) -> Result:
     if call.args.get("key") in (None, ""):
         raise ActionFailed("the 'key' param is required when using group_by")
     args = _OPTIONS.check(call.args)
-    group = _group_name(str(args["key"]))
-    parents = [_group_name(name) for name in strings(args, "parents") or ["all"]]
+    group = str(args["key"])
+    parents = [_with_dashes(name) for name in strings(args, "parents")]
     await refuse_host_names(call, "key", [group], call.host)
     await refuse_host_names(call, "parents", parents, call.host)
-    return {"changed": True, REQUEST_KEY: "add_group", "add_group": group, "parent_groups": parents}
+    return {
+        "changed": True,
+        REQUEST_KEY: "add_group",
+        GROUP_KEY: group,
+        "add_group": _with_dashes(group),
+        "parent_groups": parents,
+    }
 
 
-def _group_name(text: str) -> str:
+def _with_dashes(text: str) -> str:
     return text.replace(" ", "-")

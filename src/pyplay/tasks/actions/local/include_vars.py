@@ -46,7 +46,13 @@ OPTIONS = {
         "file": {"type": "path", "doc": "The file."},
         "dir": {"type": "path", "doc": "Read all files in this directory, in order of name."},
         "name": {"type": "str", "doc": "Put the variables in a mapping with this name."},
-        "depth": {"type": "int", "default": 0, "doc": "Maximum directory depth; 0 for no limit."},
+        "depth": {
+            "type": "int",
+            "default": 0,
+            "nullable": True,
+            "blank_unset": True,
+            "doc": "Maximum directory depth; 0 for no limit.",
+        },
         "files_matching": {"type": "str", "doc": "Read only files whose names match this regular expression."},
         "ignore_files": {"type": "list", "elements": "str", "doc": "Regular expressions for file names to skip."},
         "extensions": {
@@ -55,11 +61,17 @@ OPTIONS = {
             "default": ["json", "yaml", "yml"],
             "doc": "Extensions of the files to read.",
         },
-        "ignore_unknown_extensions": {"type": "bool", "default": False, "doc": "Skip files with other extensions."},
+        "ignore_unknown_extensions": {
+            "type": "bool",
+            "default": False,
+            "blank_false": True,
+            "doc": "Skip files with other extensions.",
+        },
         "hash_behaviour": {
             "type": "str",
             "choices": ["replace", "merge"],
             "nullable": True,
+            "blank_unset": True,
             "doc": "Whether to replace or merge existing mappings; defaults to the setting with the same name.",
         },
     },
@@ -202,9 +214,10 @@ def _parse_failure(diagnostic: Diagnostic, files_read: _FilesRead) -> ActionFail
 def _directory_files(call: ActionCall, root: str) -> Iterator[str]:
     """Yield the selected files below `root` in name order. A directory's files come before its subdirectories."""
     args = call.args
-    depth = integer(args, "depth")
+    depth = args.get("depth") and integer(args, "depth")
     matching, ignored = text(args, "files_matching"), strings(args, "ignore_files")
-    extensions = [extension.lstrip(".") for extension in strings(args, "extensions")] or _DEFAULT_EXTENSIONS
+    listed = strings(args, "extensions") if "extensions" in args else _DEFAULT_EXTENSIONS
+    extensions = [extension.lstrip(".") for extension in listed]
     skips_unknown = boolean(args, "ignore_unknown_extensions")
     role = call.task.role
     role_vars = os.path.join(role.path, "vars") if role else None  # noqa: PTH118  # plain strings

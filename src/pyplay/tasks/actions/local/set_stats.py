@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 TRAITS = {"terse_errors": True, "ordered": True, "fence": True}
 OPTIONS = {
     "options": {
-        "data": {"type": "raw", "doc": "A mapping of names to values."},
+        "data": {"type": "raw", "nullable": True, "doc": "A mapping of names to values."},
         "per_host": {"type": "raw", "default": False, "doc": "Keep separate values for each host."},
         "aggregate": {"type": "raw", "default": True, "doc": "Add to existing values instead of replacing them."},
     },

@@ -53,7 +53,7 @@ async def run(call: ActionCall) -> Result:
         raise ActionFailed('"argument_spec" arg is required in args: %s' % sorted(args))  # noqa: UP031  # avoids nested quotes
     args = _OPTIONS.check(args)
     spec: Any = args["argument_spec"]
-    provided: Any = args.get("provided_arguments") or {}
+    provided: Any = call.args.get("provided_arguments", {})
     if not isinstance(spec, Mapping) or not isinstance(provided, Mapping):
         raise ActionFailed("argument_spec and provided_arguments need to be mappings")
     context: Any = args.get("validate_args_context") or {}
