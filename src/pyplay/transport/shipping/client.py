@@ -19,7 +19,6 @@ from pyplay.remote.module_utils.scratch import places_in
 from pyplay.transport.connection.base import DEFAULT_SHELL
 from pyplay.transport.connection.become.start import NotStarted, start_program
 from pyplay.transport.connection.shells import command_line, with_arguments
-from pyplay.transport.shipping.bytecode import BYTECODE
 from pyplay.transport.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.transport.shipping.interpreter import (
     CANDIDATES,
@@ -36,6 +35,7 @@ from pyplay.transport.shipping.interpreter import (
 from pyplay.transport.shipping.login import describe_login, is_blind_to_shell
 from pyplay.transport.shipping.module_call import CallHeld, ModuleCall, RunnerStale
 from pyplay.transport.shipping.payload import runner_payload
+from pyplay.transport.shipping.prepared import BYTECODE
 from pyplay.transport.shipping.session import LIMITS, RunnerSession, SessionLimits
 
 if TYPE_CHECKING:
@@ -208,7 +208,7 @@ class RunnerClient:
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
         encoded = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode("utf-8", "surrogateescape")
-        plain = _plain_arguments(module, args)
+        plain = plain_arguments(module, args)
         options: dict[str, Any] = {"env": dict(environment)} if environment else {}
         if (
             environment
@@ -229,7 +229,7 @@ class RunnerClient:
         if terms is not None and not module.builtin:
             options["terms"] = terms
             if plain:
-                options["plain_check"] = _plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
+                options["plain_check"] = plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
         if changes:
             options["changes"] = changes
         if interpreters:
@@ -355,7 +355,7 @@ def _may_share(module: BuiltModule, args: ModuleOptions, size: int) -> bool:
     )
 
 
-def _plain_arguments(module: BuiltModule, args: ModuleOptions) -> bytes:
+def plain_arguments(module: BuiltModule, args: ModuleOptions) -> bytes:
     """Return the content of the argument file that a script or binary module reads, or b"" for other modules."""
     match module.style:
         case "key_value":
