@@ -553,6 +553,8 @@ def run(module):
     task = Apt(module)
     if args["clean"]:
         cleaned = clean(task, "clean")
+        if cleaned.get("stderr"):  # apt-get exits with 0 if it cannot remove a file
+            module.fail("apt-get clean failed: " + cleaned["stderr"], rc=0, stdout=cleaned["stdout"])
         if not has_packages:
             return cleaned
     updated = update_cache(task)

@@ -128,7 +128,7 @@ def run(module):
         except ValueError as error:
             module.fail("there is no key in %s: %s" % (origin, error))
     wanted = re.sub(r"^0X", "", (wanted_id or "").strip().upper())
-    if not re.match(r"[0-9A-F]{8,}$", wanted):
+    if not re.match(r"([0-9A-F]{8}|[0-9A-F]{16,})$", wanted):
         module.fail("%r is not a key id" % (wanted_id,), id=wanted_id)
     program = AptKey(module)
     length = 8 if len(wanted) == 8 else 16
@@ -150,7 +150,9 @@ def run(module):
     if args["state"] == "present":
         add(module, program, data, wanted)
     else:
-        program.call(["del", wanted[-16:]])
+        # Given a long id, apt-key deletes a keyring that has no other key.
+        is_unique = shorten_ids(set(before), 8).count(wanted[-8:]) == 1
+        program.call(["del", wanted[-8:] if is_unique else fingerprint])
     result["after"] = shorten_ids(program.keys(), length)
     is_present = any(fingerprint.endswith(key_id) or key_id.endswith(fingerprint) for key_id in result["after"])
     if is_present != (args["state"] == "present"):

@@ -452,6 +452,8 @@ def update_submodules(repository, result):
         return
     before = repository.run_or_fail("submodule", "status", "--recursive")
     repository.run_or_fail("submodule", "sync", "--recursive")
+    if args["track_submodules"]:  # move none of them unless all can be fetched
+        repository.run_or_fail("submodule", "foreach", "git", "fetch", "origin")
     arguments = ["submodule", "update", "--init", "--recursive"] + (["--force"] if args["force"] else [])
     repository.run_or_fail(*arguments + (["--remote"] if args["track_submodules"] else []))
     if repository.run_or_fail("submodule", "status", "--recursive") != before:

@@ -212,7 +212,7 @@ def program_output(module):
         handle_timeout(module, "%s did not finish within %s seconds" % (program, module.args["timeout"]))
         return ""
     if rc != 0:
-        module.warn("%s failed: %s" % (program, err.strip()))
+        module.fail("%s failed: %s" % (program, err.strip()))
     return out
 
 
@@ -222,11 +222,13 @@ def sizes(module, path):
     return usage(path) if timeout is None else usage_in_time(path, timeout)
 
 
-def uuids():
+def uuids(module):
     """Return {device: UUID}."""
     top = "/dev/disk/by-uuid"
     if not os.path.isdir(top):
-        return {}
+        lsblk = module.find_program("lsblk")
+        out = module.run_command([lsblk, "--list", "--noheadings", "--paths", "-o", "NAME,UUID"])[1] if lsblk else ""
+        return dict(words for words in map(str.split, out.splitlines()) if len(words) == 2)
     return {os.path.realpath(os.path.join(top, name)): name for name in os.listdir(top)}
 
 
@@ -242,7 +244,7 @@ def run(module):
     args = module.args
     if args["timeout"] is not None and args["timeout"] <= 0:
         module.fail("timeout must be a positive number of seconds or null, not %s" % args["timeout"])
-    uuids_by_device = uuids()
+    uuids_by_device = uuids(module)
     mounts = []
     for source, line, info in collect(module):
         if args["devices"] and not any(fnmatch.fnmatch(info["device"], glob) for glob in args["devices"]):

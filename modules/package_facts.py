@@ -1,5 +1,6 @@
 """List the installed packages."""
 
+from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.packaging import packages
 
 TRAITS = {
@@ -65,14 +66,19 @@ def run(module):
             continue
         if module.find_program(packages.MANAGERS[manager][0]) is None:
             continue
-        for entry in packages.MANAGERS[manager][1](module):
+        try:
+            entries = packages.MANAGERS[manager][1](module)
+        except (ModuleFailed, OSError) as error:
+            module.warn("cannot list the packages of %s: %s" % (manager, error))
+            continue
+        for entry in entries:
             entry["source"] = manager
             by_name.setdefault(entry["name"], []).append(entry)
         used.append(manager)
         if args["strategy"] == "first" and by_name:
             break
-    if not used:
-        module.fail("none of these package managers is installed: %s" % ", ".join(names))
+    if not by_name:
+        module.fail("none of these package managers is installed and lists a package: %s" % ", ".join(names))
     return {"ansible_facts": {"packages": by_name}}
 
 

@@ -227,7 +227,7 @@ class Pip:
         """Run a program that makes a change, and return its stdout. Fails if the program fails."""
         rc, out, err = self.call(argv)
         self.output.append((out, err))
-        if rc != 0:
+        if rc != 0 and not (self.args["state"] == "absent" and ", not installed" in err):  # as pip 9 answers
             text = "%s failed: %s" % (" ".join(argv[:3]), (err or out).strip() or rc)
             self.module.fail(text, cmd=argv, rc=rc, stdout=out, stderr=err)
         return out

@@ -61,17 +61,23 @@ def active_states(module, names):
 
 
 def init_script_services(module):
-    """Return the services that service(8) lists."""
+    """Return the services that chkconfig lists, or else those of service(8) and Upstart."""
     services = {}
     program = module.find_program("service")
     if program is None or not os.path.isdir("/etc/init.d"):
         return services
-    _, out, err = module.run_command([program, "--status-all"])
-    for line in (out + err).splitlines():
-        match = re.match(r"\s*\[ ([+?-]) \]\s+(\S+)", line)
-        if match:
-            state = {"+": "running", "-": "stopped", "?": "unknown"}[match.group(1)]
-            services[match.group(2)] = {"name": match.group(2), "state": state, "source": "sysv"}
+    chkconfig, initctl = module.find_program("chkconfig"), module.find_program("initctl")
+    if chkconfig:
+        for name, level in re.findall(r"(?m)^(\S+)\s.*\s3:(on|off)", module.run_command([chkconfig, "--list"])[1]):
+            state = "stopped" if module.run_command([program, name, "status"])[0] else "running"
+            status = "enabled" if level == "on" else "disabled"
+            services[name] = {"name": name, "state": state, "status": status, "source": "sysv"}
+        return services
+    for sign, name in re.findall(r"\[ ([+-]) \] +(\S+)", module.run_command([program, "--status-all"])[1]):
+        services[name] = {"name": name, "state": "running" if sign == "+" else "stopped", "source": "sysv"}
+    jobs = module.run_command([initctl, "list"])[1] if initctl else ""
+    for name, goal, state in re.findall(r"(?m)^(\S.*) (\w+)/(\w+)", jobs):
+        services[name] = {"name": name, "state": state, "goal": goal, "source": "upstart"}
     return services
 
 
@@ -86,9 +92,9 @@ def openrc_services(module):
     _, out, _ = module.run_command(["rc-status", "-a", "-s", "-m"])
     for line in out.splitlines():
         match = re.match(r"\s*(\S+)\s+\[\s*(\w+)", line)
-        if match:
+        if match and match.group(1) in levels:
             name, state = match.groups()
-            services[name] = {"name": name, "state": state, "source": "openrc", "runlevels": levels.get(name)}
+            services[name] = {"name": name, "state": state, "source": "openrc", "runlevels": levels[name]}
     return services
 
 

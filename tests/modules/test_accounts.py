@@ -222,7 +222,7 @@ def test_what_busybox_wrote_to_its_files(module: RunModule, family: Callable[[st
         ("busybox", "user", {"umask": "077"}, "install the shadow package"),
         ("busybox", "user", {"uid_min": 500}, "uid_min"),
         ("busybox", "group", {"gid_max": 500}, "gid_max"),
-        ("busybox", "user", {"password_expire_max": 5}, "chage"),
+        ("freebsd", "user", {"password_expire_max": 5}, "chage"),
         ("shadow", "user", {"append": True}, "groups"),
         ("shadow", "group", {"state": "absent", "force": True}, "parameters are mutually exclusive: force, local"),
         ("shadow", "user", {"group": "nope"}, "Group nope does not exist"),

@@ -22,3 +22,10 @@ def test_an_extension_is_loaded_once(load: Any, options: dict[str, Any], extensi
         words = iptables.rule_arguments(args, "ipv4")
         assert words.count(extension) == 1
         assert words[words.index(extension) - 1] == "-m"
+
+
+@pytest.mark.parametrize("option", ["source", "destination_port", "in_interface", "src_range", "uid_owner"])
+def test_an_empty_condition_does_not_widen_a_rule(module: Any, option: str) -> None:
+    result = module("iptables", check=True, chain="INPUT", jump="ACCEPT", **{option: ""})
+    assert result["failed"] is True
+    assert f"{option} cannot be empty" in result["msg"]

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from private_system import in_private_system
+from standins import program
 from tls_site import TlsSite, certificate, serving
 
 from pyplay.remote.module_utils.module import Module, call
@@ -349,10 +350,11 @@ def test_certificates_are_validated_when_fetching_a_ppa_key(
     load: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, untrusted: str, *, validate: bool
 ) -> None:
     monkeypatch.setenv("no_proxy", "*")
-    monkeypatch.setenv("PATH", str(tmp_path))  # a host without apt-key
     loaded = load("apt_repository")
-    key = tmp_path / "etc/apt/trusted.gpg.d/owner-name.asc"
+    key = tmp_path / "etc/apt/trusted.gpg"
     key.parent.mkdir(parents=True)
+    program(tmp_path, "apt-key", f'[ $1 = export ] || /bin/cat > "{key}"')
+    monkeypatch.setenv("PATH", str(tmp_path))
     with serving(TlsSite(None)) as plain, serving(TlsSite(*certificate(tmp_path))) as self_signed:
         sites = {"launchpad": plain, "keyserver": plain, untrusted: self_signed}
         sites["launchpad"].json("/api/1.0/~owner/+archive/name", '{"signing_key_fingerprint": "F"}')

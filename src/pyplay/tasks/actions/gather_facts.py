@@ -60,7 +60,9 @@ def _smart_module(call: ActionCall) -> str:
 
 async def _gather(call: ActionCall, name: str, args: dict[str, Any]) -> dict[str, Any]:
     task_args = args if name.rpartition(".")[2] == "setup" else {}
-    return await call.remote.module(name, {**call.defaults(name), **task_args}, check_mode=False)
+    only_reads = name.rpartition(".")[2] == "setup" or name in FACTS_MODULES.values()
+    check_mode = call.check_mode and not only_reads
+    return await call.remote.module(name, {**call.defaults(name), **task_args}, check_mode=check_mode)
 
 
 def _full_name(module: str) -> str:
@@ -78,6 +80,9 @@ def _merge_results(results: dict[str, dict[str, Any]]) -> dict[str, Any]:
     merged: dict[str, Any] = {"ansible_facts": {**facts, GATHERED_FACT: True}}
     if warnings:
         merged["warnings"] = warnings
+    if skipped := {name: result for name, result in results.items() if result.get("skipped")}:
+        merged.update(skipped_modules=skipped, msg=f"these modules were skipped: {', '.join(skipped)}")
+        merged.update({"skipped": True} if len(skipped) == len(results) else {})
     if failed:
         reasons = "; ".join(f"{name}: {result.get('msg')}" for name, result in failed.items())
         merged.update(failed=True, failed_modules=failed, msg=f"The following modules failed to execute: {reasons}")

@@ -130,7 +130,7 @@ once:
   - [offer, {name: p-a, policy_rc_d: 101, default_release: "*"}]
   - [offer, {name: p-many}]
   - ["offer; aside /usr/bin/apt-mark", {name: p-a}]
-  - ["mkdir s; printf 'Package: p-a\\nBinary: p-a\\nVersion: 1\\nArchitecture: all\\nBuild-Depends: p-b\\n' > s/Sources; aside /etc/apt/sources.list /etc/apt/apt.conf.d/own; cp /etc/apt/sources.list.aside /etc/apt/sources.list || true; echo deb-src [trusted=yes] file:$D/s ./ >> /etc/apt/sources.list; echo 'APT::Build-Essential \"dpkg\";' > /etc/apt/apt.conf.d/own; offer", {name: p-a, state: build-dep}, {runs: [first, again]}]
+  - ["mkdir src; printf 'Package: p-a\\nBinary: p-a\\nVersion: 1\\nArchitecture: all\\nBuild-Depends: p-b\\n' > src/Sources; aside /etc/apt/sources.list /etc/apt/apt.conf.d/own; cp /etc/apt/sources.list.aside /etc/apt/sources.list || true; echo deb-src [trusted=yes] file:$D/src ./ >> /etc/apt/sources.list; echo 'APT::Build-Essential \"dpkg\";' > /etc/apt/apt.conf.d/own; offer", {name: p-a, state: build-dep}, {runs: [first, again]}]
   - ["aside /var/lib/dpkg/arch; dpkg --add-architecture i386; have a1", {deb: $F/repo/p-a1.deb}]
   - [have a1, {name: p-a, state: absent}, {diff: false}]
   - ["", {autoremove: true}, {diff: false}]

@@ -29,3 +29,5 @@ cases:
   - ["failing del 'exit 0'", {id: 8783D481, state: absent}, *fakes]
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^apt_key: .*(ends with .*[''"])', lines: '\.(cmd|details|id|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
+once:
+  - ["cp $F/key.gpg $F/ring.gpg", {id: "0x4D64FEC119C2029067D6E791F8D2585B8783D481", keyring: $F/ring.gpg, state: absent}]

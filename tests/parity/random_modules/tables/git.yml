@@ -105,6 +105,8 @@ documented:
   - {row: '`--diff` of `git` in check mode, for a commit that is not yet fetched', case: '^git: .*(clone --depth)', lines: '^check\.diff'}
   - {row: '`git` with a `version` that the remote does not have', case: '^git: .*"version": ("missing"|""|null)', lines: 'host'}
   - {row: '`git` with a tag that the remote has moved', case: '^git: .*(would clobber)', lines: ''}
+  - {row: '`git` on a detached checkout', case: '^git: .*(rm t/.git/refs/remotes/origin/HEAD|set-url origin /missing)', lines: 'status: \w+ for failed|host: '}
+  - {row: '`git` in check mode, with a full commit', case: '^git: .*not our ref', lines: '^check status: changed for failed'}
 once:
   - ["", {repo: "file://$F/origin", dest: $D/t, umask: "077", accept_newhostkey: true, ssh_opts: -v}]
   - ["", {repo: "file://$F/origin"}]

@@ -27,6 +27,7 @@ documented:
   - {row: '`hostname` with `use: generic`', case: '^hostname: .*("generic"|Unable to locate HOSTNAME|No such file)', lines: 'status: changed for failed|host: '}
   - {row: 'an empty `name` of', case: '^hostname: .*"name": (null|"")', lines: 'status: failed for|host: '}
   - {row: '`hostname` with `use: generic`', case: '^hostname: .*(program hostname |static\\+ status|can only concatenate)', lines: 'status: changed for failed|host: '}
+  - {row: '`hostname` with `use: generic`', case: '^hostname: .*cannot be used on platform', lines: 'status: changed for failed|host: '}
 once:
   - ["system unknown", {name: new}]
   - ["program hostname 'exit 1'", {name: new, use: alpine}]

@@ -51,10 +51,11 @@ documented:
   - {row: '`pip` without `chdir`', case: '^pip: .*(pip9)', lines: 'host: .*/project'}
   - {row: 'details of rare', case: '^pip: .*"name": \[\]', lines: 'not there for'}
   - {row: '`pip` in check mode, for a missing extra', case: '^pip: .*"setuptools"', lines: '^check status: changed for ok'}
+  - {row: '`pip` with an old virtualenv', case: '^pip: .*--no-site-packages', lines: 'host: .* for .*--no-site-packages'}
 once:
   - ["", {virtualenv: $F/venv, requirements: $F/needs.txt, extra_args: --no-deps, umask: "077"}, {runs: [check, first]}]
   - [[*recording, "sed -i 's/freeze|/freeze) echo no; exit 1;; /' bin/pip9"], {name: little, executable: pip9}, {<<: *fakes, runs: [check]}]
-  - [[*recording, "sed -i 's/echo Succ.*/echo not installed; exit 1/' bin/pip9"], {name: little, executable: pip9, state: absent, chdir: $D}, {<<: *fakes, runs: [first]}]
+  - [[*recording, "sed -i 's/echo Succ.*/echo Cannot uninstall requirement little, not installed >\\&2; exit 1/' bin/pip9"], {name: little, executable: pip9, state: absent, chdir: $D}, {<<: *fakes, runs: [first]}]
   - [[*recording, "sed -i 's/|| exit 0/|| exec echo --no-site-packages/' bin/virtualenv"], {name: little, virtualenv: $D/v, chdir: $D}, {<<: *fakes, runs: [first]}]
   - [[*recording, "sed -i 's/freeze|/freeze) echo -e .; exit;; /' bin/pip9"], {name: little, executable: pip9}, {<<: *fakes, runs: [check]}]
   - ["", {<<: *little, virtualenv: $D/v, virtualenv_command: /bin/false}]

@@ -25,3 +25,7 @@ cases:
 documented:
   - {row: '`subversion` finds local changes without `force`, or has `in_place` in check mode', case: '^subversion: .*("\$F/t"\} after \["old; echo mine|in_place)', lines: ''}
   - {row: 'details of rare', case: '^subversion: .*"update": false, "revision"', lines: '\.after: '}
+once:
+  - ["mkdir $F/t", {<<: *trunk, export: true, force: true}]
+left_out:
+  version: [180-182]

@@ -61,6 +61,7 @@ documented:
   - {row: "`synchronize` pulls", case: '^synchronize: .*"pull"', lines: '--no-D'}
   - {row: '`synchronize` with an empty', case: '^synchronize: .*"(src|dest)": ""', lines: 'status: failed for ok|host: '}
   - {row: '`synchronize` on a local delegate', case: '^synchronize: .*"where": "local".*"host": "198.18.0.250", "delegate_to": "named"', lines: 'host: .* for .*Port=22 '}
+  - {row: '`synchronize` with `ansible_host`', case: '^synchronize: .*"ansible_host"', lines: 'host: .* for .*:host:/to/'}
 left_out:
   dead: [action 174, action 218]
   version: [action 325]

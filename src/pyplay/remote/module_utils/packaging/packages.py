@@ -60,13 +60,12 @@ def pacman(module: object) -> list:
     _, out, _ = module.run_command(["pacman", "-Qi"], check=True)
     packages = []
     for block in out.split("\n\n"):
-        fields = {}
-        for line in block.splitlines():
-            name, colon, value = line.partition(" : ")
-            if colon:
-                fields[name.strip()] = value.strip()
+        lines = re.sub(r"\n +", "  ", block).splitlines()
+        fields = {name.strip(): value.strip() for name, _, value in (line.partition(" : ") for line in lines)}
         if "Name" in fields:
-            packages.append({"name": fields["Name"], "version": fields["Version"], "arch": fields.get("Architecture")})
+            entry = {"name": fields["Name"], "version": fields["Version"], "arch": fields.get("Architecture")}
+            provides = [word.partition("=")[0] for word in fields.get("Provides", "None").split()]
+            packages.append(dict(entry, provides=None if provides == ["None"] else provides))
     return packages
 
 
@@ -77,7 +76,7 @@ def apk(module: object) -> list:
         for block in stream.read().split("\n\n"):
             fields = dict(line.split(":", 1) for line in block.splitlines() if line[1:2] == ":")
             if "P" in fields:
-                version, _, release = fields["V"].rpartition("-r")
+                version, _, release = fields["V"].rpartition("-")
                 packages.append({"name": fields["P"], "version": version, "release": release})
     del module
     return packages
@@ -90,9 +89,9 @@ def portage(module: object) -> list:
     top = "/var/db/pkg"
     for category in sorted(os.listdir(top)):
         for item in sorted(os.listdir(os.path.join(top, category))):
-            match = re.match(r"(.+?)-(\d[^-]*(?:-r\d+)?)$", item)
+            match = re.match(r"(?P<name>.+?)-(?P<version>\d[^-]*)(?:-(?P<ebuild_revision>r\d+))?$", item)
             if match:
-                packages.append({"name": match.group(1), "version": match.group(2), "category": category})
+                packages.append({key: text for key, text in dict(match.groupdict(), category=category).items() if text})
     return packages
 
 
