@@ -330,3 +330,8 @@ def test_a_reboot_may_wait_whole_minutes(delay: int, minutes: int) -> None:
 def test_the_file_of_include_vars_may_be_a_folded_text(bench: Bench) -> None:
     Path(bench.basedir, "folded.yml").write_text("a: 1\n")
     assert bench.run("include_vars: >\n  folded.yml\n").result["ansible_facts"] == {"a": 1}
+
+
+def test_under_compat_a_groups_spaces_become_dashes(pyplay):
+    done = pyplay.play("- group_by: {key: a b}\n- debug: var=group_names", PYPLAY_COMPAT="2.16")
+    assert '"a-b"' in done.out

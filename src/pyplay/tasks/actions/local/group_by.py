@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 TRAITS = {"terse_errors": True, "ordered": True, "sets_variables": True, "regroups": True, "loads_variables": True}
 OPTIONS = {
     "options": {
-        "key": {"type": "str", "required": True, "doc": "Name of the group."},
+        "key": {"type": "str", "required": True, "doc": "Name of the group; under `compat`, spaces become dashes."},
         "parents": {
             "type": "list",
             "elements": "str",
@@ -36,7 +36,7 @@ async def run(call: ActionCall) -> Result:
     if call.args.get("key") in (None, ""):
         raise ActionFailed("the 'key' param is required when using group_by")
     args = _OPTIONS.check(call.args)
-    group = str(args["key"])
+    group = _with_dashes(str(args["key"])) if call.templar.environment.settings.compat else str(args["key"])
     parents = [_with_dashes(name) for name in strings(args, "parents")]
     await refuse_host_names(call, "key", [group], call.host)
     await refuse_host_names(call, "parents", parents, call.host)
