@@ -258,3 +258,17 @@ def test_an_undo_does_not_claim_to_restore_what_a_command_has_set(lab: Any) -> N
         assert lab.pyplay("apply", "site.yml", "-e", values, *words).code == 0
     shown = lab.pyplay("undo", "last", *words).out
     assert ("shell: /bin/sh -> /bin/bash" in shown, "password_expire_max" in shown) == (True, False)
+
+
+def test_an_undo_restores_a_service_after_its_unit_and_a_mount_after_its_content(lab: Any) -> None:
+    lab("reset", HOST)
+    unit = "/etc/systemd/system/old.service"
+    text = r"[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n"
+    lab.exec(HOST, f"printf '{text}' >{unit}; systemctl enable --now old; mkdir /srv/disk", check=True)
+    tasks = f"""[service: name=old state=stopped enabled=false, file: path={unit} state=absent,
+        mount: path=/srv/disk src=tmpfs fstype=tmpfs state=mounted, file: path=/srv/disk mode=0700]"""
+    lab.write("site.yml", f"[{{hosts: all, become: true, gather_facts: false, tasks: {tasks}}}]")
+    words = ("--auto-approve", "-i", lab.inventory(hosts=HOST))
+    assert [lab.pyplay("apply", "site.yml", *words).code, lab.pyplay("undo", "last", *words).code] == [0, 0]
+    state = lab.exec(HOST, "systemctl is-active old; systemctl is-enabled old; stat -c %a /srv/disk")
+    assert state.split() == ["active", "enabled", "755"]

@@ -71,3 +71,41 @@ def test_a_plan_lists_the_handler_that_an_undo_has_left_pending(pyplay):
     write_play(pyplay, tasks, handlers=[{"name": "Restart", "command": "true"}])
     assert [pyplay(*APPLY, "-ev=1").code, pyplay(*APPLY, "-ev=2").code, pyplay(*UNDO).code] == [0, 0, 2]
     assert "Restart" in pyplay("plan", "site.yml", "-ev=1").out.partition("! runs")[0]
+
+
+@pytest.mark.parametrize(
+    "loss", [{"file": {"path": "{{ at }}/old", "state": "absent"}}, {"shell": "echo new >{{ at }}/old/data"}]
+)
+def test_the_last_copy_of_a_lost_file_stays(pyplay, loss):
+    write_play(pyplay, [{"copy": {"src": "{{ at }}/old/data", "dest": "{{ at }}/saved", "remote_src": True}}, loss])
+    pyplay.write({"host/old/data": "precious"})
+    assert [pyplay(*APPLY).code, pyplay(*UNDO).code] == [0, 2]
+    assert (pyplay.root / "host/saved").read_text() == "precious"
+
+
+def deploy_twice(pyplay, *cleanup):
+    tasks = [{"file": {"path": "{{ at }}/{{ release }}", "state": "directory"}}]
+    tasks += [{"copy": {"dest": "{{ at }}/{{ release }}/page", "content": "{{ release }}"}}]
+    tasks += [{"file": {"path": "{{ at }}/current", "src": "{{ release }}", "state": "link"}}]
+    write_play(pyplay, [*tasks, *cleanup])
+    assert [pyplay(*APPLY, f"-erelease={name}").code for name in "ab"] == [0, 0]
+
+
+def test_a_link_is_switched_back_before_its_target_goes(pyplay):
+    deploy_twice(pyplay)
+    undone = pyplay(*UNDO)
+    assert undone.out.index("host/current") < undone.out.index("host/b/page")
+    assert (undone.code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
+
+
+def test_a_link_is_not_switched_back_to_a_lost_release(pyplay):
+    deploy_twice(pyplay, {"file": {"path": "{{ at }}/a", "state": "absent"}, "when": "release == 'b'"})
+    assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (2, "b")
+
+
+@pytest.mark.parametrize("then", [{"file": "path={{ at }}/old state=absent"}, {"copy": "dest={{ at }}/old content=c"}])
+def test_an_edit_is_reverted_after_its_file_is_back(pyplay, then):
+    write_play(pyplay, [{"lineinfile": {"path": "{{ at }}/old", "line": "b"}}, then])
+    pyplay.write({"host/old": "a\n"})
+    assert [pyplay(*APPLY).code, pyplay(*UNDO).code] == [0, 0]
+    assert (pyplay.root / "host/old").read_text() == "a\n"

@@ -57,6 +57,18 @@ def link_target(entry: LedgerEntry) -> ResourceId | None:
     return ResourceId("path", posixpath.normpath(posixpath.join(entry.key.identity, "..", target)))
 
 
+def is_within(path: str, top: str) -> bool:
+    """Whether `path` is `top`, or lies below it."""
+    return f"{path}/".startswith(top.rstrip("/") + "/")
+
+
+def is_unit_of(service: Removal, resource: ResourceId) -> bool:
+    """Whether `resource` may be what defines `service`: a package, or a file of its name."""
+    name = posixpath.basename(resource.identity)
+    defines_it = resource.kind == "package" or service.key.identity in (name, f"{name}.service")
+    return service.key.kind == "service" and defines_it
+
+
 def users_of(route: JsonObject) -> list[ResourceId]:
     """Return the user accounts that a call runs as, given its connection and become variables."""
     return [ResourceId("user", route[name]) for name in ("ansible_user", "ansible_become_user") if name in route]
@@ -96,7 +108,17 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
     needs: list[list[int]] = []
     for removal in ranked:
         dependencies = needs_of(removal.key.id, removal.entry.needs)
+        target = link_target(removal.entry) if removal.disposition is Disposition.RESTORE else None
+        if target and not is_within(removal.key.identity, target.identity):  # a live release stays whole until then
+            dependencies.update(other for other in numbers if is_within(other.file, target.identity))
         needs.append([numbers[dependency] for dependency in dependencies if dependency in numbers])
+    for mount in (removal for removal in ranked if removal.key.kind == "mount"):  # what was written to it goes first
+        own, point = numbers[mount.key.id], mount.key.identity.partition("#")[2]
+        for number, removal in enumerate(ranked):
+            is_on_it = removal.claim.order > mount.claim.order and is_within(removal.key.id.file, point)
+            if is_on_it and (removal.key.identity != point or removal.disposition is Disposition.RESTORE):
+                needs[own] = [need for need in needs[own] if need != number]
+                needs[number].append(own)
     dependent_count = Counter(need for needed in needs for need in needed)
     ready = [number for number in range(len(ranked)) if not dependent_count[number]]
     placed: dict[int, None] = {}  # an ordered set
@@ -108,12 +130,24 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
             dependent_count[need] -= 1
             if not dependent_count[need] and need not in placed:
                 heapq.heappush(ready, need)
+    return with_services_last([ranked[number] for number in placed])
+
+
+def with_services_last(removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals` so that a service is restored once its files are back.
+
+    It keeps its place if it is stopped, or if something that was applied before it may need it.
+    """
+    clients = [removal for removal in removals if may_need_server(removal)]
 
     def is_last(removal: Removal) -> bool:
-        """A service starts once its files are back, unless something that was applied before its stop may need it."""
-        return new_service_state(removal) == "started" and not bisect(clients, removal.claim.order)
+        if removal.key.kind != "service" or removal.disposition is not Disposition.RESTORE:
+            return False
+        if new_service_state(removal) != "started":
+            return any(is_unit_of(removal, other.key.id) for other in removals if other.returns)
+        return not any(client.returns or client.claim.order <= removal.claim.order for client in clients)
 
-    return sorted((ranked[number] for number in placed), key=is_last)
+    return sorted(removals, key=is_last)
 
 
 class Failures:

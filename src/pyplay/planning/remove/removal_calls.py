@@ -33,7 +33,7 @@ from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.by_module import ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.order import Failures, users_of
+from pyplay.planning.remove.order import Failures, is_unit_of, users_of
 from pyplay.planning.remove.outcomes import batch_of, save_changes
 from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.remove.undo_data import applied_and_former, undo_data_of
@@ -315,14 +315,21 @@ class RemovalCall:
 
 
 def _with_undecided(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
-    """Return the `outcomes` of check mode, in which a resource that lacks something may return after the others."""
+    """Return the `outcomes` of check mode, which cannot try what needs a resource that has yet to return."""
     if not any(outcome.status is Status.DONE for outcome in outcomes):
         return outcomes
-    undecided = RemovalAnswer(Status.DONE)
-    answered = zip(removals, outcomes, strict=False)
-    return [
-        undecided if each.returns and outcome.obstacle is Obstacle.MISSING else outcome for each, outcome in answered
-    ]
+    returned: list[ResourceId] = []
+    answers: list[RemovalAnswer] = []
+    for removal, outcome in zip(removals, outcomes, strict=False):
+        if removal.returns:
+            is_undecided = outcome.obstacle is Obstacle.MISSING
+            returned += [removal.key.id] if is_undecided or outcome.status is Status.DONE else []
+        else:
+            is_undecided = outcome.status is Status.GONE and any(
+                each.identity == removal.key.id.file or is_unit_of(removal, each) for each in returned
+            )
+        answers.append(RemovalAnswer(Status.DONE) if is_undecided else outcome)
+    return answers
 
 
 async def _run_actions(

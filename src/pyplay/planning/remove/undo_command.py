@@ -77,9 +77,10 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             check_can_be_undone(ledger, ledger.document(RUN, run.name), is_last=False)  # it may have been trimmed
             removals = _undo_removals(remover, changes, covered, with_data=request.with_data)
             remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}.")
-            probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
-            probed = with_actions(with_all_handlers(map(changes.as_shown, probed)), undoing=True)
-            actions = (each for scope in covered for each in changes.actions_in(scope) if remover.covers(each.claim))
+            probed = list(map(changes.as_shown, probe(remover, remover.spare_shared(removals), diff=request.diff)))
+            actions = [each for scope in covered for each in changes.actions_in(scope) if remover.covers(each.claim)]
+            probed = changes.keeping_last_copies(probed, not_undone([*probed, *actions]))
+            probed = with_actions(with_all_handlers(probed), undoing=True)
             undone = changes.undone_before(removals)
             pending = left_pending(remover, stack, undone)
             shown = (*probed, *(actions if pending or not run.body.get("undone") else ()))
@@ -265,7 +266,7 @@ def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None
     operation = run.body["operation"]
     if not _has_records(run):
         message = f"the {operation} of run {run.name} cannot be undone"
-        hint = "apply a playbook that declares those resources"
+        hint = "apply a playbook that declares those resources, or name an earlier run; `pyplay ledger runs` lists them"
     elif run.body.get("trimmed"):
         message = f"run {run.name} cannot be undone: its records have been trimmed"
         hint = "apply the previous version of the playbook; `undo_runs` sets how many runs keep theirs"

@@ -11,6 +11,7 @@ The names of runs sort by time, so `entry.run > run` means that a later run has 
 from __future__ import annotations
 
 import json
+import posixpath
 from collections import defaultdict
 from itertools import dropwhile, groupby
 from typing import TYPE_CHECKING
@@ -25,7 +26,14 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
 from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, holds_its_needs, keep_needed, own_disposition
-from pyplay.planning.remove.order import in_order, needs_of, new_service_state
+from pyplay.planning.remove.order import (
+    in_order,
+    is_within,
+    link_target,
+    needs_of,
+    new_service_state,
+    with_services_last,
+)
 from pyplay.planning.remove.undo_data import undo_data_of
 
 if TYPE_CHECKING:
@@ -126,7 +134,7 @@ class RunUndo:
         # What went last comes back first. Accounts lead, since whatever is restored may belong to them.
         pruned = [key for key, records in self.scopes[scope].items() if key in removals and records[0].is_removal]
         ordered = [removals.pop(key) for key in reversed(pruned)]
-        ordered += in_order(list(removals.values()))
+        ordered = with_services_last([*ordered, *self._with_files_before_edits(scope, in_order([*removals.values()]))])
         before_files = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), ordered[::-1])
         for early in before_files:
             if new_service_state(early) == "started":
@@ -137,6 +145,23 @@ class RunUndo:
         return [
             each for are_packages, span in spans for each in sorted(span, key=lambda r: are_packages and r.is_implied)
         ]
+
+    def _with_files_before_edits(self, scope: str, removals: Sequence[Removal]) -> list[Removal]:
+        """Return `removals` so that an edit is reverted after its file is back, if the run has then replaced that."""
+        changed_at = {key: number for number, key in enumerate(self.scopes[scope])}
+        replaced = {
+            each.key: place
+            for place, each in enumerate(removals)
+            if each.former and each.former.get("content") != (each.entry.attributes or {}).get("content")
+        }
+
+        def new_place(place: int) -> float:
+            key = removals[place].key
+            file = Key(scope, "path", key.id.file)
+            is_earlier_edit = file in replaced and changed_at.get(key, 0) < changed_at.get(file, 0)
+            return replaced[file] + 0.5 if is_earlier_edit else place
+
+        return [removals[place] for place in sorted(range(len(removals)), key=new_place)]
 
     def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
         """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
@@ -237,6 +262,44 @@ class RunUndo:
         if removal.disposition is Disposition.FORGET and stays_on_host:  # the playbook still manages it
             return replace(removal, disposition=Disposition.KEEP)
         return removal
+
+    def keeping_last_copies(self, probed: Sequence[Removal], left: Iterable[Removal]) -> list[Removal]:
+        """Return `probed` without the removals that count on an original which does not come back.
+
+        Such a removal would delete the backup of a lost file, or point a link to a deleted release.
+        `left` are the changes and actions that are not undone.
+        """
+        lost: defaultdict[str, set[str]] = defaultdict(set)
+        named: defaultdict[str, set[str]] = defaultdict(set)  # a command may have done anything to these
+        for removal in left:
+            scope, entry = removal.key.scope, removal.entry
+            if removal.key.kind == ACTION:
+                named[scope].update(
+                    need.identity for need in entry.needs if Key(scope, *need) not in self.scopes[scope]
+                )
+            elif removal.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
+                lost[scope].add(removal.key.identity)
+        removals = {removal.key: removal for removal in probed}
+        staying: list[LedgerEntry] = []
+        for key, removal in removals.items():
+            if not removal.changes or removal.returns or not (lost[key.scope] or named[key.scope]):
+                continue
+            if reason := self._why_kept(removal, lost[key.scope], named[key.scope]):
+                removals[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
+                staying.append(removal.entry)
+        keep_needed(removals, staying)
+        return list(removals.values())
+
+    def _why_kept(self, removal: Removal, lost: set[str], named: set[str]) -> str:
+        if link_target(removal.entry):
+            former = link_target(replace(removal.entry, attributes=removal.former))
+            is_lost = former and any(is_within(former.identity, path) for path in lost)
+            return "its former target does not come back" if is_lost else ""
+        arguments = self._ledger.arguments(removal.claim.arguments) or {}
+        source = posixpath.normpath(str(arguments.get("src")))
+        is_lost = source in named or any(is_within(source, path) or is_within(path, source) for path in lost)
+        is_copy = arguments.get("remote_src") or arguments.get("state") == "hard"
+        return "it may be the last copy of its source" if is_copy and is_lost else ""
 
     def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         """Return `entry` as it was before the run, if its change was undone."""
