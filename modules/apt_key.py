@@ -150,9 +150,8 @@ def run(module):
     if args["state"] == "present":
         add(module, program, data, wanted)
     else:
-        # Given a long id, apt-key deletes a keyring that has no other key.
-        is_unique = shorten_ids(set(before), 8).count(wanted[-8:]) == 1
-        program.call(["del", wanted[-8:] if is_unique else fingerprint])
+        program.call(["del", fingerprint])
+        program.call(["adv", "--list-public-keys"])  # apt-key deletes a keyring with its last key; this makes it anew
     result["after"] = shorten_ids(program.keys(), length)
     is_present = any(fingerprint.endswith(key_id) or key_id.endswith(fingerprint) for key_id in result["after"])
     if is_present != (args["state"] == "present"):

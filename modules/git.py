@@ -451,9 +451,9 @@ def update_submodules(repository, result):
     if args["bare"] or not args["recursive"] or not os.path.exists(os.path.join(repository.dest, ".gitmodules")):
         return
     before = repository.run_or_fail("submodule", "status", "--recursive")
-    repository.run_or_fail("submodule", "sync", "--recursive")
     if args["track_submodules"]:  # move none of them unless all can be fetched
         repository.run_or_fail("submodule", "foreach", "git", "fetch", "origin")
+    repository.run_or_fail("submodule", "sync", "--recursive")
     arguments = ["submodule", "update", "--init", "--recursive"] + (["--force"] if args["force"] else [])
     repository.run_or_fail(*arguments + (["--remote"] if args["track_submodules"] else []))
     if repository.run_or_fail("submodule", "status", "--recursive") != before:

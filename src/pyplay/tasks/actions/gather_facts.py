@@ -80,7 +80,7 @@ def _merge_results(results: dict[str, dict[str, Any]]) -> dict[str, Any]:
     merged: dict[str, Any] = {"ansible_facts": {**facts, GATHERED_FACT: True}}
     if warnings:
         merged["warnings"] = warnings
-    if skipped := {name: result for name, result in results.items() if result.get("skipped")}:
+    if skipped := {name: {"failed": False, **result} for name, result in results.items() if result.get("skipped")}:
         merged.update(skipped_modules=skipped, msg=f"these modules were skipped: {', '.join(skipped)}")
         merged.update({"skipped": True} if len(skipped) == len(results) else {})
     if failed:

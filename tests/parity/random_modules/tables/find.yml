@@ -32,6 +32,10 @@ once:
   - ["", {paths: $D, file_type: directory, use_regex: true, excludes: [o]}]
   - ["", {paths: $D, contains: "e.*o", read_whole_file: true, use_regex: true, get_checksum: true}]
   - ["chmod 700 a; chmod 744 other", {paths: $D, recurse: true, contains: hello}, {become: true, become_user: nobody}]
+  - ["", {paths: [$D, $D/missing], patterns: ["*.txt", "*.log"], excludes: ["one*"], recurse: true, depth: 2}]
+  - ["", {paths: $D, age: 1w, size: -3, recurse: true}]
+  - ["", {paths: $D, age: -1w}]
+  - ["", {paths: $D, age: -9999w, mode: "0644", contains: "."}]
 left_out:
   dead: [307]
 documented:

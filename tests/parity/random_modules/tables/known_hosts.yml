@@ -30,6 +30,7 @@ once:
   - ["", {<<: *other, path: $D/n/t}]
   - ["mkdir t", *other]
   - ["echo a > t; chmod 600 t", *other, {become: true, become_user: nobody}]
+  - [*one, {<<: *other, key: "@cert-authority a.example ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFh"}, {runs: [first, again]}]
 left_out:
   dead: [277]
   race: [174, 222]
