@@ -193,7 +193,7 @@ def set_controlling_terminal():
 def read_timeout(module):
     """Return the `timeout` option in seconds, or None for no limit."""
     value = module.args["timeout"]
-    if value is None or str(value).lower() in ("", "none", "null"):
+    if value is None or str(value).lower() in ("none", "null"):
         return None
     try:
         return int(value)
@@ -220,7 +220,7 @@ def run(module):
         module.fail("no command was given", rc=256)
     questions = read_questions(module)
     timeout = read_timeout(module)
-    if args["chdir"]:
+    if args["chdir"] is not None:
         try:
             os.chdir(args["chdir"])
         except OSError as error:

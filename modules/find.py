@@ -64,7 +64,7 @@ OPTIONS = {
             "doc": "The timestamp that `age` uses.",
         },
         "size": {"type": "str", "doc": "Minimum size of regular files (10k, 1m); a negative value is a maximum."},
-        "mode": {"type": "raw", "doc": "Permissions that the file must have."},
+        "mode": {"type": "raw", "blank_unset": True, "doc": "Permissions that the file must have."},
         "exact_mode": {"type": "bool", "default": True, "doc": "Match `mode` exactly, rather than as a minimum."},
         "contains": {
             "type": "str",

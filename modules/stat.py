@@ -13,7 +13,13 @@ TRAITS = {
 }
 OPTIONS = {
     "options": {
-        "path": {"type": "path", "required": True, "aliases": ["dest", "name"], "doc": "The file to examine."},
+        "path": {
+            "type": "path",
+            "required": True,
+            "null_counts": True,
+            "aliases": ["dest", "name"],
+            "doc": "The file to examine.",
+        },
         "follow": {"type": "bool", "default": False, "doc": "Examine a link's target instead of the link."},
         "get_checksum": {"type": "bool", "default": True, "doc": "Compute the checksum of a readable file."},
         "checksum_algorithm": {

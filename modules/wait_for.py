@@ -249,7 +249,7 @@ def run(module):
     if args["port"] is None and state == "drained":
         module.fail("state=drained needs a port")
     unknown = [name for name in args["active_connection_states"] if name not in _TCP_STATES]
-    if args["exclude_hosts"] and state != "drained":
+    if args["exclude_hosts"] is not None and state != "drained":
         module.fail("exclude_hosts needs state=drained")
     if unknown:
         state_names = ", ".join(sorted(_TCP_STATES))

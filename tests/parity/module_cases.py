@@ -46,7 +46,9 @@ UNREGISTERED = re.compile(r"^(ansible\.builtin\.)?(import_\w+|include_tasks|incl
 WANTING = "earlier tasks may create it"
 """The text of the warning that check mode gives instead of failing for a missing prerequisite."""
 DROPPED = {"invocation", "exception", "warnings", "deprecations", "ansible_parsed"}
-MADE = re.compile(r"ansible-tmp-[\w.-]+|\.ansible_tmp\w+|tmp\w{8}|ansible\.\w{8}|\.?\d+\.\d{4}-\d\d-\d\d@[\d:]+~")
+MADE = re.compile(
+    r"ansible-tmp-[\w.-]+|\.ansible_tmp\w+|tmp\w{8}|\w{8}\.random|ansible\.\w{8}|\.?\d+\.\d{4}-\d\d-\d\d@[\d:]+~"
+)
 
 Task = dict[str, Any]
 

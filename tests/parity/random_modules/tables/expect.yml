@@ -7,3 +7,5 @@ once:
   - ["", {<<: *asks, echo: true}]
 left_out:
   version: [233, 243]
+documented:
+  - {row: '`expect` times out', case: '^expect: .*"responses": \{\}', lines: 'status: failed for changed|host: .*said'}

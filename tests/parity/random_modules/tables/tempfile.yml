@@ -1,5 +1,5 @@
 plain:
-  - ["", {path: $D}, {where: local}]
+  - ["", {path: $D, suffix: .random}, {where: local}]  # the suffix marks a random name for the comparison
 once:
   - ["", {path: $D, state: directory, suffix: .d}]
   - ["", {path: $D, prefix: a/b}]

@@ -34,6 +34,7 @@ documented:
   - {row: "options that ansible-core refuses", case: '^unarchive: .*mutually exclusive: .{2,3}copy', lines: 'status: (ok|changed) for failed|host: '}
   - {row: "`at`, or `unarchive` of a tar file, in check mode", case: '^unarchive: ', lines: '^check status: \w+ for skipped'}
   - {row: "`unarchive` of a zip with `extra_opts", case: '^unarchive: .*"-j".*accessing exploded file', lines: '^(first|again) (status: \w+ for failed|host: )'}
+  - {row: '`unarchive` of a zip without a working', case: '^unarchive: .*> bin/unzip', lines: 'status: changed for failed|host: '}
 plain:
   - ["mkdir t", {src: packed.tar, dest: $D/t}]
 cases:
@@ -92,7 +93,7 @@ once:
           a.writestr(member, "")' "$@"; }
       member late 2040 3 2175008768; member a.exe 2004 11 32; member a.txt 2004 11 32; member b.exe 2004 0 128
     - *zip
-  - ["mkdir t; cp $F/a.zip .; sed -i 's/PK\\x01\\x02/PK\\x01\\x09/' a.zip", *zip]
+  - ["mkdir t; sed 's/PK\\x01\\x02/PK\\x01\\x09/' $F/a.zip > $F/bad.zip", {<<: *zip, src: $F/bad.zip}]
   - ["mkdir t bin; printf '#!/bin/sh\\nexit 1\\n' > bin/unzip; chmod +x bin/unzip", *fixture, *path]
 left_out:
   platform: [599, 828, 437]

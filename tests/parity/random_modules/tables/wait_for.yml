@@ -29,3 +29,4 @@ left_out:
   race: [412, 657-658, 670-671]
 documented:
   - {row: "a failure of `unarchive`", case: '^wait_for: .*"path"', lines: '\.elapsed: not there'}
+  - {row: 'details of rare', case: '^wait_for: .*"path": ""', lines: '\.path: None for '''''}
