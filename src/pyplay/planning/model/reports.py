@@ -93,7 +93,7 @@ def action_report(stack: str, host: str, step: Step) -> Report:
     """Return the report of a step that no undo can take back."""
     args = {} if step.private else step.arguments or {}
     line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv") or "")
-    paths = paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line.replace(">", " ")), "cmd": None})
+    paths = paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line), "cmd": None})
     resource = Resource(
         id=ResourceId(ACTION, short_name(step.action)),
         change=Change.NONE,

@@ -79,7 +79,7 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             remover.print_line(f"Run {run.name} of {stack}, by {run.body['who']}.")
             probed = list(map(changes.as_shown, probe(remover, remover.spare_shared(removals), diff=request.diff)))
             actions = [each for scope in covered for each in changes.actions_in(scope) if remover.covers(each.claim)]
-            probed = changes.keeping_last_copies(probed, not_undone([*probed, *actions]))
+            probed = changes.keeping_last_copies(probed, not_undone(probed))
             probed = with_actions(with_all_handlers(probed), undoing=True)
             undone = changes.undone_before(removals)
             pending = left_pending(remover, stack, undone)

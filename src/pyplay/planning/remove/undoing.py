@@ -57,6 +57,7 @@ class RunUndo:
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
         self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
         self._built_on: dict[Key, LedgerEntry] = {}  # what the run has created, with a later action that names it
+        self._before_command: set[Key] = set()  # what has changed before a command that has reported a change
         for record in changes:
             key = record.entry.key
             in_scope = self.scopes[key.scope]
@@ -88,6 +89,8 @@ class RunUndo:
                 if named and traits_of(removal.claim.action).runs_command
                 else set[ResourceId]()
             )
+        elif traits_of(removal.claim.action).runs_command:
+            self._before_command.update(earlier)
         for key in earlier if named else ():
             if key.id in named or not named.isdisjoint(needs_of(key.id, ())):
                 self._built_on[key] = action
@@ -267,37 +270,33 @@ class RunUndo:
         """Return `probed` without the removals that count on an original which does not come back.
 
         Such a removal would delete the backup of a lost file, or point a link to a deleted release.
-        `left` are the changes and actions that are not undone.
+        `left` are the changes that are not undone.
         """
         lost: defaultdict[str, set[str]] = defaultdict(set)
-        named: defaultdict[str, set[str]] = defaultdict(set)  # a command may have done anything to these
-        for removal in left:
-            scope, entry = removal.key.scope, removal.entry
-            if removal.key.kind == ACTION:
-                named[scope].update(
-                    need.identity for need in entry.needs if Key(scope, *need) not in self.scopes[scope]
-                )
-            elif removal.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
-                lost[scope].add(removal.key.identity)
+        for entry in (removal.entry for removal in left):
+            if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
+                lost[entry.key.scope].add(entry.key.identity)
         removals = {removal.key: removal for removal in probed}
         staying: list[LedgerEntry] = []
         for key, removal in removals.items():
-            if not removal.changes or removal.returns or not (lost[key.scope] or named[key.scope]):
+            if not removal.changes or removal.returns or not (lost[key.scope] or key in self._before_command):
                 continue
-            if reason := self._why_kept(removal, lost[key.scope], named[key.scope]):
+            if reason := self._why_kept(removal, lost[key.scope]):
                 removals[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
                 staying.append(removal.entry)
         keep_needed(removals, staying)
         return list(removals.values())
 
-    def _why_kept(self, removal: Removal, lost: set[str], named: set[str]) -> str:
+    def _why_kept(self, removal: Removal, lost: set[str]) -> str:
         if link_target(removal.entry):
             former = link_target(replace(removal.entry, attributes=removal.former))
             is_lost = former and any(is_within(former.identity, path) for path in lost)
             return "its former target does not come back" if is_lost else ""
         arguments = self._ledger.arguments(removal.claim.arguments) or {}
         source = posixpath.normpath(str(arguments.get("src")))
-        is_lost = source in named or any(is_within(source, path) or is_within(path, source) for path in lost)
+        is_lost = any(is_within(source, path) or is_within(path, source) for path in lost)
+        if removal.key in self._before_command and removal.key.kind == "path":  # it may have overwritten any original
+            is_lost = is_lost or Key(removal.key.scope, "path", source) not in self.scopes[removal.key.scope]
         is_copy = arguments.get("remote_src") or arguments.get("state") == "hard"
         return "it may be the last copy of its source" if is_copy and is_lost else ""
 
