@@ -318,4 +318,8 @@ def _removes_tree(resource: Resource) -> bool:
 
 
 def _place(key: Key) -> str:
+    """Return where a resource is. An archive or a checkout is inside its directory."""
+    kind = kind_of(key.kind)
+    if kind.is_tree:
+        return f"{key.scope}\0{key.identity if kind.is_container else key.id.file}/"
     return f"{key.scope}\0{key.identity}"

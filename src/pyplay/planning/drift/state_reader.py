@@ -144,6 +144,8 @@ class StateReader:
                         answer.observed[key] = None
                         continue
                     await self._repeat_calls(entries[key], prober, answer)
+                    if entries[key].attributes is None and claims[key].present:  # it went with its directory
+                        answer.unmet.pop(key, None)
             except BecomeError as error:
                 if not error.no_such_user:
                     raise
@@ -357,6 +359,9 @@ class Prober:
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
             if str(finding.result.get("msg")).startswith("Local modifications exist"):
                 return f"it has local modifications, so {claim.module} fails"
+            paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
+            if any(entry.attributes is None for entry in self._ledger.find(paths).values()):
+                return ONLY_A_PLAN  # a later task has removed what the call needs
             return f"{claim.module} fails when its call is repeated; a plan may show why"
         if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
             return ONLY_A_PLAN  # such as the `archive` of git
