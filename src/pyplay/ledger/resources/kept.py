@@ -20,7 +20,8 @@ The keys are:
 - `password`: the previous hash of a user's password.
 - `subordinate_ids`: the ranges of a removed user, each as `subuid:FIRST:COUNT`, separated by spaces.
 - `unavailable`: in a plan, set if no repository has the version of a package that is replaced or removed.
-- `loss`: what a removal has destroyed for good. The controller sets it.
+- `loss`: what a change has destroyed for good.
+- `moved`: whether a user's files went along to the new home.
 - `hooks`: the digests of the git hooks that a checkout had when it was cloned, separated by spaces.
 - `place`: a digest of the account and region in which a cloud resource was made. The controller sets it.
 - `users`: the users other than root whose reports went into the entry (`Claim.limited_user`). A host cannot set
@@ -68,6 +69,8 @@ _MAX_LENGTHS = {
     "password": 8_192,
     "subordinate_ids": 8_192,
     "unavailable": 0,
+    "loss": 200,
+    "moved": 0,
 }
 _ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password")
 _MAX_EDITS_LENGTH = 1_500_000

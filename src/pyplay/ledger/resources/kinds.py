@@ -13,7 +13,7 @@ from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_list
 
 if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions
     from pyplay.ledger.resources.model import Resource
 
 MEMBERSHIP = "groups:"
@@ -57,6 +57,10 @@ class Kind:
     def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
         """Return those of the attributes `names` of `resource` that a call of `module` with `args` manages."""
         return names.difference(name for name in self.on_request if args.get(name) is None)
+
+    def restoring(self, former: dict[str, object], undo_data: JsonObject) -> dict[str, object]:
+        """Return the options that set attributes back to their `former` values."""
+        return former
 
 
 _OTHER = Kind()
@@ -150,6 +154,9 @@ class _User(Kind, names="user"):
         names = super().managed(names, resource, module, args)
         appended = _appended_groups(resource, args)
         return names - {"groups"} | {MEMBERSHIP + group for group in appended} if appended else names
+
+    def restoring(self, former: dict[str, object], undo_data: JsonObject) -> dict[str, object]:
+        return former | {"move_home": True} if "home" in former and undo_data.get("moved") else former
 
 
 class _Group(Kind, names="group"):

@@ -138,7 +138,7 @@ class ModuleUndo:
         unaltered = {name: value for name, value in self._expected.items() if name in restorable}
         if "password" in options and "password_lock" in readable:  # an empty hash must not come back unlocked
             unaltered["password_lock"] = readable["password_lock"]
-        return unaltered | options
+        return unaltered | kind_of(self._removal.key.kind).restoring(options, self._undo_data)
 
     def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
         """Replace placeholders such as `{name}` in `options` with the resource's name and former attributes."""

@@ -152,7 +152,7 @@ def _name_of(removal: Removal) -> str:
 def not_undone(removals: Sequence[Removal]) -> list[Removal]:
     """Return the changes that an undo does not take back, or only in part.
 
-    Those that no task has named or reported, such as a package's dependency, do not by themselves make it incomplete.
+    By-products, such as a package's dependency, and unreported changes do not by themselves make it incomplete.
     """
     kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
     partial = [each for each in removals if each.reason and (each.disposition is Disposition.RESTORE or each.runs_on)]
@@ -164,7 +164,7 @@ def not_undone(removals: Sequence[Removal]) -> list[Removal]:
 def _is_named_change(kept: Removal) -> bool:
     if kept.key.kind == ACTION:
         return bool((kept.entry.attributes or {}).get("reported"))
-    return kept.returns or not (kept.claims and kept.is_implied)
+    return kept.returns or not (kept.is_implied and any(claim.along for claim in kept.claims))
 
 
 def settle_applies(project: Project, ledger: Ledger, stack: str, *, waits: bool) -> None:

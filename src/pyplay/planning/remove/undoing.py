@@ -231,8 +231,9 @@ class RunUndo:
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
         if removal.returns and removal.gone:
             return replace(removal, disposition=Disposition.RELEASE)
-        if removal.returns and (loss := undo_data_of(self._ledger, removal).get("loss")):
-            removal = replace(removal, reason=f"cannot be undone: {loss}")
+        is_restored = removal.returns or (removal.former and (removal.changes or removal.gone))
+        if is_restored and (loss := undo_data_of(self._ledger, removal).get("loss")):
+            removal = replace(removal, reason=f"cannot be undone: {loss}", gone=False)
         stays_on_host = removal.former or not removal.gone
         if removal.disposition is Disposition.FORGET and stays_on_host:  # the playbook still manages it
             return replace(removal, disposition=Disposition.KEEP)

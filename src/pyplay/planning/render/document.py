@@ -272,6 +272,8 @@ def _changing_attributes(
 def _why_irreversible(resource: Resource) -> str:
     """Return what `pyplay undo` could not bring back after a task has changed `resource`, or ""."""
     kind = kind_of(resource.id.kind)
+    if loss := resource.kept.get("loss"):
+        return str(loss)
     if resource.kept.get("unavailable"):
         return "no repository has the installed version"
     if resource.change is Change.UPDATE and (resource.id.kind in ("archive", "tree") or resource.kept.get("recursive")):

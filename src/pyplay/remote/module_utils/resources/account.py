@@ -73,6 +73,8 @@ class Group(Survey):
         )
         # Files keep the old gid, so a new gid may affect any file. `opaque` marks effects that cannot be listed.
         group.opaque = group.before is not None and group.wanted not in ({}, group.before)
+        if not self.present and group.before and accounts.find_group(group.identity, self.args["local"]).gr_mem:
+            group.loss = "its list of members"
         return [group]
 
     @classmethod
@@ -119,7 +121,12 @@ class User(Survey):
         if target.wanted is None and os.path.exists("/etc/subuid"):
             own = [each for each in accounts.subordinate_ids() if each[1] == target.identity]
             saved["subordinate_ids"] = " ".join("%s:%d:%d" % (kind, first, count) for kind, _, first, count in own)
+        if target.before and target.wanted and self.args["home"] not in (None, target.before["home"]):
+            saved["moved"] = self._moves_home(target)
         return saved
+
+    def _moves_home(self, user: Target) -> bool:
+        return bool(self.args["move_home"] and user.before and os.path.isdir(user.before["home"]))
 
     def _wanted(self, new):
         args = self.args
@@ -154,7 +161,7 @@ class User(Survey):
             (user.derived if derived else user.wanted)["groups"] = sorted(groups)
 
     def _home_targets(self, user):
-        """Return targets for the home directory and the SSH key, if the module will create them."""
+        """Return targets for the home directory and the SSH key, if the module will create them, and not move them."""
         args, paths, old = self.args, self.paths, (user.before or {}).get("home")
         home = paths.real(args["home"] or old or _default_home(args["name"]))
         user.reads.append(home)
@@ -163,19 +170,24 @@ class User(Survey):
         if old and args["move_home"]:
             user.writes += [tree(paths.real(old)), tree(home)]
         created = []
-        if args["create_home"] and paths.type(home) is None:
+        is_moved = self._moves_home(user)
+        if args["create_home"] and paths.type(home) is None and not is_moved:
             created = with_parents(paths, self._implied_path(home, {"type": "directory"}))
             created[-1].need("user", args["name"], user.before is not None)
         if args["generate_ssh_key"]:
-            key = paths.real(os.path.join(home, args["ssh_key_file"] or ".ssh/id_" + args["ssh_key_type"]))
+            name = args["ssh_key_file"] or ".ssh/id_" + args["ssh_key_type"]
+            key = paths.real(os.path.join(home, name))
             user.reads.append(key)
-            if paths.type(key) is None:
+            if paths.type(paths.real(os.path.join(old, name)) if is_moved else key) is None:
                 more = with_parents(paths, self._implied_path(key, {"type": "file"}))
                 created += [target for target in more if target.identity not in {other.identity for other in created}]
                 created.append(self._implied_path(key + ".pub", {"type": "file"}))
             elif args["force"]:  # the key is replaced on every run
                 self.exact = False
                 user.writes += [key, key + ".pub"]
+                user.loss = "its former SSH key"
+        if is_moved:
+            return [each for each in created if not os.path.lexists(each.identity.replace(home, old, 1))]
         return created
 
     def _removed_with_user(self, before):

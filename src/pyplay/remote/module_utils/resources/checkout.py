@@ -33,6 +33,8 @@ class Checkout(Survey):
         reads = [tree(real)] + self.paths.links + local_paths(self.args["repo"])
         target = Target("checkout", real, observe_if_possible, {}, reads, [tree(real)])
         target.unknown.append(version)
+        if self.args["force"] and target.before and target.before["modified"]:
+            target.loss = "its local modifications"
         return with_parents(self.paths, target)
 
     def want(self, target, name, value, fixed):

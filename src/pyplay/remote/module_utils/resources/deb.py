@@ -16,6 +16,7 @@ from pyplay.remote.module_utils.resources.target import Target
 
 STATUS = "/var/lib/dpkg/status"
 SOURCES = ["/etc/apt/", apt.LISTS + "/", STATUS]
+_CONTROL_FILES = "/var/lib/dpkg/info"
 _PREFERENCES = "/etc/apt/preferences"
 # Allows one version of a package and forbids all others. The first matching entry wins, and a priority of 1000 would
 # allow downgrades. Source: apt_preferences(5).
@@ -114,6 +115,8 @@ class Packages(Survey):
         targets = [self._named_target(identity, spec) for identity, spec in named.items()]
         needs_solver = self.open_ended or args["deb"] or args["autoremove"] or any(spec.globbed for spec in self.specs)
         self.exact = not needs_solver and not any(target.reads for target in targets)
+        self.configured = self._configured() if args["purge"] else set()
+        self.running = set() if self.exact or self.module.check_mode else self._running()
         if needs_solver or args["update_cache"] or args["cache_valid_time"] or not targets:
             reads = SOURCES + ([self.paths.real(args["deb"])] if args["deb"] and "://" not in args["deb"] else [])
             targets.append(Target.read("path", apt.LISTS, reads=reads if needs_solver else ()))
@@ -130,6 +133,25 @@ class Packages(Survey):
             return database.package(identity)
 
         return observe
+
+    def _configured(self) -> set:
+        """Return the packages of which a purge may delete more than a removal."""
+        names = map(os.path.splitext, os.listdir(_CONTROL_FILES))
+        return {self.database.identity(name) for name, suffix in names if suffix in (".conffiles", ".postrm")}
+
+    def _running(self) -> set:
+        if not os.path.isdir("/run/systemd/system"):
+            return set()
+        argv = ["systemctl", "list-units", "--type=service", "--state=running", "--plain", "--no-legend"]
+        return set(re.findall(r"^\S+", self.module.run_command(argv)[1], re.MULTILINE))
+
+    def _loss(self, package: Target, started: set) -> str:
+        """Return what the former version of a changed `package` does not bring back, or ""."""
+        if package.wanted is None:
+            return "its purged configuration and data" if package.identity in self.configured else ""
+        paths = self.module.run_command(["dpkg-query", "-L", package.identity.partition(":")[0]])[1] if started else ""
+        own = started.intersection(map(os.path.basename, paths.splitlines()))
+        return "its scripts have started a service that was stopped" if own else ""
 
     def _matching_identities(self, spec):
         identity = self.database.identity(spec.name)
@@ -162,6 +184,7 @@ class Packages(Survey):
             result.update(failed=True, msg="the approved version of %s is not available" % ", ".join(unavailable))
         requested = self._requested_packages(named, altered, now)
         packages = []
+        started = self._running() - self.running if self.running and altered else set()
         for identity in requested + sorted(set(altered).difference(requested)):
             after = altered[identity] if identity in altered else now.package(identity)
             target = self._package(identity, after, implied=identity not in requested)
@@ -171,6 +194,8 @@ class Packages(Survey):
                 target.wanted, target.derived = named[identity].wanted, {}
             elif after and (self.latest or identity in altered):
                 target.set_moving("version", after["version"], local=not self.latest)
+            if target.before and identity in altered:
+                target.loss = self._loss(target, started)
             packages.append(target)
         targets[: len(named)] = packages
         self._note_refresh(targets, result)

@@ -60,6 +60,8 @@ class Mount(part.PartSurvey):
         targets = self.with_file([mount], True, makes_parents=True) if state in ("mounted", "present") else [mount]
         if state not in _MOUNTED or args["path"] in _NO_POINT:
             return targets
+        if mount.before and mount.before["mounted"] and (_MOUNTED[state] or not mount.before["in_fstab"]):
+            mount.loss = "the options with which it was mounted"
         mount.reads.append(point)
         mount.writes.append(tree(point))
         if _MOUNTED[state] and paths.type(point) is None:
@@ -85,9 +87,10 @@ class Mount(part.PartSurvey):
 
     @staticmethod
     def undo_live_state(context, item, point):
-        """Unmount `point` if pyplay mounted it. If it returns to its fstab file, mount it again."""
+        """Unmount `point` if pyplay mounted it. If pyplay unmounted it, mount it again."""
         former = item["former"] or {}
-        if item["returns"] and former.get("mounted") and former.get("in_fstab") and point not in context.mount_points():
+        is_unmounted = item["returns"] or item["applied"] == dict(former, mounted=False)
+        if is_unmounted and former.get("mounted") and former.get("in_fstab") and point not in context.mount_points():
             if not context.check:
                 program, fstab = context.module.find_program("mount", required=True), part.split(item["id"])[0]
                 context.module.run_command(

@@ -134,6 +134,13 @@ class PartSurvey(PathSurvey):
         need_path(file, os.path.dirname(real))
         return [file] + parts
 
+    def with_emptied_file(self, part: Target) -> list:
+        """Return a `part` that is to be removed, after its file. `revise` drops the file unless it goes, too."""
+        real = part.writes[0]
+        if part.before is None or self.paths.links:
+            return [part]
+        return [path_target(self.paths, real, None, implied=True), part]
+
     def _labels(self, real):
         """Return the SELinux options that count as attributes of the file. In a plan of pyplay 0.4, none does."""
         approved = (self.module.terms or {}).get("approved")
@@ -143,6 +150,8 @@ class PartSurvey(PathSurvey):
     def revise(self, targets, result):
         """In check mode, add the attributes that the parts will have, computed from the file's new content."""
         data = self.module.notes.get("content")
+        if targets and targets[0].implied and targets[0].wanted is None and (data is None or data.strip()):
+            del targets[0]
         if data is None or not result.get("changed") or not self.module.check_mode:
             return
         data = data if isinstance(data, bytes) else data.encode("utf-8", "surrogateescape")

@@ -97,6 +97,10 @@ def want_attributes(target, args):
         target.unknown.append("mode")
 
 
+def _is_same_file(one: str, other: str) -> bool:
+    return os.path.exists(one) and os.path.exists(other) and os.path.samefile(one, other)
+
+
 class PathSurvey(Survey):
     """The base class of surveys for modules that have the common file options."""
 
@@ -117,7 +121,8 @@ class File(PathSurvey):
         if state == "link" or (state is None and args["src"]):
             return self._link(paths.real(path, follow=False))
         real = paths.real(path, follow=args["follow"] and state not in ("absent", "hard"))
-        target = path_target(paths, real, {} if self.present else None, not self.present or not os.path.lexists(real))
+        drops_content = not self.present or (state == "hard" and not _is_same_file(real, paths.real(args["src"])))
+        target = path_target(paths, real, {} if self.present else None, drops_content or not os.path.lexists(real))
         if args["recurse"] or not self.present:
             target.reads[0] = target.writes[0] = tree(real)
         if not self.present:

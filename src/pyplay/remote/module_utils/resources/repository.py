@@ -113,4 +113,4 @@ class YumRepository(part.PartSurvey):
         args = self.args
         real = self.paths.real(os.path.join(args["reposdir"], (args["file"] or args["name"]) + ".repo"))
         section = self.part(real, args["name"])
-        return self.with_file([section], creates=True) if self.present else [section]
+        return self.with_file([section], creates=True) if self.present else self.with_emptied_file(section)

@@ -38,12 +38,13 @@ class Cron(part.PartSurvey):
     select = staticmethod(_select)
 
     def targets(self):
-        """Return the entry, and its file if that is new."""
+        """Return the entry, and its file if that is created or removed."""
         args = self.args
         selector = ("env:" if args["env"] else "job:") + args["name"]
         if args["cron_file"]:
             real = self.paths.real(os.path.join("/etc/cron.d", args["cron_file"]))
-            return self.with_file([self.part(real, selector)], creates=self.present)
+            targets = self.with_file([self.part(real, selector)], creates=self.present)
+            return targets if self.present or args["env"] else self.with_emptied_file(targets[-1])
         user, wanted = args["user"] or files.user_name(os.geteuid()), None
         if self.present:
             line = '%s="%s"' % (args["name"], args["job"]) if args["env"] else self.code["entry_line"](args, None)

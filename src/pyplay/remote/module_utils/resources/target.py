@@ -19,6 +19,7 @@ class Target:
         before: What `observe` returned before the module ran.
         wanted: The future attributes that follow from the arguments alone. None if the resource is to be removed.
         derived: The future attributes that also depend on the host's state, such as the mode after `u+x`.
+        loss: What a change destroys, so that no undo brings it back. It is shown even under `no_log`.
     """
 
     def __init__(self, kind, identity, observe, wanted, reads=(), writes=(), opaque=False, implied=False):
@@ -28,6 +29,7 @@ class Target:
         self.derived = {}
         self.unknown, self.moving, self.needs, self.missing = [], [], [], []
         self.read_only = False
+        self.loss = ""
         self.contents = None  # for a directory that is to be removed: see `contents`
         self.members = ""  # for an archive in check mode: the digests of its paths
         self.edit = []  # for a part of a file: the file's digest at each call of `observe`

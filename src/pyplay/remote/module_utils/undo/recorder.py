@@ -31,6 +31,11 @@ def _may_lose_content(target):
     return content is not None and content != (target.predicted() or {}).get("content")
 
 
+def _shows_no_difference(entry: dict, target: object) -> bool:
+    before, after = entry["before"], entry["after"]
+    return entry["change"] == "update" and set(target.unknown) <= set(after) and after.items() <= before.items()
+
+
 class UndoRecorder:
     """Saves the state of the resources in `targets`, which `survey` found for the call (`resources.survey`).
 
@@ -38,7 +43,7 @@ class UndoRecorder:
     """
 
     def __init__(self, survey, targets):
-        self.survey, self.module = survey, survey.module
+        self.survey, self.module, self.targets = survey, survey.module, targets
         own = [target for target in targets if target.kind == survey.kind]
         self.parts = {target.identity: target for target in own} if hasattr(survey, "select") else {}
         self.old_text = self._read_parts_file() if self.parts else None
@@ -71,6 +76,8 @@ class UndoRecorder:
                 entry["change"] = "update"
         changing = [entry for entry in entries if entry["change"] not in ("none", "read")]
         parts = [entry for entry in changing if entry["id"] in self.parts]
+        targets = {(target.kind, target.identity): target for target in self.targets}  # as the survey has revised them
+        names_nothing = all(target.implied or target.read_only for target in self.targets)
         for entry in changing:
             undo_data = dict(self.extra_state.get((entry["kind"], entry["id"]), {}))
             if entry["kind"] == "path":
@@ -81,6 +88,13 @@ class UndoRecorder:
                 undo_data.update(_clone_data(entry["id"]))
             elif entry["id"] in self.parts:
                 undo_data.update(self._part_data(entry, alone=len(parts) == 1))
+            target = targets[entry["kind"], entry["id"]]
+            if target.loss:
+                undo_data["loss"] = target.loss
+            elif names_nothing and entry["change"] == "update":
+                undo_data["loss"] = "no task names it"
+            elif not (undo_data or self.survey.exact) and _shows_no_difference(entry, target):
+                undo_data["loss"] = "pyplay does not know what its task changes"
             if undo_data:
                 entry["kept"] = undo_data
 
