@@ -21,7 +21,7 @@ apt-get install -y demo=1.0; systemctl stop demo"""
 STATE = """find /srv /home/ann /etc/cron.d -printf '%p %m %U %n\\n' -type f -exec md5sum {} + | sort
 getent passwd ann; findmnt /srv/disk"""
 LOST = {
-    "apt: {name: demo, state: absent, purge: true}": ("package demo", "its purged configuration"),
+    "apt: {name: demo, state: absent, purge: true}": ("package demo", "the configuration and data"),
     "git: {repo: /srv/repo, dest: /srv/level, force: true}": ("checkout /srv/level", "its local modifications"),
     "git: {repo: /srv/repo, dest: /srv/behind, force: true}": ("checkout /srv/behind", "its local modifications"),
     "user: {name: ann, generate_ssh_key: true, ssh_key_type: ed25519, force: true}": ("user ann", "its former SSH"),
@@ -67,6 +67,13 @@ def test_upgrades(lab: Any) -> None:
     run(lab, *UNDO)
     assert "cannot be undone: no task names it" in apply(lab, "apt: {upgrade: dist}")
     assert f"Not undone on {HOST}: package demo" in run(lab, *UNDO, code=2)
+
+
+def test_losses_that_no_attribute_shows(lab: Any) -> None:
+    lab.exec(HOST, "apt-get install -y tree demo- && cp /srv/one /srv/two", check=True)
+    link = "file: {path: /srv/one, src: /srv/two, state: hard, force: true}"
+    assert apply(lab, link, "apt: {name: [demo, tree], state: absent, purge: true}").count("cannot be undone") == 2
+    assert run(lab, *UNDO, code=2).count("cannot be undone") == 2
 
 
 def test_what_can_come_back_does(lab: Any) -> None:

@@ -137,6 +137,8 @@ class File(PathSurvey):
         if state == "hard":
             self.exact = False
             target.reads.append(paths.real(args["src"]))
+            if "content" in (target.before or ()):
+                target.derived.update(with_values(observe(target.reads[-1]) or {}, "content"))
             target.writes += target.reads[-1:] if with_values(args, *ATTRIBUTES) else []
         if state in ("hard", "touch") and paths.type(real) is None:
             target.derived["type"] = "file"
