@@ -123,7 +123,7 @@ async def _relay(channel: socket.socket, new: Callable[..., Relay], *for_session
     for number in (signal.SIGTERM, signal.SIGHUP):  # a supervisor or a closing terminal signals the whole process group
         if signal.getsignal(number) != signal.SIG_IGN:
             # With `add_signal_handler`, the controller's exit could be seen first, and no command would be cancelled.
-            signal.signal(number, lambda *_: relay.soon(relay.terminate))
+            signal.signal(number, lambda _number, _frame: relay.soon(relay.terminate))
     reading = asyncio.create_task(relay.read_from(reader))
     await asyncio.wait([reading, relay.ended], return_when=asyncio.FIRST_COMPLETED)
     if reading.done():
