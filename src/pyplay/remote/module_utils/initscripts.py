@@ -175,6 +175,10 @@ class RcScript(InitScript):
         tool = self.module.find_program("sysrc", required=True)
         self.module.run_command([tool, "%s=%s" % (self._variable()[0], "YES" if wanted else "NO")], check=True)
 
+    def restart(self, _pause: int) -> None:
+        """Restart the service. Its script may first check the configuration, and then leaves it running."""
+        self.act("restart")
+
     def _call(self, verb: str) -> tuple:
         return super()._call("one" + verb)  # `onestart` and the like also work if the service is disabled
 
