@@ -26,7 +26,10 @@ def program(name, script):
 
 
 def systemctl(state):
-    return program("systemctl", f'[ $1 = show ] && echo LoadState={state} || {{ echo "Job failed" >&2; exit 1; }}')
+    return program(
+        "systemctl",
+        f'[ $1 = show ] && echo LoadState={state} && echo ActiveState=inactive || {{ echo "Job failed" >&2; exit 1; }}',
+    )
 
 
 def apt_get(error):

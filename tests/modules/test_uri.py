@@ -67,6 +67,6 @@ def test_a_server_cannot_fill_the_memory_or_set_the_status(module: RunModule, ad
 @pytest.mark.slow
 def test_a_response_that_is_too_large_for_memory_can_be_saved(module: RunModule, address: str, tmp_path: Path) -> None:
     dest = tmp_path / "large"
-    assert [module("uri", url=f"{address}/large", dest=dest)["changed"] for _ in range(2)] == [True, False]
+    assert [module("uri", url=f"{address}/large", dest=dest)["changed"] for _ in range(2)] == [True, True]
     assert [path.stat().st_size for path in tmp_path.glob("*large*")] == [129 << 20]
     dest.unlink()

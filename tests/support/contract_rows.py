@@ -72,7 +72,7 @@ DPKG = """case $1 in
 --set-selections) cat > $TOP/selections ;;
 esac
 """
-HOSTNAMECTL = 'case $1 in --static) echo "$3" > $TOP/hostname ;; esac\n'
+HOSTNAMECTL = 'case $1 in --pretty) echo "$4" > $TOP/hostname ;; esac\n'
 IPTABLES = """table=$2; action=$3; shift 3
 case $action in
 -C) grep -qxF -- "$table $*" $TOP/rules ;;
@@ -103,7 +103,7 @@ esac
 """
 SYSTEMCTL = """case $1 in
 show) cat $TOP/unit ;;
-is-enabled) grep -q UnitFileState=enabled $TOP/unit && echo enabled || { echo disabled; exit 1; } ;;
+is-enabled) grep -o masked $TOP/unit && exit 1; grep -q UnitFileState=enabled $TOP/unit && echo enabled || { echo disabled; exit 1; } ;;
 start) sed -i s/inactive/active/ $TOP/unit ;;
 enable) sed -i s/=disabled/=enabled/ $TOP/unit ;;
 mask) sed -i s/=loaded/=masked/ $TOP/unit ;;

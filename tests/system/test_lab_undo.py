@@ -125,6 +125,8 @@ def test_a_prune_of_every_kind_is_undone(lab: Any) -> None:
     tasks = TASKS.replace("state: hard", "state: link") + RETURNING
     apply(tasks)
     lab.exec(HOST, "echo ann:her-own | chpasswd; usermod -e 2020-01-01 -aG adm ann; useradd later", check=True)
+    # The age of a password does not come back, and the image may be older than today.
+    lab.exec(HOST, "for user in suser ops; do chage -d $(date +%F) $user; done", check=True)
     before = state()
     said = apply("[user: {name: suser, state: absent}, user: {name: ops, password: '*'}]")
     assert "service demo.service, left" not in said
