@@ -33,13 +33,11 @@ LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))
 def _pythons() -> list[Path]:
     """Return the interpreters to try: those of pyenv and of PYPLAY_PYTHONS (separated by colons), the oldest first.
 
-    The directory above its `bin` says the version of each. If there are none, this Python is the only one.
+    A directory in its path says the version of each. If there are none, this Python is the only one.
     """
     found = [*Path("~/.pyenv/versions").expanduser().glob("3.*/bin/python")]
     found += [Path(word) for word in os.environ.get("PYPLAY_PYTHONS", "").split(":") if word]
-    return sorted(found, key=lambda path: [int(word) for word in re.findall(r"\d+", path.parts[-3])]) or [
-        Path(sys.executable)
-    ]
+    return sorted(found, key=lambda path: int(re.findall(r"3\.(\d+)", str(path))[-1])) or [Path(sys.executable)]
 
 
 PYTHONS = _pythons()
