@@ -23,6 +23,7 @@ from pyplay.transport.shipping.archive import make_zip
 from pyplay.transport.shipping.imports import Import, find_imports
 from pyplay.transport.shipping.module_text import (
     ANSIBLE_UTILS,
+    JSON_ARGS,
     PYPLAY_UTILS,
     find_options,
     find_style,
@@ -154,7 +155,7 @@ class BuiltModule:
         """Return the module's own file, with `args` in it if it has a placeholder for them."""
         if self.style != "json_args":
             return self.main.source
-        return self.main.source.replace(b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>", json.dumps(args, default=str).encode())
+        return self.main.source.replace(JSON_ARGS, json.dumps(args, default=str).encode())
 
     @cached_property
     def description(self) -> dict[str, Any]:
