@@ -110,7 +110,7 @@ OPTIONS = {
     "mutually_exclusive": [["deb", "name"]],
     "check_mode": "full",
     "diff": True,
-    "resource": {"kind": "package", "identity": ["name", "deb"], "survey": "deb.Packages"},
+    "resource": {"kind": "package", "identity": ["name", "deb"], "survey": "deb.DebPackages"},
     "undo": {
         "remove": True,
         "roll_back": {"name": "{bare_name}={version}", "allow_downgrade": True},

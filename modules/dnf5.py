@@ -70,7 +70,7 @@ OPTIONS = {
     "old": {"options": {"install_repoquery": {"type": "bool", "doc": "No effect, as with dnf in every release."}}},
     "check_mode": "full",
     "diff": True,
-    "resource": {"kind": "package", "identity": ["name"], "survey": "rpm.Packages"},
+    "resource": {"kind": "package", "identity": ["name"], "survey": "rpm.RpmPackages"},
     "undo": {
         "remove": True,
         "roll_back": {"name": "{bare_name}-{version}", "state": "present", "allow_downgrade": True},

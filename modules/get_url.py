@@ -75,7 +75,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "partial",
     "diff": False,
-    "resource": {"kind": "path", "identity": ["dest"], "survey": "content.Download"},
+    "resource": {"kind": "path", "identity": ["dest"], "survey": "content.GetUrl"},
     "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {

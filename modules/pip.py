@@ -54,7 +54,7 @@ OPTIONS = {
     "mutually_exclusive": [["name", "requirements"], ["executable", "virtualenv"], ["editable", "requirements"]],
     "check_mode": "full",
     "diff": False,
-    "resource": {"kind": "python_package", "identity": ["name", "virtualenv"], "survey": "pip.Packages"},
+    "resource": {"kind": "python_package", "identity": ["name", "virtualenv"], "survey": "pip.PythonPackages"},
     "undo": {
         "remove": {"state": "absent", "name": "{name}", "extra_args": None, "chdir": None},
         "roll_back": {"name": "{name}=={version}"},

@@ -43,7 +43,7 @@ OPTIONS = {
 def run(module):
     """Gather the requested facts."""
     args = module.args
-    request = collect.Request(
+    request = collect.Gathering(
         args["gather_subset"], args["filter"], args["gather_timeout"], args["fact_path"], module.warn
     )
     try:

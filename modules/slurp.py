@@ -17,7 +17,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "resource": {"kind": "path", "identity": ["src"], "survey": "reading.File"},
+    "resource": {"kind": "path", "identity": ["src"], "survey": "reading.FileReading"},
     "platforms": "posix",
     "shared": [],
     "returns": {

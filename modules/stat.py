@@ -45,7 +45,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "resource": {"kind": "path", "identity": ["path"], "survey": "reading.File"},
+    "resource": {"kind": "path", "identity": ["path"], "survey": "reading.FileReading"},
     "platforms": "posix",
     "shared": [],
     "returns": {"stat": "The file's properties; `exists` is false if there is no such file."},

@@ -24,7 +24,7 @@ pytestmark = [
     pytest.mark.needs(*PROGRAMS),
     pytest.mark.skipif(not ORACLE or os.geteuid() != 0, reason="needs root and PYPLAY_ORACLE"),
 ]
-SURVEY = {"survey": "pyplay.remote.module_utils.resources.rpm.Packages"}
+SURVEY = {"survey": "pyplay.remote.module_utils.resources.rpm.RpmPackages"}
 EXAMPLES_PER_WORLD = 10
 # Runs core's module for each line of input, in a fork of a process that has imported it.
 CORE = """

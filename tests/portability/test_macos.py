@@ -15,7 +15,7 @@ import pytest
 from private_system import in_child, in_private_system
 
 from pyplay.base.portable import allow_enough_open_files, path_of_descriptor, possible_descriptors
-from pyplay.remote.module_utils.facts.collect import Request, collect
+from pyplay.remote.module_utils.facts.collect import Gathering, collect
 from pyplay.remote.module_utils.facts.root import Root
 from pyplay.transport.connection.ssh.tcp import resolve_in_new_process
 
@@ -144,7 +144,7 @@ def test_hardware_and_network_facts_of_a_mac(tmp_path):
     }
     kernel = os.uname_result(("Darwin", "mac", "23.5.0", "", "arm64"))
     facts = collect(
-        Request(["!all", "!min", "hardware", "network"], [], 1, "", print), Root(str(tmp_path), kernel, commands)
+        Gathering(["!all", "!min", "hardware", "network"], [], 1, "", print), Root(str(tmp_path), kernel, commands)
     )
     assert (facts["ansible_model"], facts["ansible_processor_vcpus"]) == ("Mac14,2", "8")
     assert (facts["ansible_memtotal_mb"], facts["ansible_memfree_mb"]) == (16384, 12288)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 SITE_MODULES = ["site", "encodings.utf_8_sig"]  # the codec is that of `.pth` files
 
 
-class Module:
+class ShippedModule:
     """A module as the controller describes it. `shipping.build.BuiltModule` explains the fields of the description.
 
     `table` lists the module's *parts*, the source files that it needs. Three attributes are set by `preload`:
@@ -57,7 +57,7 @@ class Module:
                 archive.writestr(path + "c" if digest in self._sources.compiled else path, self._sources.parts[digest])
 
 
-def preload(module: Module, sources: "Any", imported: dict) -> None:
+def preload(module: ShippedModule, sources: "Any", imported: dict) -> None:
     """Prepare for a call of `module`. `imported` holds the digest of each part that this process has imported.
 
     An import that fails is left to the child, which reports the error. If another version of one of the module's parts

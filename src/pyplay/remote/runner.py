@@ -438,9 +438,9 @@ class Runner:
         if own:
             self.sources.runner_table.update(self.sources.table_of(own["files"]))
         if description:
-            from pyplay.remote.preload import Module  # noqa: PLC0415  # it arrives with the first call
+            from pyplay.remote.preload import ShippedModule  # noqa: PLC0415  # it arrives with the first call
 
-            self.modules[header["module"]] = Module(description, self.sources)
+            self.modules[header["module"]] = ShippedModule(description, self.sources)
         return body
 
     def preload(self, module):

@@ -115,7 +115,7 @@ def test_a_plan_of_0_4_that_creates_a_second_kernel_is_applied(host):
     entry = {"kind": "package", "id": f"{host.root}#kernel:{os.uname().machine}", "change": "create", "before": None}
     entry |= {"after": {"version": "2-1"}, "moving": ["version"]}
     approved = {"changed": True, "settled": True, "allow_newer": False, "resources": [entry]}
-    terms = {"survey": "pyplay.remote.module_utils.resources.rpm.Packages", "approved": approved}
+    terms = {"survey": "pyplay.remote.module_utils.resources.rpm.RpmPackages", "approved": approved}
     args = host.options | {"name": "kernel", "state": "latest", "_ansible_terms": terms}
     assert call(module["run"], module["OPTIONS"], args)["_resources"][0]["change"] == "update"
 

@@ -129,7 +129,7 @@ def attributes(rows: Iterable[tuple[int, bytes]]) -> bytes:
 def test_a_recorded_host_gives_its_facts(tmp_path: Path, path: Path) -> None:
     host = yaml.safe_load(path.read_text())
     warnings: list[str] = []
-    request = collect.Request(["all"], [], 5, "/etc/ansible/facts.d", warnings.append)
+    request = collect.Gathering(["all"], [], 5, "/etc/ansible/facts.d", warnings.append)
     facts = collect.collect(request, recorded(tmp_path, host))
     expected = {f"ansible_{name}": value for name, value in host["facts"].items()}
     assert {name: facts.get(name, "absent") for name in expected} == expected
@@ -146,7 +146,7 @@ def test_all_facts_of_a_whole_host(tmp_path: Path, path: Path) -> None:
     """
     host = yaml.safe_load(path.read_text())
     warnings: list[str] = []
-    request = collect.Request(["all"], [], 5, "/etc/ansible/facts.d", warnings.append)
+    request = collect.Gathering(["all"], [], 5, "/etc/ansible/facts.d", warnings.append)
     facts = collect.collect(request, recorded(tmp_path, host))
     found = {name.removeprefix("ansible_"): value for name, value in facts.items()}
     for name in [name for name in found if name.startswith((*OF_THIS_PROCESS, "gather_subset", "module_setup"))]:
@@ -178,7 +178,7 @@ def test_each_kind_of_guest_is_recognized(tmp_path: Path, name: str) -> None:
 def test_what_freebsd_runs_in(tmp_path: Path, variables: dict[str, str], kind: str, guests: list[str]) -> None:
     commands = {f"sysctl -n {name}": value + "\n" for name, value in variables.items()}
     host = {"uname": ["FreeBSD", "f", "14.1-RELEASE", "FreeBSD", "amd64"], "commands": commands}
-    request = collect.Request(["!all", "!min", "virtual"], [], 5, "", lambda text: None)
+    request = collect.Gathering(["!all", "!min", "virtual"], [], 5, "", lambda text: None)
     facts = collect.collect(request, recorded(tmp_path, host))
     assert facts["ansible_virtualization_type"] == kind
     assert facts["ansible_virtualization_role"] == ("guest" if kind else "")

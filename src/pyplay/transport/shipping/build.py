@@ -159,7 +159,7 @@ class BuiltModule:
 
     @cached_property
     def description(self) -> dict[str, Any]:
-        """The JSON data that describes the module to a Runner; `remote.preload.Module` reads it."""
+        """The JSON data that describes the module to a Runner; `remote.preload.ShippedModule` reads it."""
         return {
             "style": self.style,
             "main": self.main.digest,

@@ -4,7 +4,7 @@ from pyplay.remote.module_utils.facts import distribution, hardware, local, netw
 from pyplay.remote.module_utils.facts.root import Root
 
 
-class Request:
+class Gathering:
     """A request for facts: subsets, name patterns, the timeout for slow facts, and the local facts directory."""
 
     def __init__(self, subset: list, patterns: list, timeout: float, fact_path: str, warn: object) -> None:
@@ -28,7 +28,7 @@ def _linux_only(collect: object) -> object:
 def _by_kernel(collect: object, name: str, kernels: tuple = ("FreeBSD",)) -> object:
     """Return a collector that calls the function `name` in `freebsd` on `kernels`, and `collect` everywhere else."""
 
-    def choose(root: Root, request: Request) -> dict:  # noqa: ARG001  # the signature of a collector
+    def choose(root: Root, request: Gathering) -> dict:  # noqa: ARG001  # the signature of a collector
         if root.uname().sysname not in kernels:
             return collect(root)
         from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # not needed on Linux
@@ -136,7 +136,7 @@ _TABLE = (
 )
 
 
-def _hardware(root: Root, request: Request) -> dict:
+def _hardware(root: Root, request: Gathering) -> dict:
     if root.uname().sysname == "FreeBSD":
         from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # needed only on FreeBSD
 
@@ -194,7 +194,7 @@ def select_collectors(subset: list) -> list:
     return [name for name, _, _, _, _ in _TABLE if name in wanted]
 
 
-def collect(request: Request, root: object = None) -> dict:
+def collect(request: Gathering, root: object = None) -> dict:
     """Gather the requested facts and return them under their `ansible_` names.
 
     A failing collector causes a warning and does not stop the others.

@@ -113,7 +113,7 @@ class Assemble(PathSurvey):
         targets[0].derived["content"] = result["checksum"]
 
 
-class Download(PathSurvey):
+class GetUrl(PathSurvey):
     """The survey for the module `get_url`.
 
     Unless the task gives a checksum, the content is a *moving* attribute: the server may change it between plan and

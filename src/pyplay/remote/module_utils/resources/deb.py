@@ -25,7 +25,7 @@ _STEP = re.compile(r"^(?:Inst (\S+) (?:\[\S+\] )?\((\S+)|(?:Remv|Purg) (\S+))", 
 _FIELD = re.compile(r"^(Package|Status|Architecture|Version|Provides): (.*)", re.MULTILINE)
 
 
-class Database:
+class DpkgDatabase:
     """A snapshot of dpkg's database.
 
     The file is read directly, because dpkg-query would double the cost of most calls.
@@ -90,10 +90,10 @@ class Database:
 def _observed_database():
     if not os.path.exists(STATUS):
         raise UnobservableError
-    return Database()
+    return DpkgDatabase()
 
 
-class Packages(Survey):
+class DebPackages(Survey):
     """The survey for the module `apt`."""
 
     kind = "package"
@@ -110,7 +110,7 @@ class Packages(Survey):
 
     def targets(self):
         """Return the packages that the task names. If the call depends on the package lists, add a read-only target."""
-        args, self.database = self.args, Database()
+        args, self.database = self.args, DpkgDatabase()
         named = {identity: spec for spec in self.specs for identity in self._matching_identities(spec)}
         targets = [self._named_target(identity, spec) for identity, spec in named.items()]
         needs_solver = self.open_ended or args["deb"] or args["autoremove"] or any(spec.globbed for spec in self.specs)
@@ -162,7 +162,7 @@ class Packages(Survey):
 
     def _named_target(self, identity, spec):
         target = self._package(identity, {} if self.present else None)
-        target.observe = lambda: Database().package(identity)
+        target.observe = lambda: DpkgDatabase().package(identity)
         if self.present and spec.version and not spec.version_at_least and not re.search(r"[*?\[]", spec.version):
             target.wanted["version"] = spec.version
         satisfied = target.before is not None and spec.is_settled_by(target.before["version"])
@@ -179,7 +179,7 @@ class Packages(Survey):
     def revise(self, targets, result):
         """Add the versions, and the packages that are installed or removed as a side effect."""
         check = self.module.check_mode
-        now = Database() if result["changed"] and not check else self.database
+        now = DpkgDatabase() if result["changed"] and not check else self.database
         altered = self._parse_simulation(result.get("stdout", "")) if check else self._changed_packages(now)
         named = {target.identity: target for target in targets if not target.read_only}
         unavailable = [name for name in named if name in self.pinned and not altered.get(name, now.package(name))]
@@ -267,8 +267,8 @@ class Selection(Survey):
 
     def targets(self):
         """Return the selection of the package."""
-        identity, wanted = Database().identity(self.args["name"]), {"selection": self.args["selection"]}
-        target = Target("selection", identity, lambda: Database().selection(identity), wanted, writes=[STATUS])
+        identity, wanted = DpkgDatabase().identity(self.args["name"]), {"selection": self.args["selection"]}
+        target = Target("selection", identity, lambda: DpkgDatabase().selection(identity), wanted, writes=[STATUS])
         target.need("package", identity, target.before is not None)
         return [target]
 

@@ -17,7 +17,7 @@ _NAME = re.compile(r"([A-Za-z0-9][\w.-]*)\s*(?:$|[\[<>=!~;@])")
 _ELSEWHERE = re.compile(r"(^|\s)(-t|--(target|prefix|root)(=|\s))")
 
 
-class Packages(Survey):
+class PythonPackages(Survey):
     """The survey for the module `pip`.
 
     Versions and dependencies are predicted with `pip install --dry-run`, which pip has had since version 22.2. An

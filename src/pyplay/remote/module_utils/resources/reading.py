@@ -15,7 +15,7 @@ class Reading(Survey):
         self.present = False
 
 
-class File(Reading):
+class FileReading(Reading):
     """The survey for the modules `stat` and `slurp`."""
 
     def targets(self):

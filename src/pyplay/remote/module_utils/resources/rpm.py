@@ -40,7 +40,7 @@ def _attributes(root, nevras):
     return {identity: {"version": version} for identity, version in (parse(root, each) for each in ordered)}
 
 
-class Database(Survey):
+class RpmDatabase(Survey):
     """Reads packages by their identities alone, to find out what an interrupted transaction has done."""
 
     kind = "rpm"
@@ -56,7 +56,7 @@ class Database(Survey):
         return lambda identity: packages_in(identity.rpartition("#")[0]).get(identity)
 
 
-class Packages(Survey):
+class RpmPackages(Survey):
     """The survey for the modules `dnf` and `dnf5`. `noarch` counts as the host's own architecture."""
 
     exact = False

@@ -106,7 +106,7 @@ class Dpkg:
 
     def __init__(self, context):
         self.context, self.provides, self.depends, self.names = context, {}, {}, {}
-        self.database, self.gone = deb.Database(), []
+        self.database, self.gone = deb.DpkgDatabase(), []
         form = "${db:Status-Status}\\t${Package}:${Architecture}\\t${Provides}\\t${Pre-Depends},${Depends}\\n"
         for line in self._query("-W", "-f", form).splitlines():
             status, name, provides, depends = line.split("\t")

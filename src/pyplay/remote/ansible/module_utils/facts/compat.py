@@ -15,5 +15,5 @@ def ansible_facts(module, gather_subset=None):
     subset = gather_subset or module.params.get("gather_subset") or ["all", "!facter", "!ohai"]
     timeout = module.params.get("gather_timeout") or 10
     path = module.params.get("fact_path") or "/etc/ansible/facts.d"
-    gathered = collect.collect(collect.Request(list(subset), [], timeout, path, module.warn))
+    gathered = collect.collect(collect.Gathering(list(subset), [], timeout, path, module.warn))
     return {re.sub("^ansible_", "", name): value for name, value in gathered.items()}
