@@ -98,9 +98,26 @@ def test_a_link_is_switched_back_before_its_target_goes(pyplay):
     assert (undone.code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
 
 
-def test_a_link_is_not_switched_back_to_a_lost_release(pyplay):
-    deploy_twice(pyplay, {"file": {"path": "{{ at }}/a", "state": "absent"}, "when": "release == 'b'"})
+@pytest.mark.parametrize("cleanup", [{"file": "path={{ at }}/a state=absent"}, {"command": "rm -r {{ at }}/a"}])
+def test_a_link_is_not_switched_back_to_a_lost_release(pyplay, cleanup):
+    deploy_twice(pyplay, cleanup | {"when": "release == 'b'"})
     assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (2, "b")
+
+
+def test_a_link_waits_for_a_release_that_was_moved_by_hand(pyplay):
+    deploy_twice(pyplay)
+    moved = (pyplay.root / "host/a").rename(pyplay.root / "moved")
+    first = pyplay(*UNDO)
+    assert (first.code, (pyplay.root / "host/current/page").read_text()) == (2, "b")
+    moved.rename(pyplay.root / "host/a")
+    second = pyplay("undo", first.out.partition("Run ")[2].split()[0], *UNDO[2:])
+    assert (second.code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
+
+
+def test_a_link_is_switched_back_to_a_release_that_returns(pyplay):
+    cleanup = {"file": "path={{ at }}/{{ item }} state=absent", "loop": ["a/page", "a"], "when": "release == 'b'"}
+    deploy_twice(pyplay, cleanup)
+    assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
 
 
 @pytest.mark.parametrize("then", [{"file": "path={{ at }}/old state=absent"}, {"copy": "dest={{ at }}/old content=c"}])

@@ -106,6 +106,7 @@ def outcome_of(answer: object) -> RemovalAnswer:
         loss=str(answer.get("loss") or "")[:MAX_REASON_LENGTH],
         obstacle=Obstacle(answer["obstacle"]) if answer.get("obstacle") in list(Obstacle) else None,
         units=_texts(answer.get("units")),
+        dangles=bool(answer.get("dangles")),
     )
 
 

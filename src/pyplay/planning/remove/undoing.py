@@ -278,21 +278,23 @@ class RunUndo:
             if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
                 lost[entry.key.scope].add(entry.key.identity)
         removals = {removal.key: removal for removal in probed}
+        restored = {removal.key for removal in probed if removal.changes and removal.former}
         staying: list[LedgerEntry] = []
         for key, removal in removals.items():
-            if not removal.changes or removal.returns or not (lost[key.scope] or key in self._before_command):
+            if not removal.changes or removal.returns:
                 continue
-            if reason := self._why_kept(removal, lost[key.scope]):
+            if reason := self._why_kept(removal, lost[key.scope], restored):
                 removals[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
                 staying.append(removal.entry)
         keep_needed(removals, staying)
         return list(removals.values())
 
-    def _why_kept(self, removal: Removal, lost: set[str]) -> str:
-        if link_target(removal.entry):
-            former = link_target(replace(removal.entry, attributes=removal.former))
-            is_lost = former and any(is_within(former.identity, path) for path in lost)
-            return "its former target does not come back" if is_lost else ""
+    def _why_kept(self, removal: Removal, lost: set[str], restored: set[Key]) -> str:
+        former = link_target(replace(removal.entry, attributes=removal.former))
+        if former and removal.dangles and Key(removal.key.scope, *former) not in restored:
+            return "its former target is missing"
+        if not (lost or removal.key in self._before_command):
+            return ""
         arguments = self._ledger.arguments(removal.claim.arguments) or {}
         source = posixpath.normpath(str(arguments.get("src")))
         is_lost = any(is_within(source, path) or is_within(path, source) for path in lost)

@@ -30,8 +30,16 @@ def undo(context, item):
         if snapshot is not None:
             snapshot.report(item)
             running = units.running(context.module, [target.path]) if item["former"] is None else []
-            context.reports.setdefault(item["id"], {})["units"] = running
+            dangles = _would_dangle(target.path, item["former"] or {})
+            context.reports.setdefault(item["id"], {}).update(units=running, dangles=dangles)
         return outcome
+
+
+def _would_dangle(path: str, former: dict) -> bool:
+    """Whether `path` leads somewhere now, but would not as the link `former`."""
+    if former.get("type") != "link":
+        return False
+    return os.path.exists(path) and not os.path.exists(os.path.join(os.path.dirname(path), former["target"]))
 
 
 def _restore_all(target: OpenPath, item: dict) -> str:
