@@ -109,3 +109,23 @@ def test_every_change_by_hand_is_found_and_nothing_else(lab: Any) -> None:
     ]
     assert sorted(found) == sorted((*rest, name) for *rest, names in BY_HAND.values() for name in names.split())
     assert drift.code == 2
+
+
+def test_a_check_without_the_inventory_is_incomplete(lab: Any, tmp_path) -> None:
+    site = f"""
+        - {{hosts: all, gather_facts: false, tasks: [file: {{path: /tmp, state: directory}}]}}
+        - {{hosts: localhost, gather_facts: false, tasks: [copy: {{dest: {tmp_path}/made, content: x}}]}}
+    """
+    inventory = ("-i", lab.inventory(hosts=HOST))
+    assert lab.pyplay("apply", *inventory, str(lab.write("site.yml", site)), "--auto-approve").code == 0
+    expected = {
+        inventory: 0,
+        (*inventory, "-imistyped"): 0,
+        ("--limit=localhost",): 0,
+        ("-ilocalhost,",): 0,  # the other host is retired
+        (): 1,
+        ("-iother,",): 1,
+        ("-imistyped",): 1,
+        ("-ilocalhost,", "-imistyped"): 1,
+    }
+    assert {words: lab.pyplay("drift", *words).code for words in expected} == expected

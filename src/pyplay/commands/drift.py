@@ -105,6 +105,10 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
         for machine, answer in answers.items():
             if machine not in machines:
                 add_report(machine, answer)
+    # A host that the inventory lacks may have been retired. Only a whole inventory of these machines can say so.
+    is_related = project.options.limit or not project.inventory.hosts.keys().isdisjoint(machines)
+    if not_in_inventory and not (is_related and all(project.inventory.parsed.values())):
+        return _document(machines, not_in_inventory, accepted=accepts) | {"complete": False}
     return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)
 
 
