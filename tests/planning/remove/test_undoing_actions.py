@@ -83,6 +83,16 @@ def test_the_last_copy_of_a_lost_file_stays(pyplay, loss):
     assert (pyplay.root / "host/saved").read_text() == "precious"
 
 
+def test_an_incomplete_undo_is_finished_by_the_same_command(pyplay):
+    write_play(pyplay, [{"copy": {"dest": "{{ at }}/conf", "content": "a"}}])
+    assert pyplay(*APPLY).code == 0
+    pyplay.write({"host/conf": "edited"})
+    assert [pyplay(*UNDO).code, pyplay(*UNDO).code] == [2, 2]
+    pyplay.write({"host/conf": "a"})
+    assert [pyplay(*UNDO).code, pyplay(*UNDO).code] == [0, 5]
+    assert not (pyplay.root / "host/conf").exists()
+
+
 def deploy_twice(pyplay, *cleanup):
     tasks = [{"file": {"path": "{{ at }}/{{ release }}", "state": "directory"}}]
     tasks += [{"copy": {"dest": "{{ at }}/{{ release }}/page", "content": "{{ release }}"}}]
@@ -107,11 +117,9 @@ def test_a_link_is_not_switched_back_to_a_lost_release(pyplay, cleanup):
 def test_a_link_waits_for_a_release_that_was_moved_by_hand(pyplay):
     deploy_twice(pyplay)
     moved = (pyplay.root / "host/a").rename(pyplay.root / "moved")
-    first = pyplay(*UNDO)
-    assert (first.code, (pyplay.root / "host/current/page").read_text()) == (2, "b")
+    assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (2, "b")
     moved.rename(pyplay.root / "host/a")
-    second = pyplay("undo", first.out.partition("Run ")[2].split()[0], *UNDO[2:])
-    assert (second.code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
+    assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
 
 
 def test_a_link_is_switched_back_to_a_release_that_returns(pyplay):

@@ -26,7 +26,7 @@ from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases, known_machines
-from pyplay.ledger.model import IDENTITY, Ownership, Transaction
+from pyplay.ledger.model import ACTION, IDENTITY, Ownership, Transaction
 from pyplay.ledger.resources.declarations import Declarations
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
@@ -247,7 +247,7 @@ class Remover:
         changed = self._counts["removed"] + self._counts["restored"]
         body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
         is_limited = project.options.limit or self.unknown_hosts
-        is_unfinished = any(each.sealed or (each.returns and each.disposition is Disposition.KEEP) for each in removals)
+        is_unfinished = any(each.disposition is Disposition.KEEP and each.key.kind != ACTION for each in removals)
         if not (self.code or self.waiting_hosts or is_limited or is_unfinished):
             body.pop("partly_undoes", None)
         self.ledger.write(Transaction(put=[replace(self.ledger.document(RUN, run.name), body=body)]))
