@@ -26,6 +26,19 @@ def test_a_sound_project_passes_and_nothing_runs(pyplay):
     assert "ANSIBLE_NOCOWS" in section(done, "Settings without effect")
 
 
+def test_without_a_playbook_the_verdict_asks_for_one(pyplay):
+    done = pyplay("doctor", "-i", "one,")
+    assert done.code == 0
+    assert "Name a playbook" in verdict(done)
+
+
+def test_a_missing_handler_is_in_the_way_of_a_run_that_notifies_it(pyplay):
+    pyplay.write({"site.yml": "- {hosts: all, tasks: [{command: 'true', notify: absent}]}"})
+    words = ("doctor", "-i", "one,", "site.yml")
+    assert "'absent'" in section(pyplay(*words), "In the way only if a run gets there")
+    assert verdict(pyplay(*words, ANSIBLE_ERROR_ON_MISSING_HANDLER="0")).startswith("Ready. ")
+
+
 def test_what_is_missing_or_unsupported(pyplay):
     pyplay.write(
         {

@@ -25,7 +25,7 @@ from pyplay.base.source.text import origin_of
 from pyplay.base.source.vault import is_vault_text
 from pyplay.commands.doctor import differences
 from pyplay.commands.doctor.conditions import has_bare_template, is_literal_non_boolean, is_never_boolean, results
-from pyplay.commands.doctor.findings import SET_COMPAT, Finding, Findings
+from pyplay.commands.doctor.findings import NO_PLAYBOOK, SET_COMPAT, Finding, Findings
 from pyplay.commands.doctor.installs import add_installs
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.commands.doctor.plugins import PluginCheck
@@ -124,7 +124,9 @@ class _Examination(Reachable):
         self._handed_over: dict[str, bool] = {}  # by `route_key`
 
     def _warn(self, diagnostic: Diagnostic) -> None:
-        if diagnostic.code not in (*_ROUTE_CODES, *_TEMPLATE_CODES):
+        if diagnostic.code == "unknown-handler" and self.project.settings.error_on_missing_handler:
+            self._findings.add_fault(diagnostic.message, diagnostic.origin, diagnostic.help, certain=False)
+        elif diagnostic.code not in (*_ROUTE_CODES, *_TEMPLATE_CODES):
             self._findings.add_diagnostic(diagnostic)
 
     @contextmanager
@@ -168,7 +170,7 @@ class _Examination(Reachable):
         if project.request.playbooks:
             self._plugins_in_settings()
         else:
-            self._findings.add("not_checked", "tasks and roles, since no playbook was named")
+            self._findings.add("not_checked", NO_PLAYBOOK.message)
         add_installs(project, self._findings)
         if not project.settings.compat:
             self._findings.add("not_checked", differences.OLD_VALUES)

@@ -51,6 +51,7 @@ class Finding:
 SET_COMPAT = Finding(
     "set compat = 2.16 under [pyplay] in ansible.cfg (2.18 if you come from 2.19 or newer)", "old syntax"
 )
+NO_PLAYBOOK = Finding("tasks and roles, since no playbook was named")
 
 
 class Findings:
@@ -127,6 +128,8 @@ class Findings:
             return f"Blocked by {f'these {count} things' if count > 1 else 'this'}."
         if count := len(self.of("step")):
             return f"Ready after {f'these {count} steps' if count > 1 else 'this step'}."
+        if NO_PLAYBOOK in self.sections:
+            return "The settings and the inventory are ready. Name a playbook to check its tasks and roles."
         if self.of("step_if_reached", "if_reached"):
             return "Ready, except for tasks that a run may never reach."
         return "Ready. Preview the first run with --check --diff."
