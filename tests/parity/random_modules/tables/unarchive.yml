@@ -28,7 +28,7 @@ documented:
   - {row: "`unarchive` of a zip with backslashes", case: '^unarchive: .*(LC_ALL=C zip|chr\(92\))', lines: 'status: \w+ for failed'}
   - {row: "a failure of `unarchive`", case: '^unarchive: .*failed to unpack', lines: '^\w+\.[\w-]+: not there for'}
   - {row: "`unarchive` fails", case: '^unarchive: .*(failed to unpack|failed to look up|"nonsense")', lines: 'host: .*time=1000000000|\.(path|mode|size|state): '}
-  - {row: "`unarchive` of some zip files", case: '^unarchive: .*\.zip.*(4242|ZipInfo)', lines: '^again status: ok for changed'}
+  - {row: "`unarchive` of some zip files", case: '^unarchive: .*\.zip.*(4242|ZipInfo|"-j")', lines: '^again status: ok for changed'}
   - {row: "details of rare", case: '^unarchive: .*("nosuch"\]|"PATH")', lines: '\.(handler|extract_results\.err): '}
   - {row: "an archive member would land outside", case: '^unarchive: .*tar cPf', lines: '^first (status: failed for changed|host: )'}
   - {row: "options that ansible-core refuses", case: '^unarchive: .*mutually exclusive: .{2,3}copy', lines: 'status: (ok|changed) for failed|host: '}
