@@ -76,7 +76,7 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
     With -r and --upgrade, each NAME is an entry to upgrade, and the others stay as they are locked.
     """
     if not names and not flags["requirements"]:
-        raise click.UsageError("give either names or -r FILE, not both")
+        raise click.UsageError("say what to install: a name, or -r FILE")
     parse = parse_role if flags["role"] else parse_collection
     sets = read_sets(flags, names if flags["requirements"] else ())
     for wanted in sets or [RequirementSet([validate_requirement(parse(name, Path())) for name in names])]:
