@@ -1,5 +1,5 @@
 where: lab
-prepare: id pk || useradd -m -u 4800 pk
+prepare: id pk || { groupadd -g 60500 pk; useradd -m -u 60500 -g pk pk; }  # above the range from which other tables get their ids
 reset: rm -rf /home/pk/.ssh
 states:
   - - ""
