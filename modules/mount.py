@@ -204,7 +204,9 @@ def remount(module):
     args = module.args
     opts = "remount" + ("," + args["opts"] if args["opts"] else "")
     argv = ["mount", "-o", opts, args["path"]]
-    if args["fstab"] not in (None, "/etc/fstab") and not args["opts"]:
+    if args["state"] == "ephemeral":  # with a source, mount takes no options from fstab or from the present mount
+        argv[-1:-1] = ["-t", args["fstype"], args["src"]]
+    elif args["fstab"] not in (None, "/etc/fstab") and not args["opts"]:
         argv[1:1] = ["-T", args["fstab"]]
     if args["state"] == "remounted" and args["opts"] not in (None, "", "defaults"):
         run_or_fail(module, argv)
