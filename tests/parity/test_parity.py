@@ -47,7 +47,8 @@ def run(command: list[str], directory: Path, arguments: list[str]) -> Outcome:
     done = run_command([*command, "-i", "inventory.ini", *arguments, "site.yml"], cwd=directory, env=environment)
     outcome = parse(done.returncode, done.stdout)
     outcome.tasks = [(name, entries) for name, entries in outcome.tasks if entries or not name.endswith("TASK meta")]
-    assert "Traceback (most recent" not in done.stdout + done.stderr
+    if not command[0].endswith("/ansible-playbook"):  # 2.16 prints the traceback of a module that crashes
+        assert "Traceback (most recent" not in done.stdout + done.stderr
     return outcome
 
 
