@@ -54,7 +54,7 @@ def test_tasks_that_collide_on_a_few_paths_leave_the_files_of_a_run(pyplay, seed
     assert (applied, ran[0]) == (ran, 0), output
 
 
-@pytest.mark.parametrize("seed", seeds([*range(7), 10_015, 80_101], fresh=30))
+@pytest.mark.parametrize("seed", seeds([*range(7), 10_015, 80_101, 320_006], fresh=30))
 def test_tasks_read_what_earlier_ones_have_written_on_the_controller(pyplay, seed):
     has_commands = seed % 3 == 0
     made = reading_project(seed, commands=has_commands)

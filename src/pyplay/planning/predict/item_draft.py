@@ -107,6 +107,15 @@ class ItemDraft:
                     render_arguments, self.item.task, self.item.templar(), self.item.context.names, repeatable=False
                 )
 
+    def known_destinations(self) -> ModuleOptions:
+        """Return the options such as `dest` that can be rendered without the others, or without the loop's items."""
+        task = self.item.task
+        known: dict[str, Any] = {}
+        for name in task.args.keys() & (traits_of(task.resolved_action).makes or ()):
+            with suppress(AuthorError, BlockingLookup):
+                known[name] = without_blocking(self.item.templar().resolve, task.args[name], repeatable=False)
+        return known
+
     def mark_unseen(self, args: ModuleOptions) -> None:
         """Note that a harmless task has not run, unless it is certain to leave nothing for a command to read.
 

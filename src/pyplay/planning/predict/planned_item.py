@@ -159,7 +159,7 @@ class PlannedItem:
         await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
         if (step := self._draft.step) is not None and _is_listed_work(step):
             args = self._item.arguments or {}
-            self._draft.effects.add_listed(step, args)
+            self._draft.effects.add_listed(step, args or self._draft.known_destinations())
             self._draft.effects.add_unlisted_files(step, args)
             self._probe.temporary_paths.add_work(self._item.task, args)
             self._draft.step = replace(step, lasting=self._is_lasting(step, args))
