@@ -25,8 +25,8 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.parity
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
-TOO_NEW = ("argument_specs", "inventory_changes", "loops", "templates")
-"""The cases about keywords, results and filters that have changed since 2.16, in the part of a run that stays pyplay's."""
+TOO_NEW = ("argument_specs", "inventory_changes", "loops", "modules-repos", "templates")
+"""The cases with a module that 2.16 lacks, or about keywords, results and filters that stay pyplay's and have changed since."""
 OLD_CASES = sorted(path for path in CASES.iterdir() if path.is_dir() and path.name not in TOO_NEW)
 
 

@@ -60,6 +60,7 @@ class CoreRemote:
         answer = await self._send(core, await context.evaluator.run(core.describe, name, args, keywords))
         context.quota_of(request.owner).take(cost_of(answer))
         result = await parse_answer(CallResult(0, answer, b""), secrets, context.evaluator)
+        result.pop("ansible_parsed", None)  # ansible-core registers this internal key, but never prints it
         for error in core.errors if result.get("failed") else ():
             if str(error) in str(result.get("msg")):  # so that `failed_when` does not apply
                 raise error
