@@ -1,8 +1,8 @@
 """One `ansible-playbook` that executes the tasks of one host, one at a time.
 
 A message is a line: a letter for its kind, and JSON. pyplay sends the setup, and then each request. ansible-core sends
-`H` with its version at the start, `.` when it has taken a request and each second after that, `T` to have a template
-rendered, and `R` with the result.
+`H` with its version at the start, `.` when it has taken a request and each second after that, `P` with the id of the
+task's process, `T` to have a template rendered, and `R` with the result.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ _PLAYBOOK = Path(__file__).with_name("playbook") / "serve.yml"
 _NOWHERE = str(_PLAYBOOK)  # no directory, so it holds no plugins
 _ONLY_EXECUTING = {
     **dict.fromkeys(("ASK_PASS", "ASK_VAULT_PASS", "BECOME_ASK_PASS", "ENABLE_TASK_DEBUGGER", "TASK_TIMEOUT"), "0"),
-    **dict.fromkeys(("DEPRECATION_WARNINGS", "RETRY_FILES_ENABLED", "WORKER_SESSION_ISOLATION", "DEBUG"), "0"),
+    **dict.fromkeys(("DEPRECATION_WARNINGS", "RETRY_FILES_ENABLED", "DEBUG"), "0"),
     **dict.fromkeys(("CALLBACKS_ENABLED", "STDOUT_CALLBACK"), "default"),
     **dict.fromkeys(("CALLBACK_PLUGINS", "VARS_PLUGINS"), _NOWHERE),
     "CACHE_PLUGIN": "memory",
@@ -65,6 +65,7 @@ class CoreProcess:
         self._turn, self._stopped, self._is_detached = asyncio.Lock(), asyncio.Event(), False
         self._errors, self._heard = b"", 0.0
         self._must_reset = False
+        self._task_pid: int | None = None  # since 2.19, the running task leads a process group of its own
         self._render_own: Render | None = None  # of the last task that was not delegated, whose variables a reset reads
 
     async def execute(
@@ -176,6 +177,9 @@ class CoreProcess:
         while (message := await self._receive())[:1] != b"R":
             if message[:1] == b"T":
                 self._send(await render(json.loads(message[1:])))
+            elif message[:1] == b"P":
+                self._task_pid = int(message[1:])
+        self._task_pid = None
         return message[1:]
 
     async def _collect_errors(self, process: asyncio.subprocess.Process) -> None:
@@ -215,6 +219,7 @@ class CoreProcess:
     async def _stop(self, *, at_once: bool) -> None:
         """End the process with all that it has started. Unless that is `at_once`, it gets the time to clean up."""
         process, self._process = self._process, None
+        task_pid, self._task_pid = self._task_pid, None
         if process is None:
             return
         if self._is_detached:
@@ -223,6 +228,9 @@ class CoreProcess:
             return
         await self._close_ssh_masters()
         self._writer.close()
+        if task_pid:
+            with suppress(ProcessLookupError, PermissionError):
+                os.killpg(task_pid, signal.SIGTERM)
         for number in (signal.SIGTERM, signal.SIGKILL) if at_once else (0, signal.SIGKILL):
             with suppress(ProcessLookupError, PermissionError):
                 os.killpg(process.pid, number)

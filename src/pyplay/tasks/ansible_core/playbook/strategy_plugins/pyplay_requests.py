@@ -100,6 +100,8 @@ class StrategyModule(StrategyBase):
         self._own: dict[str, Any] | None = None  # the last request that was not delegated
         signal.signal(signal.SIGINT, signal.default_int_handler)  # pyplay's workers ignore it
         signal.signal(signal.SIGALRM, lambda _number, _frame: channel.send("."))
+        server = os.getpid()
+        os.register_at_fork(after_in_child=lambda: os.getppid() == server and channel.send("P", os.getpid()))
         try:
             while request := channel.receive():
                 signal.setitimer(signal.ITIMER_REAL, 1, 1)
