@@ -39,6 +39,7 @@ VOLATILE = frozenset(
         "results_file",
         "argument_errors",
         "ansible_included_var_files",
+        "ansible_parsed",  # a listed difference
         "md5sum",
         "checksum",
         "diff",
