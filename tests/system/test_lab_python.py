@@ -24,7 +24,7 @@ def interpreter(lab, version: str) -> str:
     if found:
         return found[-1]
     for path in PYTHONS:
-        if path.parts[-3] == version:
+        if path.with_name(f"python{version}").exists():
             put_tree(lab, path.parents[1])
             return str(path)
     return pytest.skip(f"neither the lab's hosts nor this machine have a Python {version}")
