@@ -54,12 +54,11 @@ def rows(hosts: int = 10_000) -> None:
         ledger.close()
         opening = measure(ledger.lineage)
         names = [f"h{host:06}" for host in range(0, hosts, 50)]
-        reading = statistics.median(measure(partial(ledger.recorded_calls, name, "site.yml")) for name in names)
         decoding = statistics.median(measure(partial(ledger.entries, name)) for name in names)
     memory = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss >> 10
     sys.stdout.write(
         f"{hosts * ROWS} rows: open {opening * 1000:.1f} ms, {memory} MB; "
-        f"one host: {reading * 1000:.1f} ms for a plain run, {decoding * 1000:.1f} ms with all entries decoded\n"
+        f"one host: {decoding * 1000:.1f} ms with all entries decoded\n"
     )
 
 
