@@ -122,6 +122,21 @@ def test_a_link_waits_for_a_release_that_was_moved_by_hand(pyplay):
     assert (pyplay(*UNDO).code, (pyplay.root / "host/current/page").read_text()) == (0, "a")
 
 
+@pytest.mark.parametrize("command", [("destroy", *APPLY[1:]), (*APPLY, "--prune")], ids=["destroy", "prune"])
+def test_an_adopted_link_waits_for_its_former_target(pyplay, command):
+    pyplay.write({"host/first/page": "first"})
+    link = pyplay.root / "host/current"
+    link.symlink_to("first")
+    deploy_twice(pyplay)
+    write_play(pyplay, [])
+    moved = (pyplay.root / "host/first").rename(pyplay.root / "moved")
+    assert "its former target is missing" in pyplay(*command).out
+    assert (link / "page").read_text() == "b"
+    moved.rename(pyplay.root / "host/first")
+    assert (pyplay(*command).code, (link / "page").read_text()) == (0, "first")
+    assert sorted(path.name for path in link.parent.iterdir()) == ["current", "first", "keep"]
+
+
 def test_a_link_is_switched_back_to_a_release_that_returns(pyplay):
     cleanup = {"file": "path={{ at }}/{{ item }} state=absent", "loop": ["a/page", "a"], "when": "release == 'b'"}
     deploy_twice(pyplay, cleanup)

@@ -83,7 +83,6 @@ class Removal:
         returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
         is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
         runs_on: Whether the resource defines a service that keeps running without it.
-        dangles: Whether a working path becomes a link to something that the host does not have now.
     """
 
     entry: LedgerEntry
@@ -115,7 +114,6 @@ class Removal:
     returns: bool = False
     is_refused: bool = False
     runs_on: bool = False
-    dangles: bool = False
 
     @property
     def key(self) -> Key:
@@ -219,7 +217,7 @@ class RemovalAnswer:
         loss: See `Removal`.
         obstacle: Why the resource is left, if that can be overcome.
         units: The services that go with a package, or the running ones that go with a unit file.
-        dangles: See `Removal`.
+        dangles: Whether a working path becomes a link to something that the host does not have now.
     """
 
     status: Status

@@ -13,7 +13,8 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
-from pyplay.planning.remove.order import Failures, may_need_server, new_service_state
+from pyplay.planning.remove.dispositions import keep_needed
+from pyplay.planning.remove.order import Failures, link_target, may_need_server, new_service_state
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
 
@@ -39,7 +40,8 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
 
     remover.call_machines(removals, on_outcomes, check=True, diff=diff)
     staying = _staying_dependents(remover.ledger, removals, outcomes)
-    probed = (apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
+    probed = [apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals]
+    probed = _keeping_working_links(probed, outcomes)
     units = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
     probed = [_stopped(each) if each.key in units else each for each in probed]
     stopping = {each.key for each in probed if new_service_state(each) == "stopped"}
@@ -52,6 +54,21 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
         for each in probed
     )
     return tuple(_with_shown_diff(remover, removal) for removal in _with_held_up(probed))
+
+
+def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> list[Removal]:
+    """Return `removals` so that no link is pointed back to a target that is gone. What it leads to now stays, too."""
+    changing = {removal.key: removal for removal in removals if removal.changes}
+    restored = {key for key, removal in changing.items() if removal.former}
+    staying: list[LedgerEntry] = []
+    for key, removal in changing.items():
+        former = outcomes[key].dangles and link_target(replace(removal.entry, attributes=removal.former))
+        if former and Key(key.scope, *former) not in restored:
+            reason = "its former target is missing"
+            changing[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
+            staying.append(removal.entry)
+    keep_needed(changing, staying)
+    return [changing[removal.key] if removal.changes else removal for removal in removals]
 
 
 def _with_held_up(removals: Iterable[Removal]) -> Iterator[Removal]:

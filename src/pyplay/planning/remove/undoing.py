@@ -26,14 +26,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
 from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, holds_its_needs, keep_needed, own_disposition
-from pyplay.planning.remove.order import (
-    in_order,
-    is_within,
-    link_target,
-    needs_of,
-    new_service_state,
-    with_services_last,
-)
+from pyplay.planning.remove.order import in_order, is_within, needs_of, new_service_state, with_services_last
 from pyplay.planning.remove.undo_data import undo_data_of
 
 if TYPE_CHECKING:
@@ -270,29 +263,24 @@ class RunUndo:
     def keeping_last_copies(self, probed: Sequence[Removal], left: Iterable[Removal]) -> list[Removal]:
         """Return `probed` without the removals that count on an original which does not come back.
 
-        Such a removal would delete the backup of a lost file, or point a link to a deleted release.
-        `left` are the changes that are not undone.
+        Such a removal would delete the backup of a lost file. `left` are the changes that are not undone.
         """
         lost: defaultdict[str, set[str]] = defaultdict(set)
         for entry in (removal.entry for removal in left):
             if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
                 lost[entry.key.scope].add(entry.key.identity)
         removals = {removal.key: removal for removal in probed}
-        restored = {removal.key for removal in probed if removal.changes and removal.former}
         staying: list[LedgerEntry] = []
         for key, removal in removals.items():
             if not removal.changes or removal.returns:
                 continue
-            if reason := self._why_kept(removal, lost[key.scope], restored):
+            if reason := self._why_kept(removal, lost[key.scope]):
                 removals[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
                 staying.append(removal.entry)
         keep_needed(removals, staying)
         return list(removals.values())
 
-    def _why_kept(self, removal: Removal, lost: set[str], restored: set[Key]) -> str:
-        former = link_target(replace(removal.entry, attributes=removal.former))
-        if former and removal.dangles and Key(removal.key.scope, *former) not in restored:
-            return "its former target is missing"
+    def _why_kept(self, removal: Removal, lost: set[str]) -> str:
         if not (lost or removal.key in self._before_command):
             return ""
         arguments = self._ledger.arguments(removal.claim.arguments) or {}
