@@ -104,3 +104,48 @@ def test_a_pruned_virtual_host_is_no_longer_served(lab) -> None:
     lab.write("site.yml", SITES)
     assert served_after("shop,blog") == ["shop", "blog"]
     assert served_after("shop") == ["shop"]
+
+
+ACCESS = """
+- hosts: all
+  become: true
+  gather_facts: false
+  tasks:
+    - {name: Rule, copy: {dest: /etc/sudoers.d/admin, content: "admin ALL=(ALL) NOPASSWD: ALL\\n", mode: "0440"}}
+    - {name: Line, lineinfile: {path: /etc/sudoers, line: "%adm ALL=(ALL) NOPASSWD: ALL"}}
+    - {name: Group, user: {name: admin, groups: adm, append: true}}
+    - {name: Key, authorized_key: {user: admin, key: &key "{{ lookup('file', ansible_ssh_private_key_file ~ '.pub') }}"}}
+    - {name: Other user, user: {name: other}}
+    - {name: Other key, authorized_key: {user: other, key: *key}}
+    - {name: Other file, copy: {dest: /etc/sudoers.txt, content: text}}
+"""
+
+
+def test_what_may_end_the_own_login_is_named_before_it_goes(lab) -> None:
+    def pyplay(*words: str) -> str:
+        run = lab.pyplay(*words, "-i", lab.inventory(hosts="h3"))
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    def risks(*words: str) -> set[str]:
+        [group] = json.loads(pyplay("plan", "site.yml", "--json", *words))["orphans"]["groups"]
+        return {removal["task"] for removal in group["removals"] if removal.get("may_lock_out")}
+
+    admin, warning = "-eansible_user=admin", "Warning: this may lock you out of h3."
+    lab("reset", "h3")
+    lab.exec("h3", "useradd -m admin && cp -r ~deploy/.ssh /root/", check=True)
+    lab.write("site.yml", ACCESS)
+    pyplay("apply", "site.yml", "--auto-approve")
+    assert risks("--destroy", "-eansible_user=root") == set()
+    assert risks("--destroy") == {"Rule", "Line"}
+    assert risks("--destroy", admin) == {"Rule", "Line", "Group", "Key"}
+    assert warning in pyplay("undo", "last", "--check", admin)
+
+    lab.write("site.yml", ACCESS.replace("- {name: Rule", "#"))
+    assert warning in pyplay("plan", "site.yml", "--prune", admin)
+    assert warning in pyplay("destroy", "site.yml", "--auto-approve", admin)
+    assert (
+        lab.exec("h3", "ls /etc/sudoers.d/admin /etc/sudoers.txt 2>/dev/null; id -Gn admin; getent passwd other")
+        == "admin\n"
+    )
+    lab("reset", "h3")

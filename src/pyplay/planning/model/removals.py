@@ -83,6 +83,7 @@ class Removal:
         returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
         is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
         runs_on: Whether the resource defines a service that keeps running without it.
+        may_lock_out: Whether pyplay's own login or its sudo may need the resource as it is.
     """
 
     entry: LedgerEntry
@@ -114,6 +115,7 @@ class Removal:
     returns: bool = False
     is_refused: bool = False
     runs_on: bool = False
+    may_lock_out: bool = False
 
     @property
     def key(self) -> Key:
@@ -218,6 +220,7 @@ class RemovalAnswer:
         obstacle: Why the resource is left, if that can be overcome.
         units: The services that go with a package, or the running ones that go with a unit file.
         dangles: Whether a working path becomes a link to something that the host does not have now.
+        may_lock_out: See `Removal`.
     """
 
     status: Status
@@ -232,6 +235,7 @@ class RemovalAnswer:
     obstacle: Obstacle | None = None
     units: tuple[str, ...] = ()
     dangles: bool = False
+    may_lock_out: bool = False
 
     @property
     def is_complete(self) -> bool:

@@ -150,6 +150,24 @@ def with_services_last(removals: Sequence[Removal]) -> list[Removal]:
     return sorted(removals, key=is_last)
 
 
+def with_lockouts_last(removals: Sequence[Removal]) -> list[Removal]:
+    """Return `removals` so that those which may lock pyplay out come last, followed by what has to wait for them.
+
+    A user keeps its place: the open login still has its groups, whereas sudo reads its rules anew.
+    """
+    postponed = Failures()
+    first, last, files = list["Removal"](), list["Removal"](), set[str]()
+    for removal in removals:
+        is_risky = removal.may_lock_out and removal.key.kind != "user"
+        if is_risky or removal.key.id.file in files:
+            postponed.add(removal)
+            files.add(removal.key.id.file)
+            last.append(removal)
+        else:
+            (last if postponed.holding_up(removal) else first).append(removal)
+    return first + last
+
+
 class Failures:
     """The removals that have failed on one machine. Their resources stay, and so must all that those need."""
 

@@ -46,7 +46,14 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     needs it. Without such a one, it becomes a `FORGET`: it stays on the host without a task.
     """
     if outcome.status is Status.DONE:
-        return replace(removal, reason=outcome.reason, diff=outcome.diff, contents=outcome.contents, loss=outcome.loss)
+        return replace(
+            removal,
+            reason=outcome.reason,
+            diff=outcome.diff,
+            contents=outcome.contents,
+            loss=outcome.loss,
+            may_lock_out=outcome.may_lock_out,
+        )
     if outcome.status is Status.GONE:
         reason = "it is already gone" if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
         return replace(removal, disposition=Disposition.FORGET, reason=reason, gone=True)

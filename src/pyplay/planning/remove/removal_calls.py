@@ -33,6 +33,7 @@ from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.by_module import ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe
+from pyplay.planning.remove.lockout import with_lockouts
 from pyplay.planning.remove.order import Failures, is_unit_of, users_of
 from pyplay.planning.remove.outcomes import batch_of, save_changes
 from pyplay.planning.remove.rules import bare_name
@@ -105,7 +106,7 @@ class RemovalCall:
         """Return the outcomes in order. There are fewer than removals if the machine had to stop."""
         outcomes = await self._attempt(connect, self._removals)
         if self._check:
-            return _with_undecided(self._removals, outcomes)
+            return await with_lockouts(connect, self._removals, _with_undecided(self._removals, outcomes))
         self._is_retrying, has_progressed = True, len(outcomes) == len(self._removals)
         while has_progressed:
             waiting = [n for n, removal in enumerate(self._removals) if removal.returns and not outcomes[n].is_complete]

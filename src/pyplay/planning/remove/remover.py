@@ -35,6 +35,7 @@ from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, 
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import CONTROLLER, Plan
 from pyplay.planning.remove.dispositions import describe, keep_needed, other_claims
+from pyplay.planning.remove.order import with_lockouts_last
 from pyplay.planning.remove.outcomes import batch_of, without_claims
 from pyplay.planning.remove.rules import rule_of
 from pyplay.planning.render.removals_document import shown_reason
@@ -195,7 +196,8 @@ class Remover:
         `on_outcomes` is called once per machine, with the machine's removals and their outcomes. If the machine stopped
         early, there are fewer outcomes than removals.
         """
-        requested = _by_machine(removal for removal in removals if removal.changes)
+        changing = _by_machine(removal for removal in removals if removal.changes)
+        requested = {machine: with_lockouts_last(group) for machine, group in changing.items()}
         if not requested:
             return
         from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code

@@ -104,7 +104,7 @@ def _style_of(removal: JsonObject) -> str:
 
 
 def cause_lines(output: Output, document: JsonObject) -> list[str]:
-    """Return the lines that lead a summary: what goes for each cause, and what no undo can bring back."""
+    """Return the lines that lead a summary: what goes for each cause, what is lost, and what may lock pyplay out."""
     hosts: defaultdict[str, list[str]] = defaultdict(list)  # by the text about them
     for group in document["groups"]:
         by_cause: defaultdict[str, list[JsonObject]] = defaultdict(list)
@@ -120,6 +120,12 @@ def cause_lines(output: Output, document: JsonObject) -> list[str]:
     removals = (removal for group in document["groups"] for removal in group["removals"])
     if lost := list(dict.fromkeys(f"{each['kind']} {each['id']}" for each in removals if "loss" in each)):
         lines.append(f"No undo can fully bring back {join_names(lost)}.")
+    risks = [(group, each) for group in document["groups"] for each in group["removals"] if "may_lock_out" in each]
+    if risks:
+        affected = names.of([*dict.fromkeys(host for group, _ in risks for host in group["hosts"])])
+        needed = join_names([*dict.fromkeys(f"{each['kind']} {each['id']}" for _, each in risks)])
+        lines.append(f"Warning: this may lock you out of {affected}. Your login or its sudo may need {needed}.")
+        lines.append("Make sure that you have another way in: an undo needs one, too.")
     return list(map(one_line, lines))
 
 
@@ -164,6 +170,8 @@ def _entry_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     yield from (detail(text) for text in details if text)
     if "loss" in removal and not removal["reason"].endswith("cannot be undone"):
         yield Line(f"{INDENT}cannot be undone: {removal['loss']}", colour="warn", exact=True)
+    if "may_lock_out" in removal:
+        yield Line(f"{INDENT}your login or its sudo may need it", colour="warn")
     if "command" in removal:
         yield Line(f"{INDENT}remove it with: {removal['command']}", exact=True)
     if "forget_command" in removal:
