@@ -21,7 +21,7 @@ from pyplay.ledger.model import ACTION, Transaction
 from pyplay.ledger.moves import Move, apply_moves, move_change
 from pyplay.ledger.projects import other_projects
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
-from pyplay.planning.record.opening import open_ledger, project_of
+from pyplay.planning.record.opening import open_ledger, project_of, stack_of
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.record.read_records import restricted_to
 from pyplay.planning.record.recorded_runs import OPEN_ACTIONS
@@ -246,7 +246,7 @@ def interrupted_before(ledger: Ledger, run: Document) -> tuple[str, ...]:
 
 
 def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -> None:
-    """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project."""
+    """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project or playbook."""
     settings, owner = project.settings, run.body.get("project")
     if owner is None:  # the run does not name its project, so go by who else uses the stack in a shared ledger
         others = other_projects(ledger, stack, project_of(project)) if settings.ledger_url else ()
@@ -255,6 +255,10 @@ def check_own_run(project: Project, ledger: Ledger, run: Document, stack: str) -
     if others:
         where = "" if settings.ledger_url else f" (in {run.body['directory']})"
         message = f"the last run belongs to another project, {others[-1]}{where}"
+        raise OptionsError.of("other-project", message, help=_LIST_HINT)
+    named = stack_of(project) if project.request.playbooks else stack
+    if set(named.split("+")).isdisjoint(stack.split("+")) and ledger.scopes(named):
+        message = f"the last run is one of {stack}, not of {named}"
         raise OptionsError.of("other-project", message, help=_LIST_HINT)
 
 
