@@ -497,7 +497,7 @@ class Runner:
 
     def has_login_changed(self, call):
         """Whether a new login would give `call` another process than this one."""
-        if not self.options.get("login"):
+        if not self.options.get("login") or "keeps_login" in call.header:
             return False
         if self.login is None:
             from pyplay.remote.login import Login  # noqa: PLC0415  # it arrives with the first call

@@ -93,6 +93,14 @@ def test_an_incomplete_undo_is_finished_by_the_same_command(pyplay):
     assert not (pyplay.root / "host/conf").exists()
 
 
+def test_the_last_run_is_not_undone_in_the_name_of_another_playbook(pyplay):
+    write_play(pyplay, [{"copy": {"dest": "{{ at }}/{{ file }}", "content": "a"}}])
+    pyplay.write({"other.yml": (pyplay.root / "site.yml").read_text()})
+    assert [pyplay(*APPLY, "-efile=a").code, pyplay("apply", "other.yml", "--auto-approve", "-efile=b").code] == [0, 0]
+    assert (pyplay(*UNDO, "site.yml").code, (pyplay.root / "host/b").exists()) == (5, True)
+    assert (pyplay(*UNDO, "other.yml").code, (pyplay.root / "host/b").exists()) == (0, False)
+
+
 def deploy_twice(pyplay, *cleanup):
     tasks = [{"file": {"path": "{{ at }}/{{ release }}", "state": "directory"}}]
     tasks += [{"copy": {"dest": "{{ at }}/{{ release }}/page", "content": "{{ release }}"}}]
@@ -130,8 +138,10 @@ def test_an_adopted_link_waits_for_its_former_target(pyplay, command):
     deploy_twice(pyplay)
     write_play(pyplay, [])
     moved = (pyplay.root / "host/first").rename(pyplay.root / "moved")
-    assert "its former target is missing" in pyplay(*command).out
-    assert (link / "page").read_text() == "b"
+    refused = pyplay(*command)
+    assert "host/first is missing" in refused.out
+    assert (refused.code, (link / "page").read_text()) == (2, "b")
+    assert "failed" in pyplay("status", "-i", "localhost,").out
     moved.rename(pyplay.root / "host/first")
     assert (pyplay(*command).code, (link / "page").read_text()) == (0, "first")
     assert sorted(path.name for path in link.parent.iterdir()) == ["current", "first", "keep"]

@@ -114,10 +114,13 @@ class _DirectGate(Gate):
 
     `host_keys` collects the key that each address has shown first, which is when its machine was identified.
     The time limit is needed because direct calls have no task on which the user could set `timeout`.
+    With `keeps_login`, the Runner is not renewed.
     """
 
-    def __init__(self, host: str, seconds: float | None, host_keys: dict[str, HostKey | None]) -> None:
-        self._host, self._seconds, self._host_keys = host, seconds, host_keys
+    def __init__(
+        self, host: str, seconds: float | None, host_keys: dict[str, HostKey | None], *, keeps_login: bool
+    ) -> None:
+        self._host, self._seconds, self._host_keys, self._keeps_login = host, seconds, host_keys, keeps_login
 
     def check_connection(self, destination: Destination, connection: object) -> None:
         key = host_key_of(connection)
@@ -125,6 +128,8 @@ class _DirectGate(Gate):
             raise HostUnreachable(self._host, self._host, "its host key has changed since it was identified")
 
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
+        if self._keeps_login:
+            call = replace(call, options={**call.options, "keeps_login": True})
         if self._seconds is None:
             return await runner.run(call)
         try:
@@ -149,6 +154,7 @@ class DirectAccess:
         self._context, self._host, self._machine = context, host, machine
         self._identified: dict[str, Mapping[str, Any]] = {}  # by route
         self._host_keys: dict[str, HostKey | None] = {}  # see `_DirectGate`
+        self.keeps_login = False  # set once a new login or sudo may be refused
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -209,7 +215,7 @@ class DirectAccess:
             check_mode=check_mode,
             diff=False,
             private=True,  # recorded arguments may be secret, and must not reach the host's syslog
-            gate=_DirectGate(self._host, self._call_seconds, self._host_keys),
+            gate=_DirectGate(self._host, self._call_seconds, self._host_keys, keeps_login=self.keeps_login),
         )
         return cast("TaskRemote", self._context.remote(remote_request))
 
@@ -267,7 +273,7 @@ class DirectAccess:
             delegate_to=None if target == self._host else target,
             no_log=True,
         )
-        gate = _DirectGate(target, None, self._host_keys)  # the task has its own `timeout`
+        gate = _DirectGate(target, None, self._host_keys, keeps_login=self.keeps_login)  # the task has a `timeout`
         ended = await TaskRun(self._context, task, self._host).run_item(as_options(action["route"]), gate)
         if not ended.result.get("failed") and not ended.result.get("unreachable"):
             return ""

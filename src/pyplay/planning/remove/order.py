@@ -153,7 +153,7 @@ def with_services_last(removals: Sequence[Removal]) -> list[Removal]:
 def with_lockouts_last(removals: Sequence[Removal]) -> list[Removal]:
     """Return `removals` so that those which may lock pyplay out come last, followed by what has to wait for them.
 
-    A user keeps its place: the open login still has its groups, whereas sudo reads its rules anew.
+    A user keeps its place, since it has to leave a group before that goes.
     """
     postponed = Failures()
     first, last, files = list["Removal"](), list["Removal"](), set[str]()

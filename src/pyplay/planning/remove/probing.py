@@ -13,8 +13,7 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
-from pyplay.planning.remove.dispositions import keep_needed
-from pyplay.planning.remove.order import Failures, link_target, may_need_server, new_service_state
+from pyplay.planning.remove.order import Failures, link_target, may_need_server, needs_of, new_service_state
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
 
@@ -53,22 +52,30 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
         replace(each, removable_with=None) if each.machine in without_server and may_need_server(each) else each
         for each in probed
     )
-    return tuple(_with_shown_diff(remover, removal) for removal in _with_held_up(probed))
+    return tuple(_with_shown_diff(remover, removal) for removal in _with_their_directories([*_with_held_up(probed)]))
 
 
-def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> list[Removal]:
-    """Return `removals` so that no link is pointed back to a target that is gone. What it leads to now stays, too."""
-    changing = {removal.key: removal for removal in removals if removal.changes}
-    restored = {key for key, removal in changing.items() if removal.former}
-    staying: list[LedgerEntry] = []
-    for key, removal in changing.items():
-        former = outcomes[key].dangles and link_target(replace(removal.entry, attributes=removal.former))
-        if former and Key(key.scope, *former) not in restored:
-            reason = "its former target is missing"
-            changing[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
-            staying.append(removal.entry)
-    keep_needed(changing, staying)
-    return [changing[removal.key] if removal.changes else removal for removal in removals]
+def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> Iterator[Removal]:
+    """Yield `removals`, of which those fail that would point a link back to a target that is gone."""
+    restored = {removal.key for removal in removals if removal.changes and removal.former}
+    for removal in removals:
+        dangles = removal.changes and outcomes[removal.key].dangles
+        former = dangles and link_target(replace(removal.entry, attributes=removal.former))
+        if former and Key(removal.key.scope, *former) not in restored:
+            name = "" if "target" in removal.entry.secret else f" {former.identity}"
+            reason = f"its former target{name} is missing; put that back, or use `destroy --force --only` on the link"
+            yield replace(removal, disposition=Disposition.FAIL, reason=reason, diff=None)
+        else:
+            yield removal
+
+
+def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals` so that nothing counts as left in place in a directory that goes with its data."""
+    cleared = {removal.key for removal in removals if removal.changes and removal.contents}
+    for removal in removals:
+        above = needs_of(removal.key.id, ()) if cleared and removal.remains else ()
+        goes = any(Key(removal.key.scope, *directory) in cleared for directory in above)
+        yield replace(removal, remains=False, reason="it goes with its directory") if goes else removal
 
 
 def _with_held_up(removals: Iterable[Removal]) -> Iterator[Removal]:

@@ -33,7 +33,7 @@ from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.by_module import ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.lockout import with_lockouts
+from pyplay.planning.remove.lockout import may_grant_sudo, with_lockouts
 from pyplay.planning.remove.order import Failures, is_unit_of, users_of
 from pyplay.planning.remove.outcomes import batch_of, save_changes
 from pyplay.planning.remove.rules import bare_name
@@ -106,7 +106,8 @@ class RemovalCall:
         """Return the outcomes in order. There are fewer than removals if the machine had to stop."""
         outcomes = await self._attempt(connect, self._removals)
         if self._check:
-            return await with_lockouts(connect, self._removals, _with_undecided(self._removals, outcomes))
+            outcomes = await with_lockouts(connect, self._removals, _with_undecided(self._removals, outcomes))
+            return outcomes if self._diff else [replace(outcome, diff=None) for outcome in outcomes]
         self._is_retrying, has_progressed = True, len(outcomes) == len(self._removals)
         while has_progressed:
             waiting = [n for n, removal in enumerate(self._removals) if removal.returns and not outcomes[n].is_complete]
@@ -165,6 +166,7 @@ class RemovalCall:
         if halts:
             return [RemovalAnswer(Status.FAILED, "it is not removed", complaints=complaints, halts=True)]
 
+        connect.keeps_login |= any(removal.may_lock_out for removal in removals)
         if items and self._run:
             answers = await self._save_and_remove(connect(route), route, removals, items)
         elif items:
@@ -206,7 +208,8 @@ class RemovalCall:
 
     def _item(self, removal: Removal) -> dict[str, Any]:
         undo_data = undo_data_of(self._ledger, removal)
-        item = item_for(removal, undo_data, untrusted_creator(removal, undo_data)) | {"diff": self._diff}
+        item = item_for(removal, undo_data, untrusted_creator(removal, undo_data))
+        item["diff"] = self._diff or (self._check and may_grant_sudo(removal))
         if removal.key.kind == "package":  # these decide which packages dnf protects, and which it offers
             arguments = self._arguments(removal) or {}
             names = ("conf_file", "releasever", "disable_excludes", "use_backend", "enablerepo")

@@ -125,7 +125,7 @@ def cause_lines(output: Output, document: JsonObject) -> list[str]:
         affected = names.of([*dict.fromkeys(host for group, _ in risks for host in group["hosts"])])
         needed = join_names([*dict.fromkeys(f"{each['kind']} {each['id']}" for _, each in risks)])
         lines.append(f"Warning: this may lock you out of {affected}. Your login or its sudo may need {needed}.")
-        lines.append("Make sure that you have another way in: an undo needs one, too.")
+        lines.append("Have another way in, or keep these with the lifecycle rule `destroy: false`.")
     return list(map(one_line, lines))
 
 
