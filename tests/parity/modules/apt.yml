@@ -1,5 +1,6 @@
 where: lab
 prepare:  # the lists of both hosts are old, whatever ran on them before
+  - command: touch /var/lib/apt/lists/stale  # an update removes it, and so changes even lists that were current
   - command: touch -c -d 2020-01-01 /var/lib/apt/lists /var/lib/apt/periodic/update-success-stamp
 present:
   - apt: {name: [hello, demo=1.0], allow_downgrade: true, update_cache: true, cache_valid_time: 3600}
