@@ -249,7 +249,8 @@ class Remover:
         changed = self._counts["removed"] + self._counts["restored"]
         body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
         is_limited = project.options.limit or self.unknown_hosts
-        is_unfinished = any(each.disposition is Disposition.KEEP and each.key.kind != ACTION for each in removals)
+        kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
+        is_unfinished = any(each.key.kind != ACTION for each in kept)
         if not (self.code or self.waiting_hosts or is_limited or is_unfinished):
             body.pop("partly_undoes", None)
         self.ledger.write(Transaction(put=[replace(self.ledger.document(RUN, run.name), body=body)]))

@@ -101,7 +101,7 @@ class RunUndo:
         """Return the changes that are no longer `due`, as removals that keep everything as it is."""
         keys = {removal.key for removal in due}
         return [
-            Removal(entry=record.entry, claims=record.entry.claims, disposition=Disposition.KEEP)
+            Removal(entry=record.entry, claims=record.entry.claims, disposition=Disposition.KEEP, gone=True)
             for scope in self.scopes.values()
             for key in scope.keys() - keys
             for record in changes_among(scope[key])
