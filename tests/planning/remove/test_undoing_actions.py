@@ -147,6 +147,16 @@ def test_an_adopted_link_waits_for_its_former_target(pyplay, command):
     assert sorted(path.name for path in link.parent.iterdir()) == ["current", "first", "keep"]
 
 
+def test_a_link_that_stays_keeps_the_files_that_depend_on_it(pyplay):
+    tasks = [{"file": {"path": "{{ at }}/new", "state": "directory"}}]
+    tasks += [{"name": "Link", "file": {"path": "{{ at }}/current", "src": "new", "state": "link"}}]
+    tasks += [{"copy": {"dest": "{{ at }}/new/page", "content": "new"}, "depends_on": "Link"}]
+    write_play(pyplay, tasks)
+    (pyplay.root / "host/current").symlink_to("lost")
+    assert [pyplay(*APPLY).code, pyplay("destroy", *APPLY[1:]).code] == [0, 2]
+    assert (pyplay.root / "host/current/page").read_text() == "new"
+
+
 def test_a_link_is_switched_back_to_a_release_that_returns(pyplay):
     cleanup = {"file": "path={{ at }}/{{ item }} state=absent", "loop": ["a/page", "a"], "when": "release == 'b'"}
     deploy_twice(pyplay, cleanup)

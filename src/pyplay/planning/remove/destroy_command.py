@@ -33,7 +33,7 @@ from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.notifying import RemovalHandlers, naming_handlers, with_all_handlers
-from pyplay.planning.remove.order import needs_of
+from pyplay.planning.remove.order import waiting_for
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.reverting import (
@@ -328,8 +328,8 @@ def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) ->
         soft_needs[starts[task]].add(ends[needed])
         soft_needs[ends[task]].add(starts[task])
     for node, removal in removal_by_node.items():
-        for need in needs_of(removal.key.id, removal.entry.needs):
-            if need in node_by_resource and node_by_resource[need] < node:  # only backwards, so there is no cycle
+        for need in waiting_for(removal, node_by_resource):
+            if node_by_resource[need] < node:  # only backwards, so there is no cycle
                 needs[node].add(node_by_resource[need])
         task = stable_address(removal.claim.address)
         if task in starts and not removal.claim.implied:

@@ -18,7 +18,7 @@ from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.model.removals import Disposition
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Collection, Iterable, Sequence
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.model import Key, LedgerEntry
@@ -89,6 +89,15 @@ def new_service_state(removal: Removal) -> str | None:
     return former if applied not in (None, former) else None
 
 
+def waiting_for(removal: Removal, resources: Collection[ResourceId]) -> list[ResourceId]:
+    """Return those of `resources` that must stay until `removal` is made."""
+    needs = needs_of(removal.key.id, removal.entry.needs)
+    target = link_target(removal.entry) if removal.disposition is Disposition.RESTORE else None
+    if target and not is_within(removal.key.identity, target.identity):  # a live release stays whole until then
+        needs.update(other for other in resources if is_within(other.file, target.identity))
+    return [need for need in needs if need in resources]
+
+
 def in_order(removals: Sequence[Removal]) -> list[Removal]:
     """Return the removals of one machine in execution order. Unrelated resources are removed newest first.
 
@@ -105,13 +114,7 @@ def in_order(removals: Sequence[Removal]) -> list[Removal]:
     ranked = sorted(removals, key=rank)
     # From here on, a removal is its number in `ranked`. Of those that are ready, the lowest goes first.
     numbers = {removal.key.id: number for number, removal in enumerate(ranked)}
-    needs: list[list[int]] = []
-    for removal in ranked:
-        dependencies = needs_of(removal.key.id, removal.entry.needs)
-        target = link_target(removal.entry) if removal.disposition is Disposition.RESTORE else None
-        if target and not is_within(removal.key.identity, target.identity):  # a live release stays whole until then
-            dependencies.update(other for other in numbers if is_within(other.file, target.identity))
-        needs.append([numbers[dependency] for dependency in dependencies if dependency in numbers])
+    needs = [[numbers[need] for need in waiting_for(removal, numbers)] for removal in ranked]
     for mount in (removal for removal in ranked if removal.key.kind == "mount"):  # what was written to it goes first
         own, point = numbers[mount.key.id], mount.key.identity.partition("#")[2]
         for number, removal in enumerate(ranked):
