@@ -14,7 +14,7 @@ from pyplay.planning.model.steps import HostStatus, Verdict
 if TYPE_CHECKING:
     from command_line import CommandLine
 
-SCHEMA = (Path(__file__).parents[2] / "docs/reference/plan.schema.json").read_text()
+SCHEMA = (Path(__file__).parents[3] / "docs/reference/plan.schema.json").read_text()
 SITE = """
     - hosts: localhost
       gather_facts: false
