@@ -32,8 +32,18 @@ OPTIONS = {
             "default": "# {mark} ANSIBLE MANAGED BLOCK",
             "doc": "The marker lines; {mark} becomes marker_begin and marker_end.",
         },
-        "marker_begin": {"type": "str", "default": "BEGIN", "doc": "Replaces {mark} in the opening marker."},
-        "marker_end": {"type": "str", "default": "END", "doc": "Replaces {mark} in the closing marker."},
+        "marker_begin": {
+            "type": "str",
+            "default": "BEGIN",
+            "null_counts": True,
+            "doc": "Replaces {mark} in the opening marker.",
+        },
+        "marker_end": {
+            "type": "str",
+            "default": "END",
+            "null_counts": True,
+            "doc": "Replaces {mark} in the closing marker.",
+        },
         "insertafter": {
             "type": "str",
             "doc": "Put a new block after the last line that matches this regular expression; EOF means at the end. "

@@ -46,6 +46,7 @@ OPTIONS = {
         },
         "local_follow": {
             "type": "bool",
+            "blank_false": True,
             "doc": "Follow links in `src`; the default is true, or false with `remote_src`.",
         },
         "checksum": {"type": "str", "doc": "SHA-1 that the content must have."},

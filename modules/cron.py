@@ -188,6 +188,10 @@ def check_options(module):
     fields = [name for name in ("minute", "hour", "day", "month", "weekday") if args[name] != "*"]
     if args["special_time"] and fields:
         module.fail("parameters are mutually exclusive: special_time, %s" % ", ".join(fields))
+    given = {name: module.raw_args[name] for name in ("minute", "special_time") if name in module.raw_args}
+    is_job = args["state"] == "present" and not args["env"]
+    if is_job and given and all(value is None for value in given.values()):
+        module.fail("%s is null, so the job would run every minute: give it a value" % " and ".join(given))
     if args["cron_file"] == "/etc/crontab":
         module.fail(phrases.SYSTEM_CRONTAB + ": it belongs to the distribution. Name a file in /etc/cron.d instead")
     if args["cron_file"] and args["state"] == "present" and not args["user"]:

@@ -51,7 +51,7 @@ OPTIONS = {
         "check_date": {"type": "bool", "doc": "Compare dates with this host's clock."},
         "date_max_future": {"type": "int", "doc": "Seconds that a Release file's date may be in the future."},
         "inrelease_path": {"type": "str", "doc": "Path of InRelease, relative to its usual location."},
-        "mode": {"type": "raw", "default": "0644", "doc": "Mode of the file."},
+        "mode": {"type": "raw", "default": "0644", "null_counts": True, "doc": "Mode of the file."},
         "install_python_debian": {"type": "bool", "default": False, "doc": "No effect: no extra package is needed."},
     },
     "mutually_exclusive": [["include", "exclude"]],

@@ -70,7 +70,8 @@ def format_answer(module, is_answered):
     """Return the answer as debconf stores it. As in ansible-core, a list is sorted unless it is the first answer."""
     value, kind = module.args["value"], module.args["vtype"]
     if kind == "boolean":
-        return str(value).lower()
+        text = str(value).lower()  # the scripts of packages know only `true` and `false`
+        return {"yes": "true", "on": "true", "1": "true", "no": "false", "off": "false", "0": "false"}.get(text, text)
     if kind == "multiselect" and isinstance(value, (list, tuple)):
         return ", ".join(sorted(map(str, value)) if is_answered else map(str, value))
     if isinstance(value, (list, tuple, dict)):

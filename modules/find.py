@@ -29,6 +29,7 @@ OPTIONS = {
             "doc": "Directories to search.",
         },
         "patterns": {
+            "null_counts": True,  # the default finds every file
             "type": "list",
             "elements": "str",
             "default": [],

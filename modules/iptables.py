@@ -131,6 +131,11 @@ OPTIONS = {
 }
 
 _MAY_BE_EMPTY = ("chain", "gateway", "rule_num", "wait")
+_CONDITIONS = (
+    "protocol", "source", "destination", "in_interface", "out_interface", "source_port", "destination_port",
+    "destination_ports", "src_range", "dst_range", "match", "match_set", "match_set_flags", "tcp_flags", "syn",
+    "fragment", "ctstate", "icmp_type", "limit", "uid_owner", "gid_owner",
+)  # fmt: skip
 PROGRAMS = {"ipv4": ("iptables",), "ipv6": ("ip6tables",), "both": ("iptables", "ip6tables")}
 
 
@@ -336,6 +341,7 @@ def run(module):
     """Bring rule, chain or policy into the wanted state."""
     args = module.args
     empty = sorted(name for name, value in args.items() if value == "" and name not in _MAY_BE_EMPTY)
+    empty += [name for name in _CONDITIONS if name in module.raw_args and module.raw_args[name] is None]
     if empty:  # without that condition, the rule would match more packets than was meant
         module.fail("%s cannot be empty: leave the option out, or pass omit" % ", ".join(empty))
     if (args["log_prefix"] is not None or args["log_level"] is not None) and args["jump"] not in (None, "LOG"):

@@ -4,6 +4,7 @@ TRAITS = {"bare": True, "makes": ()}
 OPTIONS = {
     "options": {
         "data": {
+            "null_counts": True,
             "type": "str",
             "default": "pong",
             "doc": "The value to return; `crash` makes the module fail with an exception.",

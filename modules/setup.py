@@ -28,6 +28,7 @@ OPTIONS = {
         },
         "gather_timeout": {"type": "int", "default": 10, "doc": "Timeout in seconds for each fact that may block."},
         "fact_path": {
+            "null_counts": True,
             "type": "path",
             "default": "/etc/ansible/facts.d",
             "doc": "Directory of local facts: *.fact files that contain INI or JSON, or programs that print it.",

@@ -10,7 +10,7 @@ OPTIONS = {
     "options": {
         "state": {"type": "str", "default": "file", "choices": ["file", "directory"], "doc": "The type to create."},
         "path": {"type": "path", "doc": "The parent directory; defaults to the system's temporary directory."},
-        "prefix": {"type": "str", "default": "ansible.", "doc": "The start of the name."},
+        "prefix": {"type": "str", "default": "ansible.", "null_counts": True, "doc": "The start of the name."},
         "suffix": {"type": "str", "default": "", "doc": "The end of the name."},
     },
     "check_mode": "none",

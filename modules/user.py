@@ -85,7 +85,6 @@ OPTIONS = {
         "ssh_key_type": {"type": "str", "default": "rsa", "doc": "The SSH key's type."},
         "ssh_key_bits": {
             "type": "int",
-            "null_counts": True,
             "doc": "The SSH key's size; ssh-keygen's default if unset.",
         },
         "ssh_key_file": {
@@ -93,6 +92,7 @@ OPTIONS = {
             "doc": "The SSH key's path, relative to the home directory; .ssh/id_TYPE if unset.",
         },
         "ssh_key_comment": {
+            "null_counts": True,
             "type": "str",
             "default": "ansible-generated on $HOSTNAME",
             "doc": "The SSH key's comment.",

@@ -11,8 +11,7 @@ import pytest
 
 from pyplay.language.playbook.builtin import BUILTIN
 from pyplay.language.playbook.statements import STATEMENTS
-from pyplay.tasks.actions.registry import ACTIONS
-from pyplay.tasks.actions.tables import action_table, read_table
+from pyplay.tasks.actions.tables import ACTIONS, action_table, read_table
 
 ROOT = Path(__file__).parents[1]
 DOCUMENT = ROOT / "docs/reference/modules.md"

@@ -77,8 +77,6 @@ def test_arguments_are_converted_and_completed(given_args: dict[str, Any], expec
     [
         ({}, "missing-option", "path", "missing required arguments: path"),
         ({"path": None}, "missing-option", "path", "missing required arguments: path"),
-        ({"path": "/a", "state": None}, "bad-choice", "state", "must be one of"),
-        ({"path": "/a", "force": None}, "wrong-type", "force", "it is null"),
         ({"path": "/a", "stat": "file"}, "unknown-option", "stat", "did you mean 'state'"),
         ({"path": "/a", "qqq": 1}, "unknown-option", "qqq", "Supported parameters include: force, login"),
         ({"path": "/a", "state": "fil"}, "bad-choice", "state", "did you mean 'file'"),
@@ -108,6 +106,33 @@ def test_errors_name_the_option_and_the_hint(given_args: dict[str, Any], code: s
     faults = validate(TABLE, given_args).faults
     assert [(fault.code, fault.option) for fault in faults] == [(code, option)]
     assert words in str(faults[0])
+
+
+@pytest.mark.parametrize(
+    ("option", "value", "warning"),
+    [
+        ({"type": "int"}, None, None),
+        ({"default": ""}, "", None),
+        ({"type": "bool", "default": False}, False, "takes its default, False"),
+        ({"type": "list", "default": ["a"]}, ["a"], "takes its default"),
+        ({"default": "utf-8"}, "utf-8", "takes its default"),
+        ({"default": "a", "choices": ["a", "b"]}, "a", "takes its default"),
+        ({"choices": ["a", "b"]}, None, "is ignored"),
+        ({"type": "bool", "default": True, "blank_false": True}, False, "is false"),
+        ({"type": "bool", "default": False, "blank_false": True}, False, None),
+        ({"default": "a", "null_counts": True}, "", "is empty, not 'a'"),
+        ({"type": "raw", "default": 30, "nullable": True}, None, None),
+    ],
+)
+def test_what_null_means_and_when_it_gets_a_warning(option, value, warning) -> None:
+    checked = validate({"options": {"x": option}}, {"x": None})
+    assert (checked.args, checked.faults) == ({"x": value}, [])
+    assert [f"'x' is null, so it {warning}" in each for each in checked.warnings] == ([True] if warning else [])
+
+
+def test_null_is_refused_where_the_default_would_do_harm() -> None:
+    (fault,) = validate({"options": {"x": {"type": "list", "default": [], "null_counts": True}}}, {"x": None}).faults
+    assert "it is null" in fault.help
 
 
 def test_every_error_is_found_not_only_the_first() -> None:

@@ -15,8 +15,7 @@ from action_rows import ACTION_ROWS
 from option_rows import ROWS, WEB_ROWS
 
 from pyplay.remote.module_utils.options import FILE_OPTIONS, options_of
-from pyplay.tasks.actions.registry import ACTIONS
-from pyplay.tasks.actions.tables import action_table, read_table
+from pyplay.tasks.actions.tables import ACTIONS, action_table, read_table
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -121,8 +121,10 @@ class TestRunOnce:
         stage.run([stage.build.task("x", action=action)], "a b")
         assert stage.trace == ["x:a"]
 
-    @pytest.mark.parametrize(("template", "hosts"), [("{{ 'false' }}", "a"), ("{{ False }}", "ab")])
-    def test_any_text_in_run_once_counts_as_true(self, stage: Any, template: str, hosts: str) -> None:
+    @pytest.mark.parametrize(
+        ("template", "hosts"), [("{{ 'false' }}", "ab"), ("{{ False }}", "ab"), ("{{ 'yes' }}", "a")]
+    )
+    def test_text_in_run_once_is_read_as_a_boolean(self, stage: Any, template: str, hosts: str) -> None:
         stage.run([stage.build.task("x", run_once=stage_text(template)), "y"], "a b")
         assert stage.trace == [f"x:{hosts}", "y:ab"]
 

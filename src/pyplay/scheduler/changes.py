@@ -102,10 +102,14 @@ class InventoryChanges:
         """Add `host` to the group that a `group_by` task requests, and return whether the inventory changed.
 
         `call` has the keys `add_group` and `parent_groups`. Raises InventoryError if the group would become its own
-        ancestor, or if the host would have too many groups.
+        ancestor, or if the host would have too many groups. A name with spaces gives a second group, with dashes.
         """
-        parents = [str(group) for group in call.get("parent_groups") or ()]
-        change: dict[str, Any] = {"host": host, "group": str(call["add_group"]), "parents": parents}
+        name, parents = str(call["add_group"]), [str(group) for group in call.get("parent_groups") or ()]
+        changes = [self._join(host, group, parents) for group in dict.fromkeys([name, name.replace(" ", "-")])]
+        return any(changes)
+
+    def _join(self, host: str, name: str, parents: list[str]) -> bool:
+        change: dict[str, Any] = {"host": host, "group": name, "parents": parents}
         self._check_group_count(host, [change["group"], *parents])
         group = self.inventory.groups.get(self.inventory.group_name(change["group"]))
         changed = not self._are_members(host, [change["group"]])

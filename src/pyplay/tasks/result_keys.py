@@ -18,8 +18,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.tasks.actions.registry import ACTIONS
-from pyplay.tasks.actions.tables import action_path
+from pyplay.tasks.actions.tables import ACTIONS, action_path
 from pyplay.transport.shipping.search import ModuleSearch, builtin_directory
 
 if TYPE_CHECKING:

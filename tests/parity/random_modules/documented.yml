@@ -9,5 +9,7 @@
 - {row: "`copy` or `template` over a link", case: '^(copy|template): .*ln -s \w+ t".*failed to validate', lines: '^(first|again) host: \[.\./t: l .* for .*size=0|^again(\.diff\[0\]\.before| status: failed for ok)'}
 - {row: "a failure over a null or empty option", case: '": (null|""|\[\]|\{\})[,}].* and fails$', lines: '^first\.'}
 - {row: "an unknown or empty `owner`", case: '"(owner|group)": "".*failed to look up.* and fails$', lines: '^first host: '}
+- {row: "a [null option]", case: '": null[,}].* and fails$', lines: 'status: \w+ for failed .*is null, so it|host: '}
+- {row: "a [null option]", case: '^(blockinfile|reboot): .*"(marker|msg)": null', lines: 'host: |diff'}
 - {row: "a null option next to one that excludes it", case: '": null.*mutually exclusive.* and fails$', lines: 'status: \w+ for failed|host: '}
 - {row: "a command exits without reading", case: '^(command|shell): (?!.*"executable").*"stdin".*Error executing command', lines: 'status: \w+ for failed'}

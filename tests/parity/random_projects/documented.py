@@ -205,6 +205,9 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
     "`ignore_errors` as a template": lambda at: (
         at.has("ignore_errors", "{{") and at.ours.status == f"{at.core.status} ignored"
     ),
+    "`run_once` as a template": lambda at: (
+        at.core is NOTHING and at.has("run_once", "{{") and "'b1': 'no'" in str(at.project.files)
+    ),
     "a `run_once` task fails in a block": lambda at: _dropped_by_run_once(at) or _dropped_after_rescue(at, _is_once),
     "under `any_errors_fatal` is rescued": lambda at: _dropped_after_rescue(at, _is_fatal),
     "unreachable under `any_errors_fatal`": _goes_on_after_unreachable,

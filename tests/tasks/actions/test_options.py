@@ -9,8 +9,8 @@ import pytest
 
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.options import Options
-from pyplay.tasks.actions.registry import ACTIONS
 from pyplay.tasks.actions.spec import is_unset, names_in, options_in, validate_args
+from pyplay.tasks.actions.tables import ACTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -11,9 +11,8 @@ import pytest
 
 from pyplay.language.playbook.statements import STATEMENTS
 from pyplay.remote.module_utils.options import CONVERTERS
-from pyplay.tasks.actions.registry import ACTIONS
 from pyplay.tasks.actions.spec import options_in, validate_args
-from pyplay.tasks.actions.tables import action_table
+from pyplay.tasks.actions.tables import ACTIONS, action_table
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
 TABLES = {name: table for name in (*ACTIONS, *STATEMENTS) if (table := action_table(name)) is not None}

@@ -17,9 +17,8 @@ from pyplay.language.playbook.schema import playbook_schema
 from pyplay.language.playbook.statements import STATEMENTS
 from pyplay.report.names import ADDITIONAL_REPORTERS, STDOUT_REPORTERS
 from pyplay.scheduler.strategy.registry import STRATEGIES
-from pyplay.tasks.actions.registry import ACTIONS
 from pyplay.tasks.actions.spec import options_in
-from pyplay.tasks.actions.tables import action_table, read_table
+from pyplay.tasks.actions.tables import ACTIONS, action_table, read_table
 from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.connection.kinds import BECOME_METHODS, KINDS
 from pyplay.transport.shipping.search import builtin_directory

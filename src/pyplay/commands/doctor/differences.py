@@ -10,6 +10,7 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.text import origin_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.syntax import has_template
 from pyplay.scheduler.graph.preview import loop_variables
 
 if TYPE_CHECKING:
@@ -26,6 +27,7 @@ DIFFERENCES = {
     "fatal_rescued": "a rescued failure under `any_errors_fatal` keeps all hosts; ansible-core drops the others",
     "fatal_unreachable": "an unreachable host under `any_errors_fatal` ends the run, not only the batch",
     "delegate": "an unreachable delegate fails the task, and can be rescued or ignored; ansible-core drops the host",
+    "run_once_template": "a `run_once` that renders to the text 'no' or 'false' runs on every host, not once",
     "skip_tags": "skipping the tag `always` or `tagged` does not stop handlers, as it does in ansible-core",
     "loop_text": "a loop over text that holds a list goes through its items, as in ansible-core 2.18",
     "set_order": "`union`, `intersect` and `difference` keep the order of first appearance, not hash order",
@@ -71,6 +73,7 @@ def of_task(play: Play, task: Task, *, rescued: bool) -> Iterator[str]:
         "fatal_rescued": rescued and _may_be_set(task.any_errors_fatal),
         "fatal_unreachable": _may_be_set(task.any_errors_fatal) and not _may_be_set(play.any_errors_fatal),
         "delegate": task.delegate_to and task.delegate_to not in LOCALHOST_NAMES,
+        "run_once_template": isinstance(task.run_once, str) and has_template(task.run_once),
         "loop_text": isinstance(task.loop, str) and task.loop.lstrip().startswith("["),
         "git": action == "git" and not read_boolean(task.args.get("force")),
         "swap": task.resolved_action == "ansible.posix.mount" and "swap" in map(task.args.get, ("path", "name")),

@@ -23,7 +23,7 @@ from pyplay.language.playbook.builtin import is_builtin
 from pyplay.run import adhoc
 from pyplay.run.opening import open_project
 from pyplay.run.signals import Terminated
-from pyplay.tasks.actions.registry import ACTIONS
+from pyplay.tasks.actions.tables import ACTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable

@@ -19,12 +19,12 @@ An option has these keys:
 - `no_log`: the value is a secret, and is masked wherever it appears in the result.
 - `hidden`: the value is left out of the arguments shown in the result, because it may be long.
 - `nullable`: null is a real value.
-- `null_counts`: null is treated as for an option that has a default.
+- `null_counts`: null stays null for `raw`, is empty for `str` and `path`, and is an error for other types.
 - `blank_unset`: "" also counts as not given, because playbooks pass it with that meaning.
 - `blank_false`: null and "" are false, as for the booleans that ansible-core's action plugins read.
 
-An option without a default or choices that is null counts as not given. Null never selects a default, which is often
-the widest choice: it stays null for `raw`, is empty for `str` and `path`, and is an error for other types.
+Otherwise, an option that is null counts as not given. ansible-core does that only for options without a default or
+choices, so the others get a warning. So does a null that switches a default off.
 """
 
 import os
@@ -295,8 +295,24 @@ def options_of(spec: dict) -> dict:
 def is_unset(value: object, option: dict) -> bool:
     """Whether `value` counts as "not given" for `option`."""
     if value is None:
-        return option.get("default") is None and not any(map(option.get, ("nullable", "null_counts", "choices")))
+        return not any(map(option.get, ("nullable", "null_counts", "blank_false")))
     return bool(option.get("blank_unset") and value == "")
+
+
+def null_warning(name: str, option: dict) -> str:
+    """Return the warning about an option that is null, or "" if null has only one meaning there."""
+    default = option.get("default")
+    if is_unset(None, option):
+        if default in (None, "") and not option.get("choices"):
+            return ""
+        effect = "is ignored" if default is None else "takes its default, %r" % (default,)
+    elif option.get("blank_false") and default is not False:
+        effect = "is false"
+    elif option.get("null_counts") and default:
+        effect = "is empty, not %r" % (default,)
+    else:
+        return ""
+    return "option %r is null, so it %s: give it a value, or write `| default(omit, true)`" % (name, effect)
 
 
 def _never(value: object) -> bool:  # noqa: ARG001  # the default for the parameter `dynamic` of `validate`
@@ -344,15 +360,16 @@ class _Validator:
             if name not in options:
                 if not self.dynamic(key):
                     self._unknown(key, options, aliases, where)
-            elif is_unset(value, options[name]):
                 continue
-            elif name in args:
+            if value is None:
+                self.warnings.extend(filter(None, [null_warning(where + key, options[name])]))
+            if is_unset(value, options[name]):
+                continue
+            if name in args:
                 self.warnings.append(
                     "option %r is also set as %r: the last value is used" % (where + name, where + key)
                 )
-                args[name] = value
-            else:
-                args[name] = value
+            args[name] = value
         return args
 
     def _unknown(self, key: object, options: dict, aliases: dict, where: str) -> None:

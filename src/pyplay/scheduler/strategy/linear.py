@@ -71,14 +71,13 @@ class Linear(BaseStrategy):
         if traits_of(task.resolved_action).once_per_batch or renderer.flag(task.run_once, "run_once", host, task):
             return True
         value = task.run_once and renderer.keyword(task.run_once, "run_once", host, task)
-        if not (value and isinstance(value, str)):
-            return False
-        message = f"run_once is the text '{value}', so the task runs on one host only, as in ansible-core"
-        hint = "to run it on every host, make the value a boolean with `| bool`"
-        self.context.reporter.warn(
-            Diagnostic("run-once-text", message, task.origin, help=hint, severity=Severity.WARNING)
-        )
-        return True
+        if value and isinstance(value, str):
+            message = f"run_once is the text '{value}': the task runs on every host, but ansible-core would run it once"
+            hint = "make the value a boolean with `| bool`"
+            self.context.reporter.warn(
+                Diagnostic("run-once-text", message, task.origin, help=hint, severity=Severity.WARNING)
+            )
+        return False
 
     def _hosts_sharing_result(self, task: Task, host: str) -> Sequence[str]:
         """Return the hosts that receive the result of `task`: all under run_once, otherwise only `host`."""

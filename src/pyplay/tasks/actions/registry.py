@@ -6,8 +6,11 @@ from functools import cache
 from importlib import import_module
 from typing import TYPE_CHECKING, cast
 
-from pyplay.language.playbook.action_table import ShortNames, traits_of
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.actions.normal import run as run_module
+from pyplay.tasks.actions.spec import is_unset, null_warning
+from pyplay.tasks.actions.tables import builtin_table
 from pyplay.transport.shipping.reject_list import read_reject_list
 
 if TYPE_CHECKING:
@@ -15,10 +18,6 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import Result
     from pyplay.tasks.actions.base import Action, ActionCall
-
-
-ACTIONS = ShortNames(lambda row: row.file)
-"""The rows of the built-in actions, by short name."""
 
 
 @cache
@@ -34,6 +33,24 @@ def action_of(name: str) -> Action:
 
     def run(call: ActionCall) -> Awaitable[Result]:
         read_reject_list(call.settings.plugin_filters_cfg).check(name, origin=call.task.origin)
-        return action(call)
+        has_nulls = action is not run_module and any(value is None for value in call.args.values())
+        return _run_with_nulls(name, action, call) if has_nulls else action(call)
 
     return run
+
+
+async def _run_with_nulls(name: str, action: Action, call: ActionCall) -> Result:
+    """Run an action, and treat its null options as a module treats its own: with the default and a warning."""
+    table = builtin_table(traits_of(name).name)
+    args, warnings = dict(call.args), list[str]()
+    for key, value in call.args.items():
+        if value is None and key in table.names:
+            option = table.options[table.names[key]]
+            if warning := null_warning(key, option):
+                warnings.append(warning)
+                if is_unset(None, option):
+                    del args[key]
+    result = await action(replace(call, args=args))
+    if warnings:
+        result["warnings"] = list(dict.fromkeys([*warnings, *(result.get("warnings") or ())]))
+    return result

@@ -57,3 +57,8 @@ def names_in(options: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
 def is_unset(value: Any, option: Mapping[str, Any]) -> bool:
     """Whether `value` counts as not giving `option` at all, as None usually does."""
     return bool(_host_side.is_unset(value, option))
+
+
+def null_warning(name: str, option: Mapping[str, Any]) -> str:
+    """Return the warning about an option that is null, or "" if it needs none."""
+    return _host_side.null_warning(name, option)

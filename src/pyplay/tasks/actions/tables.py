@@ -22,11 +22,10 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
-from pyplay.language.playbook.action_table import DATA, traits_of
+from pyplay.language.playbook.action_table import DATA, ShortNames, traits_of
 from pyplay.language.playbook.builtin import is_builtin
 from pyplay.language.playbook.statements import STATEMENTS
 from pyplay.tasks.actions.normal import module_name
-from pyplay.tasks.actions.registry import ACTIONS
 from pyplay.tasks.actions.spec import names_in, options_in
 from pyplay.transport.shipping.module_text import LITERAL, find_options, find_style
 from pyplay.transport.shipping.search import builtin_directory
@@ -37,6 +36,9 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Task
     from pyplay.transport.shipping.search import ModuleFile, ModuleSearch
+
+ACTIONS = ShortNames(lambda row: row.file)
+"""The rows of the built-in actions, by short name."""
 
 _RULES = ("mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by")
 

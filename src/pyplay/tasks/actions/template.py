@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.language.templating.file_variables import RUN_DATE, file_variables
@@ -132,13 +133,15 @@ def render_template(call: ActionCall, path: str) -> bytes:
     templar = call.templar.with_vars(file_variables(path, src, dest, call.templar.scope, call.settings))
     newline = _newline(args)
     output = templar.render_text(
-        content.replace("\r\n", "\n") if newline != "\n" and has_markup(content, args) else content,
+        content.replace("\r\n", "\n") if newline != "\n" else content,
         path=path,
         trim_blocks=boolean(args, "trim_blocks", default=True),
         lstrip_blocks=boolean(args, "lstrip_blocks"),
         newline_sequence=newline,
         **{name: text(args, name) for name in _DELIMITERS},
     )
+    if not has_markup(content, args) and (newline != "\n" or call.settings.compat):  # as Jinja would do with tags
+        output = re.sub(r"\r\n?|\n", newline, output)
     secrets = templar.environment.secrets
     if secrets and data.decode("utf-8", "replace").strip() in secrets:  # the file is encrypted
         secrets.add(output, derived=True)

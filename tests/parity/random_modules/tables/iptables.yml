@@ -38,6 +38,7 @@ cases:
   - [tables, {chain: INPUT, policy: DROP, numeric: true}]
   - ["tables; echo rule > rules", {chain: INPUT, flush: true}]
 documented:
+  - {row: '`iptables` with a null condition', case: '^iptables: .*": null', lines: 'status: failed for .*cannot be empty|host: '}
   - {row: '`iptables` with `chain_management` and a rule for a missing chain', case: '^iptables: .*("jump": "ACCEPT", "chain_management")', lines: ''}
   - {row: '`iptables` names only a chain, without `chain_management`', case: '^iptables: .*(\{"chain": "NEW"\}|"absent", "numeric")', lines: 'status'}
   - {row: '`rule` in the result of `iptables`, with an implied `REJECT` or `LOG`', case: '^iptables: .*"(reject_with|log_level)": "\w', lines: 'rule|host'}

@@ -22,5 +22,4 @@ once:
 left_out:
   dead: [action 204-205, action 288, action 433, action 440]
 documented:
-  - {row: 'a null or empty `reboot_timeout`', case: '^reboot: .*"(reboot_timeout|post_reboot_delay)": (null|"")', lines: 'host: .*boot:1:1.\] for'}
-  - {row: 'a null `msg` of', case: '^reboot: .*"msg": null', lines: 'host: .* for .*0 None'}
+  - {row: 'an empty `reboot_timeout`', case: '^reboot: .*"(reboot_timeout|post_reboot_delay)": ""', lines: 'host: .*boot:1:1.\] for'}

@@ -14,7 +14,12 @@ if TYPE_CHECKING:
 TRAITS = {"terse_errors": True, "harmless": True, "layer": None, "may_stop": True}
 OPTIONS = {
     "options": {
-        "msg": {"type": "raw", "default": "Failed as requested from task", "doc": "The failure message."},
+        "msg": {
+            "type": "raw",
+            "default": "Failed as requested from task",
+            "null_counts": True,
+            "doc": "The failure message.",
+        },
     },
     "check_mode": "full",
     "diff": False,

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 TRAITS = {"terse_errors": True, "ordered": True, "sets_variables": True, "regroups": True, "loads_variables": True}
 OPTIONS = {
     "options": {
-        "key": {"type": "str", "required": True, "doc": "Name of the group; under `compat`, spaces become dashes."},
+        "key": {"type": "str", "required": True, "doc": "Name of the group; with spaces, also the name with dashes."},
         "parents": {
             "type": "list",
             "elements": "str",
@@ -38,15 +38,20 @@ async def run(call: ActionCall) -> Result:
     args = _OPTIONS.check(call.args)
     group = _with_dashes(str(args["key"])) if call.templar.environment.settings.compat else str(args["key"])
     parents = [_with_dashes(name) for name in strings(args, "parents")]
-    await refuse_host_names(call, "key", [group], call.host)
+    dashed = _with_dashes(group)
+    await refuse_host_names(call, "key", list(dict.fromkeys([group, dashed])), call.host)
     await refuse_host_names(call, "parents", parents, call.host)
-    return {
+    result = {
         "changed": True,
         REQUEST_KEY: "add_group",
         GROUP_KEY: group,
-        "add_group": _with_dashes(group),
+        "add_group": dashed,
         "parent_groups": parents,
     }
+    if dashed != group:
+        hint = "ansible-core makes only the first: add `| replace(' ', '-')` to the key"
+        result["warnings"] = [f"the host joins the groups '{group}' and '{dashed}'; {hint}"]
+    return result
 
 
 def _with_dashes(text: str) -> str:

@@ -21,7 +21,12 @@ OPTIONS = {
     "options": {
         "data": {"type": "raw", "nullable": True, "doc": "A mapping of names to values."},
         "per_host": {"type": "raw", "default": False, "doc": "Keep separate values for each host."},
-        "aggregate": {"type": "raw", "default": True, "doc": "Add to existing values instead of replacing them."},
+        "aggregate": {
+            "type": "raw",
+            "default": True,
+            "null_counts": True,
+            "doc": "Add to existing values instead of replacing them.",
+        },
     },
     "check_mode": "full",
     "diff": False,

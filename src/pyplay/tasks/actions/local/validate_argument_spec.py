@@ -111,7 +111,7 @@ def options_of(spec: Any) -> dict[str, Any]:
         converted: dict[str, Any] = {str(key): value for key, value in option.items() if key != "suboptions"}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # checked by validate
         if "options" in option:
             converted["options"] = options_of(option["options"])
-        if converted.get("required"):
+        if converted.get("required") or converted.get("default") is not None:
             # As in Ansible, an explicit null is then validated instead of counting as unset.
             converted["null_counts"] = True
         options[str(name)] = converted  # pyright: ignore[reportUnknownArgumentType]  # a name

@@ -20,7 +20,7 @@ from pyplay.plugins.api.ansible.errors import *
 from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleError
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.text import to_bytes
-from pyplay.tasks.actions.registry import ACTIONS
+from pyplay.tasks.actions.tables import ACTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
