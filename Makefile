@@ -16,16 +16,18 @@ OLD_ORACLE = .venvs/old-oracle
 OLD_ORACLE_BIN = $(or $(PYPLAY_OLD_ORACLE),$(CURDIR)/$(OLD_ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
 PURE_TESTS = $(addprefix tests/,base scheduler language/inventory language/playbook language/variables planning/model planning/file planning/render planning/snapshot test_layers.py)
-TIER = and not slow
-PLAIN = not lab and not parity and not tools and not selinux and not benchmarks $(TIER)
-SHORT = $(PLAIN) and not long
-# Collecting all tests takes half a minute, so name the files that use a marker. tests/conftest.py checks that none is missed.
-marked = $(shell grep -rlw --include='test_*.py' 'mark.$(1)' tests | sort)
+# The seed that samples large tables: the commit. With SAMPLE= all cases run.
+SAMPLE ?= $(shell git rev-parse --short=8 HEAD 2>/dev/null || echo 0)
+SAMPLED = $(if $(SAMPLE),--sample=$(SAMPLE))
+HERE = not lab and not tools and not selinux
+SHORT = -m '$(HERE) and not parity and not long' $(SAMPLED) --examples
+# Collecting all tests takes a while, so name the files that use a marker. tests/conftest.py checks that none is missed.
+marked = $(shell grep -rlw --include='test_*.py' 'mark.$(1)' $(or $(TESTS),tests) | sort)
 PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach test-collections test-hosts test-selinux test-tools test-benchmarks test-all constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-heavy bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach test-collections test-hosts test-selinux test-tools test-all search mutants agreed constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-heavy bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -40,7 +42,7 @@ quick: $(VENV)/.installed-dev
 	$(MAKE) -j2 lint pure
 
 pure: $(VENV)/.installed-dev
-	$(PYTEST) -q -m '$(SHORT)' $(PURE_TESTS)
+	$(PYTEST) -q $(SHORT) $(PURE_TESTS)
 
 lint: lint-types lint-rest
 
@@ -53,23 +55,24 @@ lint-rest: $(VENV)/.installed-dev
 	$(BIN)/python .ci/pyright-hosts
 
 test: $(VENV)/.installed-dev
-	$(PYTEST) -q -m '$(SHORT)' $(PARALLEL)
+	$(PYTEST) -q $(SHORT) $(PARALLEL)
 
-# The tests that need one machine and no ansible-core: those of `make test`, and a sample of the long ones.
+# The tests that need one machine and no ansible-core. TESTS names some files or directories.
 test-long: $(VENV)/.installed-dev
-	$(PYTEST) -q -m '$(PLAIN)' $(PARALLEL)
+	$(PYTEST) -q -m '$(HERE) and not parity' $(SAMPLED) $(PARALLEL) $(TESTS)
 
+# Those, and the comparisons with ansible-core.
 test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed) $(if $(PYPLAY_OLD_ORACLE),,$(OLD_ORACLE)/.installed)
-	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m 'parity and not lab and not selinux $(TIER)' $(PARALLEL) $(call marked,parity)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m '$(HERE)' $(SAMPLED) $(PARALLEL) $(TESTS)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
-# EDGES=1 adds null and empty options, and delegation.
+# EDGES=1 adds null and empty options, and delegation. WHERE=local or WHERE=lab leaves out the other cases.
 # module-reach gives the share of ansible-core's statements that they reach. CACHE keeps ansible-core's records.
-test-modules: MODULE_FLAGS = $(if $(EDGES),--edges)
+test-modules: MODULE_FLAGS = $(if $(EDGES),--edges) $(if $(WHERE),--where $(WHERE))
 module-reach: MODULE_FLAGS = --measure --lines
 test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
-		lab/with-hosts $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) \
+		$(if $(filter local,$(WHERE)),,lab/with-hosts) $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) \
 		$(if $(CACHE),--cache $(CACHE)) $(MODULE_FLAGS) $(MODULES)
 
 # The integration targets of four collections, or those in TARGETS. With CORE, a Python of pyenv, ansible-core runs them.
@@ -79,13 +82,10 @@ test-collections: $(VENV)/.installed-dev
 
 # One test at a time, since some cut off or kill hosts that others need.
 test-hosts: $(VENV)/.installed-dev
-	LAB_DIR=$(LAB_DIR) FLEET=$(if $(TIER),,60) lab/with-hosts $(PYTEST) -q -m 'lab $(TIER)' $(call marked,lab)
+	LAB_DIR=$(LAB_DIR) FLEET=60 lab/with-hosts $(PYTEST) -q -m lab $(SAMPLED) $(call marked,lab)
 
 test-selinux: $(VENV)/.installed-dev
 	LAB_DIR=$(LAB_DIR) $(PYTEST) -m selinux tests/system
-
-test-benchmarks: $(VENV)/.installed-dev
-	LAB_DIR=$(LAB_DIR) FLEET=2 lab/with-hosts $(PYTEST) tests/test_benchmarks.py
 
 test-tools: $(VENV)/.installed-dev $(TOOLS)/.installed
 	PYPLAY_TOOLS="$(abspath $(TOOLS))/bin" $(PYTEST) -q tests/tools
@@ -96,17 +96,21 @@ constraints:
 	$(LOCK) --all-extras pyproject.toml -o constraints.txt
 	printf '%s\n' ansible-lint molecule pytest-testinfra | $(LOCK) - -o tests/tools/requirements.txt
 
-# Every test, also the slow ones; one that is skipped fails. SEED chooses the generated examples. It needs .ci/setup.
-SEED ?= 0
-PARTS ?= long parity hosts selinux tools modules collections benchmarks
-test-all: $(VENV)/.installed-all
-	@echo "The seed is $(SEED). To repeat this run: .ci/run test-all --seed $(SEED) $(PARTS)"
-	PYPLAY_SEED=$(SEED) $(MAKE) --keep-going $(addprefix test-,$(PARTS)) TIER= EDGES=1 FIRST=$$(($(SEED) * 100 + 1)) CASES=$(or $(CASES),3) \
-		PYTEST='$(PYTEST) --no-skips --hypothesis-profile=explore --hypothesis-seed=$(SEED)'
+test-all search:
+	.ci/run $@ $(if $(SEED),--seed $(SEED))
+
+# Adds what this machine has compared with ansible-core to tests/parity/agreed.txt.
+agreed:
+	. .venvs/environment && LC_ALL=C sort -u -o tests/parity/agreed.txt tests/parity/agreed.txt "$$PYPLAY_AGREED"
+
+# COUNT small changes to the source, chosen by SEED, and those of them that no test notices. It needs .ci/setup.
+mutants: $(VENV)/.installed-all
+	. .venvs/environment && .ci/throwaway $(BIN)/python tests/mutants/run.py --seed $(or $(SEED),1) --count $(or $(COUNT),200) \
+		-- -m '$(HERE)' $(SAMPLED) $(PARALLEL) $(TESTS)
 
 coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage erase
-	$(BIN)/coverage run -m pytest -q -m '$(PLAIN)' $(PARALLEL) $(TESTS)
+	$(BIN)/coverage run -m pytest -q -m '$(HERE) and not parity' $(SAMPLED) $(PARALLEL) $(TESTS)
 	$(BIN)/coverage combine -q
 	$(BIN)/coverage html -q
 	$(BIN)/coverage report --format=total
@@ -158,7 +162,7 @@ $(VENV)/.installed-dev: $(VENV)/.installed
 	$(INSTALL) --no-compile -e '.[dev]'
 	touch $@
 
-# What published plugins import. Only slow tests run them.
+# What published plugins import. Only long tests run them.
 $(VENV)/.installed-all: $(VENV)/.installed-dev
 	$(INSTALL) 'ara[server]==1.8.0' python-memcached
 	touch $@

@@ -7,11 +7,11 @@ import os
 import shutil
 import signal
 import tempfile
-from collections import Counter
 from functools import cache
 from pathlib import Path
 
 import pytest
+import selection
 import skips
 from bench import Bench
 from command_line import CommandLine
@@ -23,7 +23,8 @@ settings.register_profile("pyplay", deadline=None, derandomize=True, suppress_he
 settings.register_profile("explore", settings.get_profile("pyplay"), derandomize=False)
 settings.load_profile("pyplay")
 
-SLOW_SECONDS = 3600
+COSTLY_SECONDS = 900
+HEAVY_SECONDS = 3600
 
 
 @pytest.fixture
@@ -38,6 +39,9 @@ def bench(tmp_path) -> Bench:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--sample", metavar="SEED", help="run a sample of each costly table, and no heavy server")
+    parser.addoption("--examples", action="store_true", help="with --sample, run one case of a table of commands")
+    parser.addoption("--complete", action="store_true", help="run nothing, and fail for a function that --passed lacks")
     parser.addoption("--passed", type=Path, help="leave out the tests that this file lists, and add those that pass")
     parser.addoption("--no-skips", action="store_true", help="fail a test that is skipped")
 
@@ -57,48 +61,43 @@ def _mentions(path: Path, text: str) -> bool:
     return text in path.read_text()
 
 
-def _sampling(item: pytest.Item, table: object) -> list[tuple[object, int]]:
-    """Return the groups that `item` is in, each with an n. CI runs every nth test of what the groups before have left."""
-    if sample := item.get_closest_marker("sample"):
-        return [(table, sample.args[0])] if sample.args else []
-    if item.get_closest_marker("parity"):
-        return [(item.path, 12), (item.path.parent, 2)]
-    if item.get_closest_marker("lab"):
-        return [(("lab", item.path), 8)]
-    return [(("long", table), 8), (("long", item.path.parent), 8)] if item.get_closest_marker("long") else []
-
-
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Carry out the markers and `--passed`."""
-    counts: Counter[object] = Counter()
-
-    def is_left_out(key: object, step: int) -> bool:
-        counts[key] += 1
-        return bool((counts[key] - 1) % step)
-
+    """Carry out the markers, `--sample`, `--passed` and `--complete`."""
+    if seed := config.getoption("sample"):
+        items[:] = selection.sampled(items, seed, examples=config.getoption("examples"))
+    path = config.getoption("passed")
+    passed = set(path.read_text().splitlines() if path and path.exists() else ())
+    if config.getoption("complete"):
+        _check_complete([item.nodeid for item in items], passed)
+    items[:] = [item for item in items if item.nodeid not in passed or item.get_closest_marker("equipped")]
     for item in items:
-        table = item.parent, item.originalname
-        if (sweep := item.get_closest_marker("sweep")) and is_left_out(("sweep", table), sweep.args[0]):
-            item.add_marker(pytest.mark.long)
-        if not item.get_closest_marker("slow") and any(is_left_out(*each) for each in _sampling(item, table)):
-            item.add_marker(pytest.mark.slow)
-        for name in ("lab", "parity"):
-            if item.get_closest_marker(name) and not _mentions(item.path, f"mark.{name}"):
-                raise pytest.UsageError(f"{item.path} must name `pytest.mark.{name}` itself, or make would not run it")
-        if item.get_closest_marker("slow"):
-            item.add_marker(pytest.mark.timeout(SLOW_SECONDS))
+        if item.get_closest_marker("lab") and not _mentions(item.path, "mark.lab"):
+            raise pytest.UsageError(f"{item.path} must name `pytest.mark.lab` itself, or make would not run it")
+        if selection.is_heavy(item.nodeid):
+            item.add_marker(pytest.mark.timeout(HEAVY_SECONDS))
+        elif any(map(item.get_closest_marker, selection.COSTLY)):
+            item.add_marker(pytest.mark.timeout(COSTLY_SECONDS))
         if missing := [name for mark in item.iter_markers("needs") for name in mark.args if not shutil.which(name)]:
             item.add_marker(pytest.mark.skip(reason=f"not installed: {', '.join(missing)}"))
-    if (path := config.getoption("passed")) and path.exists():
-        passed = set(path.read_text().splitlines())
-        items[:] = [item for item in items if item.nodeid not in passed or item.get_closest_marker("equipped")]
+
+
+def _check_complete(node_ids: list[str], passed: set[str]) -> None:
+    """End the session: with a failure if a test function has no case that has passed."""
+    functions = set(map(selection.function_of, node_ids))
+    missing = functions - set(map(selection.function_of, passed))
+    heavy = set(filter(selection.is_heavy, missing))
+    lines = [f"{len(functions - missing)} of {len(functions)} test functions have passed"]
+    lines += [f"{'left to test-all' if name in heavy else 'NOT PASSED'}: {name}" for name in sorted(missing)]
+    pytest.exit("\n".join(lines), int(missing != heavy))
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_terminal_summary(terminalreporter, config: pytest.Config):
-    """End with what the skipped tests need."""
+    """End with the seed, and with what the skipped tests need."""
     yield
+    if seed := config.getoption("sample"):
+        terminalreporter.write_line(f"Tables were sampled with --sample={seed}")
     if skipped := terminalreporter.stats.get("skipped"):
         terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))
     if path := config.getoption("passed"):
@@ -107,10 +106,11 @@ def pytest_terminal_summary(terminalreporter, config: pytest.Config):
 
 
 @pytest.fixture(scope="session", autouse=True)
-def _own_state_directory():
-    """Keep the runs of tests that inherit the environment out of the user's history."""
+def _own_environment():
+    """Keep the programs that inherit the environment out of the user's history, and away from this run's options."""
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as state, pytest.MonkeyPatch.context() as patch:
         patch.setenv("XDG_STATE_HOME", state)
+        patch.delenv("PYTEST_ADDOPTS", raising=False)
         yield
 
 

@@ -55,8 +55,7 @@ def test_every_built_in_name_has_a_heavy_input_or_a_reason(kind, pyplay):
     assert [name for name in names if f"{kind}.{name}" not in inputs] == []
 
 
-@pytest.mark.benchmarks
-@pytest.mark.slow
+@pytest.mark.lab
 @pytest.mark.skipif(not os.environ.get("PYPLAY_LAB"), reason="needs the lab")
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_benchmark_runs(command, tmp_path):
@@ -73,7 +72,7 @@ def test_a_benchmark_runs(command, tmp_path):
     }
     collections = f"{places['collections']}:{os.environ['PYPLAY_NETWORK_COLLECTIONS']}"
     words = [sys.executable, *(word.format(**places) for word in command.split())]
-    environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": collections, "PYTEST_ADDOPTS": ""}
+    environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": collections}
     done = subprocess.run(words, cwd=ROOT, env=environment, input="", capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert re.search(COMMANDS[command], done.stdout), done.stdout

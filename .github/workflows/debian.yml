@@ -5,7 +5,7 @@ on:
   workflow_call:
     inputs:
       parts:
-        description: The stages, or the parts of test-all, as a JSON list
+        description: The stages, as a JSON list
         type: string
         required: true
       arguments:

@@ -16,7 +16,7 @@ jobs:
   stages:
     uses: ./.github/workflows/debian.yml
     with:
-      parts: '["lint", "bare", "long", "parity", "hosts", "tools", "docs", "pythons"]'
+      parts: '["lint", "bare", "long", "hosts", "tools", "docs", "pythons"]'
 
   linux:
     runs-on: ubuntu-latest

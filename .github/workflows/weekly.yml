@@ -15,5 +15,11 @@ jobs:
   test-all:
     uses: ./.github/workflows/debian.yml
     with:
-      arguments: test-all --seed ${{ inputs.seed || github.run_number }}
-      parts: '["long", "parity", "hosts", "selinux", "tools", "modules", "collections", "benchmarks"]'
+      arguments: test-all
+      parts: '["long", "modules", "tools", "selinux", "hosts", "lab-modules", "collections"]'
+
+  search:
+    uses: ./.github/workflows/debian.yml
+    with:
+      arguments: search --seed ${{ inputs.seed || github.run_number }}
+      parts: '["long", "modules", "hosts", "lab-modules"]'

@@ -252,7 +252,7 @@ def test_a_saved_plan_applies_the_old_values(pyplay: CommandLine) -> None:
     assert [(pyplay.root / name).read_text() for name in "abc"] == ['{\n    "b": 1\n}', "is [('b', 1)]", "1"]
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "files",
     [

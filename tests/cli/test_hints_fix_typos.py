@@ -48,7 +48,7 @@ def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Check:
     return faults
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("path", sorted(GOOD.glob("*.yml")), ids=lambda path: path.stem)
 def test_following_the_hint_fixes_the_playbook(path: Path, check: Check, capsys: pytest.CaptureFixture[str]) -> None:
     good = path.read_text()

@@ -38,7 +38,7 @@ def start(pyplay: CommandLine, facts: dict[str, object], tasks: str, *words: str
 PLACES = ["{root}/vaultpw", "../vaultpw", "./vaultpw", "library/../vaultpw", "ansible.builtin./vaultpw"]
 
 
-@pytest.mark.sweep(11)
+@pytest.mark.sample(11)
 @pytest.mark.parametrize("place", PLACES)
 @pytest.mark.parametrize(
     ("name", "task"),
@@ -91,7 +91,7 @@ WAYS = {
 PWN = "#!/bin/sh\ntouch pwned\n"
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("way", WAYS)
 def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way: str) -> None:
     pyplay.write({"pwn": PWN})
@@ -100,7 +100,7 @@ def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way:
     assert left == []
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("way", WAYS)
 def test_set_fact_with_names_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
     """The host chooses the names and values of `set_fact`, which may set only what playbooks may set from data."""
@@ -147,7 +147,7 @@ WRITTEN = [
 ]
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("text", WRITTEN)
 @pytest.mark.parametrize("action", ["set_fact", "add_host"])
 def test_user_values_pass_through_set_fact_and_add_host(pyplay: CommandLine, action: str, text: str) -> None:
@@ -187,7 +187,7 @@ def test_addresses_may_be_data(pyplay: CommandLine) -> None:
     assert "h0 (127.0.0.1): port 9" in shown
 
 
-@pytest.mark.sweep(11)
+@pytest.mark.sample(11)
 @pytest.mark.parametrize("address", ["-oProxyCommand=touch pwned", "x;touch pwned", "$(touch pwned)", "`touch pwned`",
                                      "x\ntouch pwned", "x|touch pwned", "x y"])  # fmt: skip
 @pytest.mark.parametrize("way", ["ssh", "openssh"])
@@ -247,7 +247,7 @@ INVENTORIES = {
 }  # fmt: skip
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("kind", INVENTORIES)
 def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind: str) -> None:
     files = INVENTORIES[kind]
@@ -257,7 +257,7 @@ def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind:
     assert "ok: [h0]" in done.out, done.out + done.err
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("words", [("-e", "ansible_connection=local"), ("-e", '{"ansible_connection": "local"}'),
                                    ("-e", "@x.json"), ("-e", "@x.yml"), ("-c", "local")])  # fmt: skip
 def test_values_of_the_command_line_count_as_user_values(pyplay: CommandLine, words: tuple[str, ...]) -> None:

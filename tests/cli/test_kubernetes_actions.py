@@ -73,7 +73,7 @@ def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, mes
     assert message in found["msg"]
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("task", "key", "place"),
     [

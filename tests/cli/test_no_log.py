@@ -48,7 +48,7 @@ PLAY = """
 """
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("callback", ["default", "yaml", "json", "jsonl", "minimal", "dense", "unixy"])
 def test_nothing_hidden_is_shown(pyplay: CommandLine, callback: str) -> None:
     pyplay.write({"site.yml": PLAY, "more.yml": "- ping:\n", "library/warns.py": MODULE})

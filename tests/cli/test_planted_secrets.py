@@ -88,7 +88,7 @@ def parts(value: Any) -> list[str]:
     return [word for word in str(value).split() if "zebra" in word] or [str(value)]
 
 
-@pytest.mark.sweep(23)
+@pytest.mark.sample(23)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", TEXTS)
 def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -98,7 +98,7 @@ def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) 
     assert "********" in everything
 
 
-@pytest.mark.sweep(11)
+@pytest.mark.sample(11)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", NUMBERS)
 def test_no_number_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) -> None:
@@ -132,7 +132,7 @@ READS = {
 }
 
 
-@pytest.mark.sweep(13)
+@pytest.mark.sample(13)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("kind", READS)
 def test_include_vars_shows_nothing_of_encrypted_files(pyplay: CommandLine, kind: str, sink: str) -> None:
@@ -209,7 +209,7 @@ def seen(spelling: str, everything: str) -> list[str]:
     return [word for word in ("zebra", "folded", "writes", "takes more", "geh") if word in everything]
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("sink", SINKS)
 def test_no_spelling_of_a_secret_is_shown(pyplay: CommandLine, sink: str) -> None:
     told = "\n".join(SPELLINGS.values())

@@ -34,7 +34,7 @@ FILES = {
 }
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("written", "seen"),
     [

@@ -39,7 +39,7 @@ def tree(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("root", "playbooks", "shown"),
     [

@@ -39,6 +39,5 @@ def test_no_public_name_is_lost() -> None:
 
 @pytest.mark.long
 @pytest.mark.skipif(not can_mount(), reason="needs mount namespaces")
-@pytest.mark.sample
 def test_no_exit_code_or_json_key_is_lost() -> None:
     assert not lost(listing("runs"), "run ")

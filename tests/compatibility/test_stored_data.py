@@ -12,7 +12,7 @@ from stored_data import ARCHIVES, VAULT, StoredData, can_mount
 
 pytestmark = [
     pytest.mark.long,
-    pytest.mark.sample,
+    pytest.mark.sample(4),
     pytest.mark.skipif(not can_mount(), reason="needs mount namespaces"),
 ]
 RELEASES = sorted(path.name.removesuffix(".tar.gz") for path in ARCHIVES.glob("*.tar.gz"))
@@ -41,14 +41,12 @@ def ledger(request, data) -> StoredData:
     return data
 
 
-@pytest.mark.sample(4)
 def test_drift_finds_an_edit(ledger) -> None:
     ledger.run("site", "drift")
     ledger.write("host/app/app.conf", "edited\n")
     assert "app.conf" in ledger.run("site", "drift", code=2)
 
 
-@pytest.mark.sample(4)
 def test_reading_leaves_the_ledger_to_its_release(data) -> None:
     def version():
         with closing(sqlite3.connect(data.root / "site/.pyplay/ledger.db")) as database:
@@ -60,7 +58,6 @@ def test_reading_leaves_the_ledger_to_its_release(data) -> None:
         assert version() == before, words
 
 
-@pytest.mark.sample(4)
 def test_undo_restores_former_contents(ledger) -> None:
     ledger.run("site", "undo", "last", "--auto-approve")
     assert (ledger.read("host/motd"), ledger.read("host/hosts")) == ("original\n", "localhost\n")
@@ -73,7 +70,6 @@ def test_a_saved_plan_is_shown(data) -> None:
     assert ("+port=81" in text, "app/notes" in text, "open-sesame" in text) == (True, True, False)
 
 
-@pytest.mark.sample(4)
 def test_a_saved_plan_is_applied_from_its_own_inputs(data) -> None:
     data.write("site/templates/app.conf.j2", "edited after the plan\n")
     data.write("host/app/cache", "")
@@ -95,7 +91,6 @@ def test_a_saved_plan_stops_at_a_change_made_since(data) -> None:
     assert data.read("host/app/app.conf") == "hotfix\n"
 
 
-@pytest.mark.sample(4)
 def test_a_rollout_goes_on_where_it_paused(data) -> None:
     data.write("host/shop-dev", "a second sync would replace this")
     data.run("fleet", "playset", "sync", code=3)

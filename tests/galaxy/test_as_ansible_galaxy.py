@@ -157,7 +157,6 @@ def test_an_install_from_the_stand_in(name, stand_ins, files, tmp_path):
     assert "Traceback" not in output
 
 
-@pytest.mark.slow
 @pytest.mark.parity
 @pytest.mark.parametrize("name", INSTALLS)
 def test_an_install_from_pulp_leaves_the_same_files(name, hubs, theirs, files, tmp_path):
@@ -168,7 +167,6 @@ def test_an_install_from_pulp_leaves_the_same_files(name, hubs, theirs, files, t
     assert contents(tmp_path / "ours") == contents(tmp_path / "theirs")
 
 
-@pytest.mark.slow
 @pytest.mark.parity
 def test_a_mirror_and_a_lock_of_pulp_give_what_ansible_galaxy_gets_from_it(hubs, theirs, tmp_path):
     requirements = "{collections: [acme.app], roles: [{src: acme.web, name: vendor/web}]}"

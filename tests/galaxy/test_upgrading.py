@@ -112,7 +112,6 @@ def test_outdated_takes_a_dependency_from_the_lock_if_no_server_has_it(project):
 
 
 @pytest.mark.long
-@pytest.mark.slow
 def test_outdated_fails_if_the_requirements_cannot_be_resolved(project):
     project.require("collections: [acme.web, acme.missing]")
     assert "not checked: the collection acme.missing" in project("outdated", "-r", "requirements.yml", code=1)

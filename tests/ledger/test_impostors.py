@@ -123,7 +123,7 @@ contacts = st.builds(
 )
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @settings(deadline=None)
 @given(st.lists(contacts | contacts | st.sampled_from(["flush", "new run", *NAMES]), max_size=12))
 @example([Contact("web", "y", "x"), "new run", Contact("web", "x", "x")])

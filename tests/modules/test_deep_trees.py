@@ -45,7 +45,7 @@ def bottom(tmp_path: Path) -> Iterator[int]:
     subprocess.run(["rm", "-rf", tmp_path / "deep"], check=True)  # pytest cannot remove it
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_file_changes_and_removes_a_deep_tree(module: RunModule, tmp_path: Path, bottom: int) -> None:
     assert module("file", path=tmp_path / "deep", recurse=True, follow=False, mode="0711")["changed"]
     assert os.fstat(bottom).st_mode & 0o777 == 0o711
@@ -53,7 +53,7 @@ def test_file_changes_and_removes_a_deep_tree(module: RunModule, tmp_path: Path,
     assert not (tmp_path / "deep").exists()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.usefixtures("bottom")
 def test_find_reports_where_paths_become_too_long(module: RunModule, tmp_path: Path) -> None:
     result = module("find", paths=[str(tmp_path / "deep")], recurse=True)

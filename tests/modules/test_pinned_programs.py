@@ -96,7 +96,7 @@ def site(request: pytest.FixtureRequest, place: Path) -> Site:
     return Site(request.param, place, place / "lair", place / "hall")
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("dest", ["app", "new/app", "alias/app", "real/../app", "."])
 def test_ordinary_work_in_a_users_directory_is_done(
     module: RunModule, site: Site, dest: str, monkeypatch: pytest.MonkeyPatch
@@ -199,7 +199,7 @@ def test_a_directory_is_swapped_before_an_update(module: RunModule, site: Site, 
     assert content(site.hall) == before
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_an_attacker_swaps_all_the_time(module: RunModule, site: Site) -> None:
     for each in (site.lair / "app", site.hall):
         assert module(site.module, **site.options(each, 1), **{"in_place": True} if site.module == "subversion" else {})

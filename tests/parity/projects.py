@@ -6,10 +6,12 @@ import json
 import os
 import re
 import sys
+from copy import deepcopy
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from agreed import Comparison, rules
 from outcome import Outcome, parse
 from starts import run_command
 
@@ -35,8 +37,20 @@ def write(directory: Path, files: Mapping[str, Any]) -> None:
 
 def run_both(files: Mapping[str, Any], directory: Path, *arguments: str) -> tuple[Outcome, Outcome]:
     """Return what ansible-core and what pyplay make of the playbook `site.yml` among `files`."""
+    ours = run([sys.executable, "-m", "pyplay"], files, directory / "pyplay", arguments)
+    comparison = Comparison(ORACLE or "", files, arguments, ours, rules(run))
+    if comparison.has_agreed:
+        return deepcopy(ours), ours
     core = run([f"{ORACLE}/ansible-playbook"], files, directory / "core", arguments)
-    return core, run([sys.executable, "-m", "pyplay"], files, directory / "pyplay", arguments)
+    if core == ours:
+        comparison.agrees()
+    return core, ours
+
+
+def cheaper(command: list[str]) -> dict[str, str]:
+    """Return the environment under which ansible-core compiles its modules only once, if `command` starts it."""
+    is_core = command[-1].endswith("/ansible-playbook") and "pyplay" not in command
+    return {"PYTHONPATH": str(Path(__file__).with_name("random_projects") / "core_site")} if is_core else {}
 
 
 def run(command: list[str], files: Mapping[str, Any], directory: Path, arguments: Iterable[str]) -> Outcome:
@@ -49,6 +63,7 @@ def run(command: list[str], files: Mapping[str, Any], directory: Path, arguments
         "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3" if Path("/usr/bin/python3").exists() else sys.executable,
         "LC_ALL": "C.UTF-8",
     }
+    environment |= cheaper(command)
     done = run_command([*command, "-i", "inventory.ini", *arguments, "site.yml"], cwd=directory, env=environment)
     assert "Traceback (most recent" not in done.stdout + done.stderr
     return parse(done.returncode, done.stdout.replace(str(directory), "@"))

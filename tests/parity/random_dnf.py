@@ -26,6 +26,7 @@ class World:
 
     def __init__(self, seed, top, site):
         self.top, self.root, self.conf, self.url = top, top / "root", top / "dnf.conf", f"{site.base}{seed}"
+        self.seed = seed
         rng = self.rng = random.Random(seed)
         packages = {}
         for name in NAMES:

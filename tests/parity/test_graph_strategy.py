@@ -16,8 +16,6 @@ from test_parity import CASES, command_lines, files, prepare, run, without
 if TYPE_CHECKING:
     from pathlib import Path
 
-QUICK = {"handlers", "includes", "roles"}
-
 
 def results(case: Path, directory: Path, strategy: str) -> list[Any]:
     """Return the outcome of each command line. Only graph shows and counts the tasks that a failure leaves out."""
@@ -25,7 +23,7 @@ def results(case: Path, directory: Path, strategy: str) -> list[Any]:
     ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
     outcomes: list[Any] = []
     for arguments in command_lines(case):
-        outcome = run(["env", f"ANSIBLE_STRATEGY={strategy}", sys.executable, "-m", "pyplay"], directory, arguments)
+        outcome = run([sys.executable, "-m", "pyplay"], directory, arguments, ANSIBLE_STRATEGY=strategy)
         recap = {host: [word for word in line.split() if "skipped" not in word] for host, line in outcome.recap.items()}
         outcomes += [
             *(task for task in without(outcome.tasks, ignored) if task[1]),
@@ -37,16 +35,13 @@ def results(case: Path, directory: Path, strategy: str) -> list[Any]:
     return outcomes
 
 
-@pytest.mark.sweep(3)
-@pytest.mark.parametrize(
-    "case",
-    [pytest.param(p, id=p.name, marks=() if p.name in QUICK else pytest.mark.slow) for p in sorted(CASES.iterdir())],
-)
+@pytest.mark.long
+@pytest.mark.parametrize("case", sorted(CASES.iterdir()), ids=lambda path: path.name)
 def test_graph_does_what_linear_does(case: Path, tmp_path: Path) -> None:
     assert results(case, tmp_path / "case", "graph") == results(case, tmp_path / "case", "linear")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_random_tasks_on_few_paths_end_as_under_linear(tmp_path: Path) -> None:
     linear, graph = (Server(sys.executable, "pyplay", tmp_path, {"ANSIBLE_STRATEGY": s}) for s in ("linear", "graph"))
     with closing(linear), closing(graph):

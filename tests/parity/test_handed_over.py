@@ -10,6 +10,7 @@ import threading
 from typing import TYPE_CHECKING
 
 import pytest
+from agreed import Comparison, contents
 from cores import NEW, OLD, both, needs_new, needs_old
 from projects import differences, run
 from random_projects.generate import project
@@ -37,22 +38,25 @@ def both_ways(core: str, made: dict, directory: Path):
 
 
 @needs_old
-@pytest.mark.sample(24)
 @pytest.mark.parametrize("case", OLD_CASES, ids=lambda path: path.name)
 def test_the_parity_cases_end_as_under_the_old_release(case: Path, tmp_path: Path) -> None:
     """The results of pyplay's own actions have today's keys, so only the recap and the files are compared."""
-    theirs, ours, program = tmp_path / "core", tmp_path / "pyplay", f"{OLD}/ansible-playbook"
+    program = f"{OLD}/ansible-playbook"
     includes_roles = any("include_role" in path.read_text() for path in case.rglob("*.yml"))
 
     def counts(outcome) -> dict[str, str]:  # 2.16 does not count an `include_role` as ok
         return {host: line.partition(" ")[2] if includes_roles else line for host, line in outcome.recap.items()}
 
-    prepare(case, theirs)
-    prepare(case, ours)
-    for arguments in command_lines(case):
-        expected = run_case([program], theirs, arguments)
-        actual = run_case(["env", "PYPLAY_COMPAT=2.16", *PYPLAY, "-e", f"pyplay_ansible={program}"], ours, arguments)
-        assert (counts(actual), actual.code, files(ours)) == (counts(expected), expected.code, files(theirs))
+    def ends(command, directory, **variables):
+        prepare(case, directory)
+        outcomes = (run_case(command, directory, arguments, **variables) for arguments in command_lines(case))
+        return [(counts(outcome), outcome.code, files(directory)) for outcome in outcomes]
+
+    ours = ends([*PYPLAY, "-e", f"pyplay_ansible={program}"], tmp_path / "pyplay", PYPLAY_COMPAT="2.16")
+    comparison = Comparison(OLD, contents(case), ours)
+    if not comparison.has_agreed:
+        assert ours == ends([program], tmp_path / "core")
+        comparison.agrees()
 
 
 @both
@@ -71,7 +75,6 @@ def test_random_projects(core: str, batch: int, tmp_path: Path) -> None:
 
 
 @needs_new
-@pytest.mark.slow
 @pytest.mark.needs("pwsh")
 @pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS names no collections")
 def test_modules_for_windows_under_powershell(tmp_path: Path) -> None:
@@ -93,7 +96,6 @@ def test_modules_for_windows_under_powershell(tmp_path: Path) -> None:
 
 
 @needs_new
-@pytest.mark.sample
 def test_a_winrm_listener_gets_the_same_first_request(tmp_path: Path) -> None:
     heard: list[bytes] = []
 

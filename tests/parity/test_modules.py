@@ -17,8 +17,10 @@ import tempfile
 from typing import TYPE_CHECKING
 
 import pytest
+from agreed import Comparison, contents, rules
 from hosts import LAB
 from module_cases import CASES, Case, differences, inventory, kinder, load, playbook, read, tasks_by_name, tree
+from projects import cheaper
 from starts import run_command
 from web import plain_web
 
@@ -70,7 +72,7 @@ def run(command: list[str], case: Case, directory: Path, host: str, web: str) ->
     (directory / "site.yml").write_text(text)
     (directory / "inventory.ini").write_text(inventory(case.where, host))
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYPLAY_"))}
-    kept |= {"HOME": str(directory / "home"), "ANSIBLE_NOCOLOR": "1", "LC_ALL": "C.UTF-8"}
+    kept |= {"HOME": str(directory / "home"), "ANSIBLE_NOCOLOR": "1", "LC_ALL": "C.UTF-8"} | cheaper(command)
     if COLLECTIONS and case.name in POSIX and "pyplay" not in command:
         kept["ANSIBLE_COLLECTIONS_PATH"] = COLLECTIONS
     with tempfile.TemporaryDirectory(prefix="cp") as sockets:  # their names must be short
@@ -91,10 +93,14 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
     theirs, ours = tmp_path / "core" / "case", tmp_path / "pyplay" / "case"
     alone = ["unshare", "--net"] if case.own_network else []
     with plain_web() if case.web else contextlib.nullcontext("") as web:
-        their_output, names = run([*alone, f"{ORACLE}/ansible-playbook"], case, theirs, HOSTS[0], web)
-        run([*alone, sys.executable, "-m", "pyplay"], case, ours, HOSTS[1], web)
+        _, names = run([*alone, sys.executable, "-m", "pyplay"], case, ours, HOSTS[1], web)
+        actual = load(ours / "results.json", words(ours, HOSTS[1]), case)
+        facts = repr([case, actual, tree(ours / "work", str(ours))]).replace(web.rpartition("/")[2] or "WEB", "WEB")
+        comparison = Comparison(ORACLE or "", facts, contents(CASES / "files"), rules(kinder, differences))
+        if comparison.has_agreed:
+            return
+        their_output, _ = run([*alone, f"{ORACLE}/ansible-playbook"], case, theirs, HOSTS[0], web)
     expected = load(theirs / "results.json", words(theirs, HOSTS[0]), case)
-    actual = load(ours / "results.json", words(ours, HOSTS[1]), case)
     for name, task in tasks_by_name(case).items():
         result = expected.get(name)
         if result is not None and not {"ignore_errors", "failed_when"} & task.keys():
@@ -106,6 +112,7 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
     if case.where == "local":
         told += differences(tree(ours / "work", str(ours)), tree(theirs / "work", str(theirs)), "work")
     assert told == [], "pyplay for ansible-core\n" + "\n".join(told)
+    comparison.agrees()
 
 
 def words(directory: Path, host: str) -> dict[str, str]:

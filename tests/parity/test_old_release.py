@@ -30,7 +30,6 @@ def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pair]:
 
 @pytest.mark.parity
 @needs_old_oracle
-@pytest.mark.sample
 def test_values_and_conditions_are_those_of_the_old_release(pair: Pair) -> None:
     stored = {f"v{index}": template for index, template in enumerate(VALUES["templates"])}
     tasks: list[Any] = [
@@ -48,7 +47,6 @@ def test_values_and_conditions_are_those_of_the_old_release(pair: Pair) -> None:
 
 @pytest.mark.parity
 @needs_old_oracle
-@pytest.mark.sample(14)
 @pytest.mark.parametrize("seed", range(1, 51))
 def test_random_projects_agree_or_differ_as_documented(pair: Pair, seed: int) -> None:
     candidates = map(old_project, count(seed, 1000))

@@ -14,8 +14,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from agreed import Comparison, contents, rules
 from module_cases import kinder
 from outcome import Outcome, parse
+from projects import cheaper
 from starts import run_command
 
 CASES = Path(__file__).parent / "cases"
@@ -36,7 +38,7 @@ def prepare(case: Path, target: Path) -> None:
         (target / "inventory.ini").write_text(INVENTORY)
 
 
-def run(command: list[str], directory: Path, arguments: list[str]) -> Outcome:
+def run(command: list[str], directory: Path, arguments: list[str], **variables: str) -> Outcome:
     environment = {k: v for k, v in os.environ.items() if not k.startswith(("ANSIBLE_", "PYPLAY_"))}
     environment |= {
         "HOME": str(directory / "home"),
@@ -44,6 +46,7 @@ def run(command: list[str], directory: Path, arguments: list[str]) -> Outcome:
         "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3" if Path("/usr/bin/python3").exists() else sys.executable,
         "LC_ALL": "C.UTF-8",
     }
+    environment |= cheaper(command) | variables
     done = run_command([*command, "-i", "inventory.ini", *arguments, "site.yml"], cwd=directory, env=environment)
     outcome = parse(done.returncode, done.stdout)
     outcome.tasks = [(name, entries) for name, entries in outcome.tasks if entries or not name.endswith("TASK meta")]
@@ -97,30 +100,38 @@ def command_lines(case: Path) -> list[list[str]]:
 EACH_CASE = pytest.mark.parametrize("case", sorted(p for p in CASES.iterdir() if p.is_dir()), ids=lambda p: p.name)
 
 
-@pytest.mark.sample(12)
 @EACH_CASE
 def test_pyplay_does_what_ansible_core_does(case: Path, tmp_path: Path) -> None:
     compare(case, tmp_path)
 
 
-@pytest.mark.sample(24)
 @EACH_CASE
 def test_a_run_whose_tasks_are_all_handed_over_does_the_same(case: Path, tmp_path: Path) -> None:
     compare(case, tmp_path, "-e", f"pyplay_ansible={ORACLE}/ansible-playbook")
 
 
-def compare(case: Path, tmp_path: Path, *ours_only: str) -> None:
-    theirs, ours = tmp_path / "core", tmp_path / "pyplay"
-    prepare(case, theirs)
-    prepare(case, ours)
+def runs(command: list[str], case: Path, directory: Path) -> list[tuple[Outcome, Any]]:
+    """Return the outcome of each command line of a case, with the files that it leaves."""
+    prepare(case, directory)
     ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
+    ends = []
     for arguments in command_lines(case):
-        expected = run([f"{ORACLE}/ansible-playbook"], theirs, arguments)
-        actual = run([sys.executable, "-m", "pyplay", *ours_only], ours, arguments)
+        outcome = run(command, directory, arguments)
+        outcome.tasks = without(eval(repr(outcome.tasks).replace(str(directory), "@")), ignored)
+        ends.append((outcome, files(directory)))
+    return ends
+
+
+def compare(case: Path, tmp_path: Path, *ours_only: str) -> None:
+    ours = runs([sys.executable, "-m", "pyplay", *ours_only], case, tmp_path / "pyplay")
+    comparison = Comparison(ORACLE or "", contents(case), ours, rules(compare, as_much_as, kinder))
+    if comparison.has_agreed:
+        return
+    theirs = runs([f"{ORACLE}/ansible-playbook"], case, tmp_path / "core")
+    for arguments, (expected, their_files), (actual, our_files) in zip(command_lines(case), theirs, ours, strict=True):
         assert expected.tasks or any(word.startswith("--list") for word in arguments), "the case runs nothing"
-        rename = lambda tasks: [(n, eval(repr(e).replace(str(theirs), "@").replace(str(ours), "@"))) for n, e in tasks]  # noqa: E731
-        found, wanted = without(rename(actual.tasks), ignored), without(rename(expected.tasks), ignored)
-        assert (as_much_as(wanted, found) if "--check" in arguments else found) == wanted
+        assert (as_much_as(expected.tasks, actual.tasks) if "--check" in arguments else actual.tasks) == expected.tasks
         assert actual.recap == expected.recap
         assert actual.code == expected.code
-        assert files(ours) == files(theirs)
+        assert our_files == their_files
+    comparison.agrees()

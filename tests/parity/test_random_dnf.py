@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import re
 import runpy
 import shutil
 import subprocess
@@ -10,6 +11,8 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+import random_dnf
+from agreed import Comparison, rules
 from random_dnf import OPTIONS, World, draw_call
 from rpm_repositories import PROGRAMS, installed, use_own_database
 from seeds import seeds
@@ -99,9 +102,13 @@ def outcome(run, args, world, root):
 
 def compare(args, way, world, core, tmp_path):
     args["_ansible_check_mode"] = way == "check"
-    theirs, their_message = outcome(core, args, world, tmp_path / "root")
     ours, our_message = outcome(plan_and_apply if way == "apply" else plain_run, args, world, tmp_path / "root")
-    assert ours == theirs, f"{way} {args} on {world.installed}\ncore: {their_message}\npyplay: {our_message}"
+    case = re.sub(r"127\.0\.0\.1:\d+|localhost:\d+", "SITE", repr([args, ours]).replace(str(world.top), "WORLD"))
+    comparison = Comparison(ORACLE, world.seed, case, rules(random_dnf))
+    if not comparison.has_agreed:
+        theirs, their_message = outcome(core, args, world, tmp_path / "root")
+        assert ours == theirs, f"{way} {args} on {world.installed}\ncore: {their_message}\npyplay: {our_message}"
+        comparison.agrees()
 
 
 @pytest.mark.parametrize("seed", seeds([*range(30), 80166, 80216, 80268], 80))
@@ -138,7 +145,6 @@ RARE = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("row", [(*row[:2], name) for row in RARE for name in row[2]], ids=str)
 def test_a_rare_call_ends_as_under_ansible_core(row, world_of, core, tmp_path):
     world, (state, *flags), name = world_of(row[0]), row[1].split(), row[2]
@@ -147,7 +153,6 @@ def test_a_rare_call_ends_as_under_ansible_core(row, world_of, core, tmp_path):
     compare(args, "apply", world, core, tmp_path)
 
 
-@pytest.mark.sample
 def test_every_option_is_drawn():
     only_ours = {"auto_install_module_deps"}
     assert {*OPTIONS, "name", "list", "conf_file"} == MODULE["OPTIONS"]["options"].keys() - only_ours

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from guides import differences
 from projects import ORACLE, needs_oracle
-from random_modules.compare import DOCUMENTED, verdict
+from random_modules.compare import DOCUMENTED, judge, verdict
 from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, specifications, table
 from random_modules.edges import edges
 from random_modules.runs import Pair, environment
@@ -41,9 +41,8 @@ def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> Non
     by_label = {case.label: case for case in edges("lineinfile", documented["lineinfile"])}
     cases += [by_label[label] for label in EDGES]
     with web(tmp_path) as servers:
-        records = Pair(tmp_path, ORACLE or "", servers).records(cases)
-    verdicts = {str(case): verdict(case, *pair).lines for case, pair in zip(cases, records, strict=True)}
-    assert {case: lines for case, lines in verdicts.items() if lines} == {}
+        judged = judge(Pair(tmp_path, ORACLE or "", servers), cases)
+    assert {str(case): lines for case, (_, lines) in zip(cases, judged, strict=True) if lines} == {}
 
 
 def test_excused_differences_are_in_the_documentation() -> None:

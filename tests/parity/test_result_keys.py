@@ -139,7 +139,6 @@ def documented(text: str) -> dict[str, Any]:
     return {name: shape(record) for name, record in records.items()}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("private", [pytest.param(False, id="open"), pytest.param(True, id="no_log")])
 def test_results_have_the_keys_of_core(private: bool, tmp_path: Path) -> None:  # noqa: FBT001  # a column of the table
     kinds = {name: KINDS[name] for name in ("command", "directory", "debug")} if private else KINDS

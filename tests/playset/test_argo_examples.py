@@ -87,7 +87,7 @@ def answer(request):
     return 200, [] if is_later_page else FORGE[request.path.partition("?")[0]], {}
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("is_go", [False, True])
 @pytest.mark.parametrize("kind", EXAMPLES)
 def test_a_converted_example_gives_the_applications_of_argo_cd(site, kind, is_go):

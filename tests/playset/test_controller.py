@@ -72,7 +72,7 @@ def test_an_external_order_applies_at_once_and_to_one_playset(site):
     assert done == ["sync app-1", "sync app-3", "sync app-4"]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_memory_is_flat_over_a_thousand_reconciles(site):
     site.define(numbered(1, 2), self_heal=True)
     blocks = []

@@ -74,7 +74,7 @@ def test_a_host_is_handed_over_before_its_old_application_is_destroyed(site):
     assert files() == dict.fromkeys(("h1", "h1-region_eu", "h3", "h3-region_eu"), "region_eu")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_host_moves_there_and_back(site):
     site.write({"app/site.yml": playbook(site, "{{ inventory_hostname }}")})
     site.define(REGIONS, template=BY_REGION)
@@ -109,7 +109,7 @@ def test_dropping_every_application_removes_none(site):
     assert "allow_empty" in site.reconcile().differences[0].held
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_rollback_names_what_it_leaves_and_prunes_it_on_request(site):
     site.define(numbered(1))
     for names in (["a"], ["a", "b"]):
@@ -210,7 +210,7 @@ def test_a_requested_application_needs_no_step(site):
     )
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_sync_app_asks_the_running_controller(site):
     site.write({"app/site.yml": playbook(site, "a")})
     site.define(numbered(1))

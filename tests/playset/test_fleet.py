@@ -1,8 +1,7 @@
-"""A whole story over SSH: 60 applications in three rings, on the lab's fleet. Run it with -s to watch."""
+"""A whole story over SSH: applications in three rings, on the lab's fleet. Run it with -s to watch."""
 
 from __future__ import annotations
 
-import os
 import re
 import uuid
 from itertools import product
@@ -10,8 +9,9 @@ from itertools import product
 import pytest
 from hosts import LAB, LAB_DIR, lab_exec
 from playset_site import read_until
+from seeds import SEED
 
-REGIONS = int(os.environ.get("PYPLAY_REGIONS", "20"))
+REGIONS = 20 if SEED else 3
 RINGS = {"dev": "canary", "staging": "early", "prod": "late"}
 FLEET = LAB_DIR / "fleet.ini"
 PLAYBOOK = """
@@ -23,7 +23,6 @@ PLAYBOOK = """
 """
 
 pytestmark = [
-    pytest.mark.slow,
     pytest.mark.lab,
     pytest.mark.skipif(not LAB or not FLEET.exists(), reason="needs `lab fleet 60`"),
 ]
@@ -40,7 +39,7 @@ def synced(output):
     return re.findall(r"shop-(\S+): syncing", output)
 
 
-def test_sixty_applications_roll_out_ring_by_ring(site, root):
+def test_applications_roll_out_ring_by_ring(site, root):
     def define(name="shop-{{ env }}-{{ name }}", groups="region_*"):
         site.define(
             {"matrix": [{"list": [{"env": env, "ring": ring} for env, ring in RINGS.items()]}, {"inventory": {"groups": groups}}]},

@@ -122,7 +122,7 @@ def test_a_plugin_cannot_fill_the_disk(site, script):
         site.generate({"plugin": {"command": ["sh", "-c", script]}})
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(("text", "message"), [
     pytest.param("a: !vault abc", "vault value", id="vault"),
     pytest.param(f"a: 0x{'f' * 5000}", "too large", id="number"),
@@ -202,7 +202,7 @@ def with_a_hole(value):
         yield from ([*value[:n], each, *value[n + 1 :]] for n, item in enumerate(value) for each in with_a_hole(item))
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("odd", ODD_VALUES, ids=lambda text: text[:20])
 def test_no_value_in_any_place_gives_a_traceback(site, odd):
     site.write({"answer": '{"output": {"parameters": []}}', "playset.yml": EVERY_KEY})

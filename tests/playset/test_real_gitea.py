@@ -8,7 +8,7 @@ import real_servers
 from pyplay.playset.errors import PlaysetError
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_repositories_branches_and_pull_requests(site):
     with real_servers.gitea() as gitea:
         gitea.call("POST", "/orgs", {"username": "acme"})

@@ -12,6 +12,7 @@ import pytest
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
+from seeds import fresh_seeds
 
 from pyplay.playset.application import Application
 from pyplay.playset.definition.model import Amount, Playset, Retry, RolloutStep, Window
@@ -412,6 +413,6 @@ class Model(RuleBasedStateMachine):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("examples", [60, pytest.param(1000, marks=pytest.mark.slow)])
-def test_the_state_machine_agrees_with_the_model(examples):
+def test_the_state_machine_agrees_with_the_model():
+    examples = 60 + len(fresh_seeds(1000))
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=30, deadline=None))

@@ -57,7 +57,7 @@ def test_a_bad_revision_is_degraded_and_rolled_back(site):
     assert site.status(code=1)["app-1"]["hosts"] == {"h1": "ok"}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_second_project_cannot_use_a_playset_of_the_same_name(site):
     other = type(site)(site.root / "other")
     for project, number in ((site, 1), (other, 2)):
@@ -82,7 +82,7 @@ def test_two_applications_cannot_manage_one_resource(site):
     assert files() == ["h1-1"]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_killed_controller_continues_after_its_children_have_ended(site):
     os.mkfifo("gate")
     wait = "{shell: 'cd {{ out }}; echo begin {{ n }} >> trace; if [ {{ n }} = 2 -a -p gate ]; then cat gate; rm gate; fi; echo end >> trace'}"
@@ -101,7 +101,7 @@ def test_a_killed_controller_continues_after_its_children_have_ended(site):
     assert Path("trace").read_text().splitlines() == ["begin 1", "end", "begin 2", "end", "begin 2", "end"]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_the_controller_takes_orders_heals_rereads_and_prunes(site):
     site.write({"app/site.yml": playbook(COPY % "text")})
     define(site, numbered(1), self_heal=True, strategy={"rolling": [{"match": {}, "pause": True}]})
@@ -125,7 +125,7 @@ def test_the_controller_takes_orders_heals_rereads_and_prunes(site):
     assert (controller.returncode, files()) == (0, ["text", "text"])
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_plan_adopt_and_requirements(site):
     site.commit({"tasks/main.yml": f"[{COPY % 'role'}]", "meta/main.yml": "{}"})
     site.write(
@@ -147,7 +147,7 @@ def test_plan_adopt_and_requirements(site):
     assert "1 to create" in site.run("playset sync --dry-run")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_pruning_resources_and_cascading(site):
     site.write(
         {"app/site.yml": playbook(COPY % "text", "{name: Old, copy: {dest: '{{ out }}/file{{ n }}old', content: old}}")}
@@ -169,7 +169,7 @@ def test_pruning_resources_and_cascading(site):
     assert (files(), Path("trace").read_text()) == ([], "file2\nfile1\n")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_each_failure_has_its_reason(site):
     site.write(
         {"hosts.ini": INVENTORY.replace("size=3", "ansible_connection=ssh ansible_host=127.0.0.1 ansible_port=1")}
@@ -206,7 +206,7 @@ def test_vars_see_parameters_of_their_own_name_and_the_playbook_keeps_its_vars(s
     assert "reserved-name" not in Path(".pyplay/playsets/default/shop/applications/app-1/sync.log").read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_windows_orders_retries_and_notifications(site):
     site.write({"app/site.yml": playbook("{command: 'test {{ n }} = 2'}"), "token": "s3cret"})
     with answering(lambda _: (200, {}, {})) as (url, requests):
@@ -232,7 +232,7 @@ def test_windows_orders_retries_and_notifications(site):
     assert {(each.path, each.token) for each in requests} == {("/hook", "Bearer s3cret")}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_silent_receiver_delays_the_end_only_once(site):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         receiver = {"url": f"http://127.0.0.1:{silent.getsockname()[1]}", "timeout": 3, "events": ["waiting"]}
@@ -240,7 +240,7 @@ def test_a_silent_receiver_delays_the_end_only_once(site):
         assert site.run("playset sync", 3).count("did not answer") == 1
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_sync_that_takes_too_long_is_ended(site):
     os.mkfifo("gate")
     site.write({"app/site.yml": playbook("{command: 'cat {{ out }}/gate'}")})
@@ -250,7 +250,7 @@ def test_a_sync_that_takes_too_long_is_ended(site):
         os.open("gate", os.O_WRONLY | os.O_NONBLOCK)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_refresh_interval_and_cascade_on_postgresql(site):
     site.commit({"site.yml": playbook("{command: 'true'}", COPY % "one")})
     define(site, numbered(1, 2), {"playbook": {"repo": "repo", "path": "site.yml"}}, self_heal=True)
@@ -273,7 +273,7 @@ def test_refresh_interval_and_cascade_on_postgresql(site):
     assert (files(), Path(".pyplay/ledger.db").exists()) == ([], False)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_resources_on_a_host_that_left_the_inventory_are_not_called_removed(site):
     site.write({"app/site.yml": playbook(COPY % "text")})
     define(site, numbered(3), preserve_on_deletion=False)

@@ -69,7 +69,7 @@ def test_a_callback_sets_variables_and_priorities(pyplay) -> None:
     assert ("syntax error" in done.out, "hid{" in done.out + done.err) == (True, False), done.out + done.err
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_ara_record_writes_to_the_recorded_playbook(pyplay) -> None:
     spec = importlib.util.find_spec("ara") or pytest.skip("ara[server] is not installed")
     plugins = Path(next(iter(spec.submodule_search_locations)), "plugins")
@@ -141,7 +141,7 @@ def ran(output: str) -> str:
     return " ".join(re.findall(r'"msg": "ran-(\w+)"', output))
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(("plugin", "option", "expected"), TAGGINGS.values(), ids=TAGGINGS)
 def test_the_tags_of_a_callback_select_tasks(pyplay, plugin, option, expected) -> None:
     pyplay.write(TAGGED | plugin)
@@ -176,7 +176,7 @@ def test_the_tags_of_a_callback_hold_for_resume_plan_and_apply(pyplay) -> None:
     assert sorted(path.name for path in pyplay.root.glob("*.txt")) == ["base.txt", "web.txt"]
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("method", "code", "said"),
     [
@@ -207,7 +207,7 @@ def test_a_callback_gets_the_play_context(pyplay) -> None:
     assert "context True False al " in pyplay.play("- debug:", "--check", "-u", "al").out
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("method", ["__init__", PLAY, "v2_playbook_on_task_start", "v2_playbook_on_stats"])
 def test_a_callback_that_exits_stops_the_run(pyplay, method) -> None:
     pyplay.write(hook(method, "sys.exit(7)"))

@@ -125,7 +125,7 @@ def first_results(done) -> dict:
 @pytest.mark.parametrize("kind", PLUGINS)
 @pytest.mark.parametrize("deed", [
     pytest.param("; ".join(list(SURVIVED.values())[:-1]), id="much at once"),
-    *(pytest.param(deed, id=name, marks=pytest.mark.slow) for name, deed in SURVIVED.items()),
+    *(pytest.param(deed, id=name) for name, deed in SURVIVED.items()),
 ])  # fmt: skip
 def test_other_hosts_are_not_affected(pyplay: CommandLine, kind: str, deed: str) -> None:
     done = run(pyplay, kind, deed)
@@ -136,7 +136,7 @@ def test_other_hosts_are_not_affected(pyplay: CommandLine, kind: str, deed: str)
 @pytest.mark.long
 @pytest.mark.parametrize("kind", PLUGINS)
 @pytest.mark.parametrize(("deed", "text"), [
-    pytest.param(*row, id=name, marks=[] if name == "crashes" else pytest.mark.slow) for name, row in FATAL.items()
+    pytest.param(*row, id=name) for name, row in FATAL.items()
 ])  # fmt: skip
 def test_only_the_work_of_the_plugin_is_lost(pyplay: CommandLine, kind: str, deed: str, text: str) -> None:
     done = run(pyplay, kind, deed)
@@ -150,7 +150,7 @@ def test_only_the_work_of_the_plugin_is_lost(pyplay: CommandLine, kind: str, dee
         assert sum(line.startswith("warning[plugin") and text in line for line in done.err.splitlines()) == 1, done.err
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_an_interrupted_run_does_not_wait_for_a_callback_that_hangs(pyplay: CommandLine) -> None:
     done = run(pyplay, "callback", "os.kill(os.getppid(), signal.SIGTERM); time.sleep(999)")
     assert (done.code, "exited before" in done.err) == (-signal.SIGTERM, True), done.err

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.long
 PROJECT = Path(__file__).with_name("events")
 RUN = ("-i", f"{PROJECT}/hosts", *map(str, sorted(PROJECT.glob("0[1-467]*.yml"))))
 

@@ -98,7 +98,6 @@ def run_all(root: Path, programs: str = "") -> tuple[int, list[dict]]:
     return run_runner(root, "-p", PLAYBOOKS[-1], f"--cmdline={words}", programs=programs)
 
 
-@pytest.mark.slow
 @pytest.mark.parity
 def test_the_expected_events_are_those_of_core(tmp_path: Path) -> None:
     code, events = run_all(tmp_path, os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set"))
@@ -115,7 +114,7 @@ def test_runner_runs_an_ad_hoc_command(tmp_path: Path) -> None:
     assert (code, "a | CHANGED | rc=0" in events[2]["stdout"]) == (0, True)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_ara_records_a_run(pyplay) -> None:
     spec = importlib.util.find_spec("ara") or pytest.skip("ara[server] is not installed")
     plugins = Path(next(iter(spec.submodule_search_locations)), "plugins/callback")

@@ -61,7 +61,7 @@ def call(tmp_path: Path, source: str, given: dict[str, Any], python: Path = PYTH
     return result
 
 
-@pytest.mark.sweep(10)
+@pytest.mark.sample(10)
 @pytest.mark.parametrize("python", PYTHONS, ids=lambda path: path.parts[-3])
 def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> None:
     given = {"label": "x", "ports": "80,443", "force": "yes", "inner": {"kind": "a"}, "_ansible_check_mode": True}
@@ -74,7 +74,7 @@ def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> 
     assert result["invocation"]["module_args"]["name"] == "x"
 
 
-@pytest.mark.sweep(11)
+@pytest.mark.sample(11)
 @pytest.mark.parametrize(
     ("given", "word"),
     [

@@ -140,14 +140,16 @@ def parts_of(text):
 
 
 def projects():
-    yield pytest.param(range(20), "apply", marks=[pytest.mark.long, pytest.mark.sample], id="0")
-    yield pytest.param(range(20, 30), "run", marks=[pytest.mark.long, pytest.mark.sample], id="20")
+    yield pytest.param(range(20), "apply", id="0")
+    yield pytest.param(range(20, 30), "run", id="20")
     fresh = fresh_seeds(300)
     for number, start in enumerate(range(0, len(fresh), PER_PROJECT)):
         last = "run" if number % 3 == 1 else "apply"
-        yield pytest.param(fresh[start : start + PER_PROJECT], last, marks=pytest.mark.slow, id=str(fresh[start]))
+        yield pytest.param(fresh[start : start + PER_PROJECT], last, id=str(fresh[start]))
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("seeds", "last"), list(projects()))
 def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seeds, last):
     examples = [Example(seed) for seed in seeds]

@@ -64,7 +64,7 @@ SHAPES = {
 }
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("shape", SHAPES)
 def test_a_text_that_stalls_difflib_gets_a_true_diff(shape: str) -> None:
     before, after = SHAPES[shape]

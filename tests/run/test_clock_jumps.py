@@ -25,7 +25,7 @@ TASKS = """
 """
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.skipif(FAKETIME is None, reason="libfaketime is not installed, and PYPLAY_FAKETIME does not name it")
 @pytest.mark.skipif(
     not any(path.parts[-3].startswith("3.6.") for path in PYTHONS),

@@ -1,6 +1,6 @@
 """A real pulp-ansible, on which Galaxy NG and Automation Hub are built, and a real Gitea. Both listen on loopback.
 
-`.ci/setup all` installs them, and names their directories in PYPLAY_PULP and PYPLAY_GITEA.
+`.ci/setup` installs Gitea, and `.ci/setup all` pulp too. It names their directories in PYPLAY_GITEA and PYPLAY_PULP.
 """
 
 from __future__ import annotations

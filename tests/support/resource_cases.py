@@ -50,7 +50,7 @@ def rows(cases: dict[str, Any], having: str = "") -> list[Any]:
     def marks(case: dict[str, Any]) -> list[Any]:
         missing = [name for name in case.get("programs", ()) if not shutil.which(name)]
         missing += ["the lab"] if case.get("lab") and not LAB else []
-        named = [getattr(pytest.mark, name) for name in ("lab", "slow") if case.get(name)]
+        named = [getattr(pytest.mark, name) for name in ("lab", "long") if case.get(name)]
         return [*named, pytest.mark.skipif(bool(missing), reason=f"needs {', '.join(missing)}")]
 
     return [

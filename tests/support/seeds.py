@@ -1,6 +1,6 @@
 """The seeds of the generated examples that an oracle is tried on.
 
-CI runs a fixed sample, so that a commit passes always or never. The other examples are `slow`: PYPLAY_SEED chooses them,
+The tests have fixed seeds, so that a case passes always or never. A search adds fresh ones: PYPLAY_SEED chooses them,
 and PYPLAY_EXAMPLES replaces their number.
 """
 
@@ -8,18 +8,17 @@ import os
 
 import pytest
 
-SEED = int(os.environ.get("PYPLAY_SEED") or 0)
-FIRST_FRESH = (SEED + 1) * 10_000
+SEED = os.environ.get("PYPLAY_SEED")
 
 
 def fresh_seeds(count):
-    """Return seeds that no other PYPLAY_SEED gives."""
-    return range(FIRST_FRESH, FIRST_FRESH + int(os.environ.get("PYPLAY_EXAMPLES") or count))
+    """Return seeds that no other PYPLAY_SEED gives; none without it."""
+    if not SEED:
+        return range(0)
+    first = (int(SEED) + 1) * 10_000
+    return range(first, first + int(os.environ.get("PYPLAY_EXAMPLES") or count))
 
 
-def seeds(sample, fresh):
-    """Return the parameters of a test: the seeds in `sample`, of which CI runs every fourth, and `fresh` more."""
-    return [
-        *(pytest.param(seed, marks=[pytest.mark.long, pytest.mark.sample(4)]) for seed in sample),
-        *(pytest.param(seed, marks=pytest.mark.slow) for seed in fresh_seeds(fresh)),
-    ]
+def seeds(fixed, fresh):
+    """Return the parameters of a test: the `fixed` seeds, and in a search `fresh` more."""
+    return [pytest.param(seed, marks=pytest.mark.long) for seed in (*fixed, *fresh_seeds(fresh))]

@@ -46,7 +46,7 @@ def run_command(argv, *, cwd=None, env=None, stdin="", timeout=None) -> subproce
 def _starts_alike(env) -> bool:
     """Whether a Python that is started with `env` is like the server's."""
     return all(
-        value.endswith(".UTF-8") or name == "PYTHONUNBUFFERED"
+        value.endswith(".UTF-8") or name in ("PYTHON", "PYTHONUNBUFFERED")  # the first is for make
         for name, value in env.items()
         if name.startswith(_READ_AT_START)
     )
@@ -101,6 +101,7 @@ def _import_pyplay() -> None:
         for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
             if _NOT_FOR_IMPORT.isdisjoint(module.name.split(".")):
                 importlib.import_module(module.name)
+    importlib.import_module("cryptography.hazmat.primitives.ciphers.aead")  # which pyplay imports late
 
 
 def _serve() -> list[str]:

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from starts import run_command
 from waiting import wait_until
 
 if TYPE_CHECKING:
@@ -103,10 +104,9 @@ class Lab:
 
     def pyplay(self, *words: str, stdin: str = "", **environment: str) -> Run:
         begin = time.monotonic()
-        done = subprocess.run(
-            self.command_line(*words), cwd=self.directory, env=self.environment(**environment), text=True,
-            input=stdin, capture_output=True, timeout=180, check=False,
-        )  # fmt: skip
+        done = run_command(
+            self.command_line(*words), cwd=self.directory, env=self.environment(**environment), stdin=stdin, timeout=180
+        )
         assert "Traceback (most recent" not in done.stdout + done.stderr, done.stdout + done.stderr
         return Run(done.returncode, done.stdout, done.stderr, time.monotonic() - begin)
 

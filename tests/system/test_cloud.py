@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 ROOT = Path(__file__).parents[2]
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS is not set")]
+pytestmark = [pytest.mark.long, pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS is not set")]
 
 PLAYBOOK = """
 - name: Make the machines

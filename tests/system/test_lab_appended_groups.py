@@ -6,7 +6,7 @@ import os
 
 import pytest
 
-pytestmark = [pytest.mark.lab, pytest.mark.slow]
+pytestmark = pytest.mark.lab
 
 HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
 SITE = """

@@ -75,7 +75,6 @@ def test_nginx_converges_while_the_broker_restarts_and_each_task_runs_once(lab, 
     assert {host: counts["changed"] for host, counts in again.recap.items()} == {"h1": 0, "h2": 0}
 
 
-@pytest.mark.slow
 def test_nginx_converges_after_the_loss_of_a_worker(lab):
     lab("reset", "h1", "h2")
     shutil.copytree(EXAMPLES / "nginx", lab.directory / "nginx")

@@ -59,7 +59,6 @@ def test_what_is_lost_is_named(lab: Any) -> None:
         assert name in summary
 
 
-@pytest.mark.slow
 def test_upgrades(lab: Any) -> None:
     apply(lab, "apt: {name: demo=2.0}")
     assert "have started a service that was stopped" in run(lab, *UNDO, code=2)
@@ -92,7 +91,6 @@ def test_what_can_come_back_does(lab: Any) -> None:
     assert lab.exec(HOST, STATE) == before, undone
 
 
-@pytest.mark.slow
 def test_a_prune_moves_a_home_back(lab: Any) -> None:
     before = lab.exec(HOST, STATE)
     apply(lab, "user: {name: ann, home: /srv/ann, move_home: true}", "copy: {dest: /srv/ann/new, content: new}")

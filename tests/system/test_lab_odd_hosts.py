@@ -30,7 +30,6 @@ class Shape:
     packages: str = ""
     variables: dict = field(default_factory=dict)
     core: str = ""
-    slow: bool = False
 
 
 def shell(path, packages, **more):
@@ -70,24 +69,24 @@ SHAPES = (
     Shape("plain", "Debian 12 as it comes"),
     shell("/usr/bin/fish", "fish libpcre2-32-0"),
     shell("/usr/bin/tcsh", "tcsh"),
-    shell("/usr/bin/bsd-csh", "csh", slow=True),
-    shell("/usr/bin/zsh", "zsh", slow=True),
-    shell("/usr/bin/mksh", "mksh", slow=True),
-    shell("/usr/bin/ksh93", "ksh93u+m", slow=True),
-    shell("/usr/bin/dash", "", slow=True),
+    shell("/usr/bin/bsd-csh", "csh"),
+    shell("/usr/bin/zsh", "zsh"),
+    shell("/usr/bin/mksh", "mksh"),
+    shell("/usr/bin/ksh93", "ksh93u+m"),
+    shell("/usr/bin/dash", ""),
     Shape("hardened", "`/tmp` and `/var/tmp` noexec, home read-only", HARDENED, variables={"ansible_async_dir": "/var/tmp/jobs"}, core="fails: it cannot create `remote_tmp`"),
     Shape("small", "`/tmp` and `/var/tmp` smaller than the archive", "for d in /tmp /var/tmp; do mount -t tmpfs -o size=512k,mode=1777 odd $d; done"),
-    locale("german", "UTF-8", slow=True),
+    locale("german", "UTF-8"),
     locale("latin1", "ISO-8859-1", core="fails: a third-party module cannot name the file with `€`"),
-    locale("latin1-3.6", "ISO-8859-1", ", Python 3.6", variables={"ansible_python_interpreter": "3.6"}, core="not run: it needs a newer Python", slow=True),
+    locale("latin1-3.6", "ISO-8859-1", ", Python 3.6", variables={"ansible_python_interpreter": "3.6"}, core="not run: it needs a newer Python"),
     Shape("noisy", "a `.bashrc` that prints, without a final line break", NOISY, core="fails: `fetch` from `~user`"),
     Shape("doas", "`doas` instead of `sudo`", DOAS, "opendoas", {"ansible_become_method": "community.general.doas", "escalate": "doas"}, core="not run: it needs a collection"),
     Shape("requiretty", "`Defaults requiretty`", REQUIRETTY),
-    Shape("requiretty-openssh", "`Defaults requiretty`, `connection: openssh`", REQUIRETTY, variables=OPENSSH, core=NO_OPENSSH, slow=True),
-    Shape("no-terminal", "`PermitTTY no`", NO_TERMINAL, slow=True),
-    Shape("no-terminal-openssh", "`PermitTTY no`, `connection: openssh`", NO_TERMINAL, variables=OPENSSH, core=NO_OPENSSH, slow=True),
+    Shape("requiretty-openssh", "`Defaults requiretty`, `connection: openssh`", REQUIRETTY, variables=OPENSSH, core=NO_OPENSSH),
+    Shape("no-terminal", "`PermitTTY no`", NO_TERMINAL),
+    Shape("no-terminal-openssh", "`PermitTTY no`, `connection: openssh`", NO_TERMINAL, variables=OPENSSH, core=NO_OPENSSH),
     Shape("busybox", "Dropbear and BusyBox, without bash, sftp or scp", BUSYBOX, "busybox dropbear-bin libtomcrypt1 libtommath1", core="fails: `unarchive`, and an unprivileged `become_user`"),
-    Shape("spaces", "Python at a path with a space", SPACES, variables={"ansible_python_interpreter": "/opt/App Support/python"}, slow=True),
+    Shape("spaces", "Python at a path with a space", SPACES, variables={"ansible_python_interpreter": "/opt/App Support/python"}),
 )  # fmt: skip
 
 RESULTS = {  # by task: its status, and then its lines of output, joined by |
@@ -198,12 +197,8 @@ def outcome(lab):
     return summary, lab.exec(HOST, LOOK)
 
 
-def rows(shapes, *, slow):
-    return [pytest.param(each, id=each.name, marks=[pytest.mark.slow] if slow(each) else []) for each in shapes]
-
-
 @pytest.mark.lab
-@pytest.mark.parametrize("shape", rows(SHAPES, slow=lambda shape: shape.slow))
+@pytest.mark.parametrize("shape", SHAPES, ids=lambda shape: shape.name)
 def test_pyplay_on_a_shape(lab, arguments):
     run = lab.pyplay(*arguments, "-v")
     assert run.code == 0, run.out + run.err
@@ -212,9 +207,7 @@ def test_pyplay_on_a_shape(lab, arguments):
 
 
 @pytest.mark.lab
-@pytest.mark.parametrize(
-    "shape", rows([each for each in SHAPES if not each.core], slow=lambda shape: shape.name != "plain")
-)
+@pytest.mark.parametrize("shape", [each for each in SHAPES if not each.core], ids=lambda shape: shape.name)
 def test_ansible_core_on_a_shape(lab, shape, request):
     if not os.environ.get("PYPLAY_ORACLE"):
         pytest.skip("PYPLAY_ORACLE names no directory with ansible-playbook")

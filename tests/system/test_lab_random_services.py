@@ -60,7 +60,7 @@ def draw(rng, name):
     return "\n".join(script if exists else []), [{"name": name} | task for task in tasks]
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in fresh_seeds(10))])
+@pytest.mark.parametrize("seed", [0, *fresh_seeds(10)])
 def test_an_undo_names_each_service_that_it_leaves_different(lab, seed):
     def state():
         return dict(zip(NAMES, lab.exec(HOST, STATE).splitlines(), strict=True))

@@ -96,7 +96,6 @@ def test_each_change_reaches_the_next_task(lab) -> None:
 
 @pytest.mark.parity
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE"), reason="PYPLAY_ORACLE names no ansible-core")
-@pytest.mark.slow
 def test_tasks_see_the_same_changes_as_under_ansible(lab) -> None:
     core = changes_seen(lab, [f"{os.environ['PYPLAY_ORACLE']}/ansible-playbook"])
     assert changes_seen(lab, lab.command_line()) == core

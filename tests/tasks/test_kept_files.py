@@ -49,7 +49,6 @@ def test_the_printed_commands_repeat_the_calls(pyplay):
 
 
 @pytest.mark.long
-@pytest.mark.sample
 def test_secret_input_is_not_kept(pyplay):
     pyplay.write({"password": "p", "vault.yml": "hidden: vaulted-canary\n", "text.j2": "is {{ hidden }}"})
     assert pyplay("vault", "encrypt", "--vault-password-file=password", "vault.yml").code == 0

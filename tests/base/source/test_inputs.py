@@ -44,7 +44,7 @@ def sparse_file(tmp_path: Path) -> Iterator[Path]:
     path.unlink()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_huge_file_is_not_read_into_memory(sparse_file: Path) -> None:
     os.truncate(sparse_file, 1 << 40)
     for path in filter(os.path.exists, (sparse_file, "/proc/self/pagemap")):

@@ -60,7 +60,7 @@ def read_until(terminal: int, word: bytes) -> None:
 @pytest.mark.parametrize(
     ("shell", "rows"),
     [pytest.param(shell, ROWS[:1] + ROWS[5:6], id=shell) for shell in SHELLS]
-    + [pytest.param(shell, ROWS, id=f"{shell}, all forms", marks=pytest.mark.slow) for shell in SHELLS],
+    + [pytest.param(shell, ROWS, id=f"{shell}, all forms") for shell in SHELLS],
 )
 def test_tab_inserts_one_word(tmp_path, shell, rows):
     if shutil.which(shell) is None:

@@ -78,7 +78,7 @@ def test_verify_compares_with_the_server(project: Project, ours: Words) -> None:
     assert "differs from the server's copy" in ours("collection", "verify", "acme.base", code=1)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("words", [[], ["--offline"]])
 def test_verify_checks_the_given_signatures(ours: Words, words: list[str]) -> None:
     ours("collection", "install", "acme.base")

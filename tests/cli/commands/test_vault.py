@@ -198,7 +198,7 @@ WAYS = {
 TYPED = {"another confirmation": "first\nother\n", "nothing": "\n\n", "no confirmation": "first\n", "no input": ""}
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("typed", TYPED)
 @pytest.mark.parametrize("way", WAYS)
 @pytest.mark.parametrize("configured", ["option", "setting", "identity list"])

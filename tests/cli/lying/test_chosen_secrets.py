@@ -41,7 +41,7 @@ def run(pyplay: CommandLine, **environ: str) -> Done:
     return done
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_statuses_and_the_recap_stay_readable(pyplay: CommandLine) -> None:
     done = run(pyplay, ANSIBLE_LOG_PATH="log", ANSIBLE_CALLBACKS_ENABLED="junit", JUNIT_OUTPUT_DIR="junit")
     for text in (done.out, (pyplay.root / "log").read_text()):
@@ -50,7 +50,7 @@ def test_statuses_and_the_recap_stay_readable(pyplay: CommandLine) -> None:
     assert ET.parse(next((pyplay.root / "junit").iterdir())).find(".//testcase/error") is not None
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_json_report_keeps_its_keys(pyplay: CommandLine) -> None:
     report = json.loads(run(pyplay, ANSIBLE_STDOUT_CALLBACK="json").out)
     assert report["stats"]["evil"]["failures"] == 1

@@ -28,7 +28,7 @@ READERS: list[dict[str, Any]] = [
 ]
 
 
-@pytest.mark.parametrize("command", ["playbook", pytest.param("plan", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("command", ["playbook", pytest.param("plan", marks=pytest.mark.long)])
 def test_no_task_waits_for_a_pipe_that_a_host_named(pyplay: CommandLine, command: str) -> None:
     pyplay.write({"pipes/.keep.yml": "", "includes.j2": "{% include 'pipes/pipe.yml' %}"})
     os.mkfifo(pipe := pyplay.root / "pipes/pipe.yml")
@@ -52,7 +52,7 @@ def test_pipes_that_a_user_named_are_read(pyplay: CommandLine) -> None:
     assert "ABCD" in done.out, done.out + done.err
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_host_that_lists_too_many_includes_fails_alone(pyplay: CommandLine) -> None:
     tasks = [
         {"command": "seq {{ 5001 if inventory_hostname == 'evil' else 2 }}", "register": "said"},
@@ -72,7 +72,7 @@ def test_a_limit_from_a_pipe_is_refused_rather_than_lost(pyplay: CommandLine) ->
     assert "it is a pipe" in done.err
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("task", ["include_vars: {dir: tree/0}", "copy: {src: tree/0, dest: out}"])
 def test_a_tree_that_links_make_almost_endless_is_not_walked_to_its_end(pyplay: CommandLine, task: str) -> None:
     for level in range(13):

@@ -31,14 +31,14 @@ def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str
     "tasks",
     [
         pytest.param([{"command": LINES, "register": f"r{number}"} for number in range(4)], id="tasks"),
-        pytest.param([{"command": LINES, "loop": [1, 2, 3, 4]}], id="items", marks=pytest.mark.slow),
+        pytest.param([{"command": LINES, "loop": [1, 2, 3, 4]}], id="items", marks=pytest.mark.long),
         pytest.param(
-            [{"raw": LINES, "register": f"r{number}"} for number in range(4)], id="raw", marks=pytest.mark.slow
+            [{"raw": LINES, "register": f"r{number}"} for number in range(4)], id="raw", marks=pytest.mark.long
         ),
         pytest.param(
             [{"command": LINES, "register": "said"}, {"debug": {}, "loop": "{{ said.stdout_lines }}"}],
             id="items without a module",
-            marks=pytest.mark.slow,
+            marks=pytest.mark.long,
         ),
     ],
 )
@@ -52,7 +52,7 @@ def test_a_limit_that_is_set_counts_output_once(pyplay: CommandLine) -> None:
     assert done.code == 0, done
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_the_default_takes_a_file_of_100_megabytes(pyplay: CommandLine) -> None:
     pyplay.write({"big": "x" * 100_000_000})
     done = pyplay.play("- {slurp: {src: big}, register: r}\n- assert: {that: r.content | length == 133333336}")
@@ -85,7 +85,7 @@ def test_endless_output_through_a_connection_plugin_fails_the_task(pyplay: Comma
     assert "the connection plugin 'mine' was stopped because it took more than 1024 MiB" in run(pyplay, [task])
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_the_attempts_that_until_throws_away_do_not_add_up(pyplay: CommandLine) -> None:
     task = {"command": "seq 5000", "register": "said", "until": "said.attempts == 8", "retries": 9, "delay": 0}
     pyplay.write({"site.json": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}])})
@@ -97,7 +97,7 @@ def test_quotes_in_output_do_not_count_as_values() -> None:
     assert cost_of(output) == len(output) + 2 * VALUE_COST
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(
     "task",
     [

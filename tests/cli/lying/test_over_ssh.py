@@ -223,7 +223,7 @@ def test_an_unchanged_delegate_is_not_taken_for_a_former_name(site: Site) -> Non
     assert "renamed" not in site("site.yml -l demo1 -e path=/var", PYPLAY_LEDGER="always").err
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("key", ["_resources", "_machine"])
 def test_a_malformed_answer_to_a_recorded_call_harms_no_other_host(site: Site, key: str) -> None:
     site.tasks("""
@@ -241,7 +241,7 @@ def test_a_malformed_answer_to_a_recorded_call_harms_no_other_host(site: Site, k
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 6))])
+@pytest.mark.parametrize("seed", range(6))
 def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: int) -> None:
     site.tasks("""
     - {copy: {dest: "~/random{{ item }}", content: a}, loop: [1, 2, 3], ignore_errors: true}
@@ -329,7 +329,7 @@ def readdress_demo2(site: Site) -> str:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("known_from", ["nowhere", "this run", pytest.param("a later run", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("known_from", ["nowhere", "this run", "a later run"])
 def test_what_an_impostor_reported_is_not_undone_on_the_real_machine(site: Site, known_from: str) -> None:
     victim = site.pyplay.root / "victim"
     victim.touch(0o600)
@@ -354,10 +354,10 @@ COPY = "  - copy: {dest: ~/posed, content: '{{ 999999 | random }}'}\n"
 REMOVABLE_QUEUE = QUEUE["resources.yml"].replace(
     "]}", "], created: {changed: 'true'}, undo: {remove: {state: absent}}}"
 )
-CONNECTIONS = ["ssh", pytest.param("openssh", marks=pytest.mark.slow)]
+CONNECTIONS = ["ssh", "openssh"]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["site.yml", "apply site.yml --auto-approve"])
 @pytest.mark.parametrize("is_first", [True, False])
 def test_the_right_machine_id_and_quoted_key_prove_nothing(site: Site, command: str, *, is_first: bool) -> None:
@@ -392,7 +392,7 @@ def test_another_machine_gets_no_arguments_for_an_endpoint(site: Site) -> None:
     assert not site.heard("wombat")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_shared_resource_is_replaced_through_the_machine_that_recorded_it(site: Site) -> None:
     site.pyplay.write({"resources.yml": REMOVABLE_QUEUE})
     site.tasks("  - {id: q, queue: {name: '{{ n }}', server: mq, password: 'of_{{ inventory_hostname }}'}}")
@@ -403,7 +403,7 @@ def test_a_shared_resource_is_replaced_through_the_machine_that_recorded_it(site
     assert not site.heard("of_demo2")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_another_machine_gets_no_action_of_a_delegate(site: Site) -> None:
     action = "{events: [before_destroy], actions: [{command: echo numbat, delegate_to: demo2}]}"
     site.tasks(f"  - {{copy: {{dest: ~/acting, content: a}}, lifecycle: {{action_trigger: [{action}]}}}}")
@@ -431,7 +431,7 @@ def test_a_host_keeps_its_entries_at_a_new_address(site: Site, connection: str) 
     assert "1 removed" in site("destroy site.yml -l demo2 --auto-approve").out
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_rebind_accepts_a_new_address_together_with_a_new_key(site: Site) -> None:
     site.tasks("  - copy: {dest: ~/rebound, content: a}")
     site("site.yml -l demo2", PYPLAY_LEDGER="always")
@@ -443,7 +443,7 @@ def test_rebind_accepts_a_new_address_together_with_a_new_key(site: Site) -> Non
     assert "1 removed" in site("destroy site.yml -l demo2 --auto-approve").out
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_an_impostor_cannot_add_the_id_that_a_machine_lacks(site: Site) -> None:
     site.tasks("  - copy: {dest: ~/idless, content: '{{ 999999 | random }}'}")
     site.lie("result['_machine'] = ['', 'key']")
@@ -453,7 +453,7 @@ def test_an_impostor_cannot_add_the_id_that_a_machine_lacks(site: Site) -> None:
         assert "the ledger does not record" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_destroy_action_for_the_host_does_not_run_on_the_controller(site: Site) -> None:
     site.tasks("""
     - copy: {dest: "{{ playbook_dir }}/note", content: a}
@@ -580,7 +580,7 @@ def share_a_queue(site: Site) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("by", ["destroy", pytest.param("a saved plan", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("by", ["destroy", "a saved plan"])
 def test_a_destroy_action_runs_on_its_own_host_if_the_resource_is_shared(site: Site, by: str) -> None:
     share_a_queue(site)
     site.tasks("  - meta: noop")
@@ -595,7 +595,7 @@ def test_a_destroy_action_runs_on_its_own_host_if_the_resource_is_shared(site: S
     assert (site.pyplay.root / "once").read_text() == "\n"
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_another_machine_gets_no_action_for_a_shared_resource(site: Site) -> None:
     share_a_queue(site)
     as_demo1(site)
@@ -619,7 +619,7 @@ if isinstance(result.get("_resources"), list):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("known_from", ["this plan", pytest.param("the ledger", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("known_from", ["this plan", "the ledger"])
 @pytest.mark.parametrize("command", ["apply site.yml --no-refresh --auto-approve", "ledger import site.yml"])
 def test_what_an_impostor_told_a_plan_is_not_the_real_machines_record(
     site: Site, command: str, known_from: str

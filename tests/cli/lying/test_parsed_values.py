@@ -62,7 +62,7 @@ def test_a_computed_name_cannot_turn_an_option_off(value: Any) -> None:
     assert with_computed_name("ansible_become", value) is value
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "task",
     [
@@ -123,7 +123,7 @@ def test_a_variable_may_have_the_name_of_a_key_that_reporters_read(pyplay: Comma
     assert "RESCUED" not in run(pyplay, "5", shown, looped)
 
 
-@pytest.mark.sweep(2)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("said", "task", "message"),
     [

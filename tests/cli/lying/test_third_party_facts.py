@@ -40,7 +40,7 @@ def run(pyplay: CommandLine, code: str, task: str, **environment: str) -> str:
     return done.out + done.err
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "task",
     [
@@ -60,7 +60,7 @@ def test_facts_that_the_module_does_not_name_have_the_lowest_precedence(pyplay: 
     assert "To accept one, use `set_fact` with `ansible_facts.listed`" in " ".join(shown.split())
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("code", "task"),
     [

@@ -64,7 +64,7 @@ def tree(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sweep(7)
+@pytest.mark.sample(7)
 @pytest.mark.parametrize(
     ("words", "shown"),
     [

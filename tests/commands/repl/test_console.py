@@ -15,7 +15,6 @@ def console(pyplay, *lines):
 
 
 @pytest.mark.long
-@pytest.mark.slow
 def test_connections_and_variables_last_and_failures_do_not(pyplay):
     count_runner = f'case "$*" in *PYPLAY-*) echo start >>{pyplay.root}/starts;; esac'  # a login check has no marker
     pyplay.write({"python": f'#!/bin/sh\n{count_runner}\nexec "{sys.executable}" "$@"\n'})

@@ -75,9 +75,7 @@ REFUSALS = {
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "message", [pytest.param(text, marks=pytest.mark.slow if at % 3 else ()) for at, text in enumerate(REFUSALS)]
-)
+@pytest.mark.parametrize("message", REFUSALS)
 def test_what_cannot_work_is_refused_before_any_host_is_touched(run, message):
     files, tasks, keywords = REFUSALS[message]
     run.write({"site.yml": play(TOUCH, *tasks, **keywords), **files})
@@ -123,7 +121,6 @@ def test_become_and_connection_plugins_run_on_the_controller(run, playbook):
     assert (run.root / "was_reset").exists() == (playbook == "connections.yml")
 
 
-@pytest.mark.slow
 @pytest.mark.parity
 def test_a_host_of_the_controllers_zone_is_handed_over_there(run):
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set")
@@ -170,7 +167,7 @@ def test_what_is_found_late_fails_its_task(run):
         assert words in done.out
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_the_controller_judges_host_keys_and_workers_may_differ_in_key_but_not_in_version(
     run, cluster, inventory, tmp_path_factory
 ):
@@ -196,7 +193,7 @@ def test_the_controller_judges_host_keys_and_workers_may_differ_in_key_but_not_i
         cluster.kill_worker("old")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_workers_of_the_same_name_do_not_both_run_a_task(run, cluster, tmp_path_factory):
     start_worker(cluster, "namesake", tmp_path_factory.getbasetemp(), "--queues", "east", "--hostname", "w1@local")
     cluster.wait_for_workers()

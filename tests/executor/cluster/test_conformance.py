@@ -219,9 +219,7 @@ def test_an_apply_uses_what_its_plan_has_read_and_the_ledger_protects_it(run):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "number", [signal.SIGINT, signal.SIGKILL, pytest.param(signal.SIGTERM, marks=pytest.mark.slow)]
-)
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL, signal.SIGTERM])
 @pytest.mark.needs("ps")
 def test_hosts_are_let_go_when_the_controller_is_stopped(run, number):
     top = run.root
@@ -244,7 +242,7 @@ def test_hosts_are_let_go_when_the_controller_is_stopped(run, number):
         assert not (top / "next").exists()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_plan_builds_on_the_steps_of_other_workers_and_fetch_reports_what_it_cannot_write(run):
     site = """
         - hosts: demo

@@ -78,7 +78,6 @@ def test_an_action_plugin_is_planned_and_applied_and_later_commands_take_that_wa
     assert not (home / "made").exists()
 
 
-@pytest.mark.slow
 def test_resume_prune_and_destroy_take_the_way_of_the_run(run, pyplay, home):
     tasks = [copy("kept"), {"command": "test -e {{ home }}/go", "changed_when": False}, copy("pruned")]
     pyplay.write({"site.yml": play(*tasks)})
@@ -97,7 +96,6 @@ def test_resume_prune_and_destroy_take_the_way_of_the_run(run, pyplay, home):
     assert names_in(home) == ["go"]
 
 
-@pytest.mark.slow
 def test_a_removal_notifies_its_handler_in_the_zone_of_a_host_whose_inventory_names_none(run, pyplay, far, home):
     handlers = [{"name": "tell", "shell": "echo x >> {{ home }}/told"}]
     pyplay.write({"site.yml": play(copy("file") | {"notify": "tell"}, handlers=handlers)})
@@ -123,7 +121,6 @@ def test_synchronize_goes_through_the_worker(run, pyplay, home):
     assert (home / "a tree/large").read_bytes() == (pyplay.root / "back/large").read_bytes() == large
 
 
-@pytest.mark.slow
 @pytest.mark.needs("rsync")
 def test_an_apply_sends_only_what_the_plan_of_a_synchronize_has_listed(run, pyplay, home):
     pyplay.write({"site.yml": play({"synchronize": {"src": "tree/", "dest": "{{ home }}/"}}), "tree/a": "planned"})

@@ -18,7 +18,6 @@ from starts import PYPLAY
 from waiting import shell_wait, wait_until
 
 pytestmark = pytest.mark.long
-slow = pytest.mark.slow
 ONCE = ["first", "second", "third"]
 SOUTH = {"host_vars/demo1.yml": "pyplay_zone: south"}
 
@@ -51,8 +50,7 @@ def add_worker(cluster, tmp_path_factory):
         cluster.kill_worker("extra")
 
 
-@pytest.mark.parametrize("loss", [signal.SIGKILL, pytest.param(signal.SIGSTOP, marks=slow)])
-@pytest.mark.slow
+@pytest.mark.parametrize("loss", [signal.SIGKILL, signal.SIGSTOP])
 def test_the_hosts_of_a_lost_worker_are_unreachable_and_resume_asks(run, logged, add_worker, loss):
     worker = add_worker("south")
     run.write(SOUTH)
@@ -75,7 +73,6 @@ def test_the_hosts_of_a_lost_worker_are_unreachable_and_resume_asks(run, logged,
     assert (logged("demo1"), logged("demo2")) == (["first", "second", "second", "third"], ONCE)
 
 
-@slow
 def test_a_thawed_worker_does_not_start_the_task_that_waited_for_it(run, cluster, add_worker):
     worker = add_worker("south")
     wait = {"shell": shell_wait(run.root / "go"), "when": "inventory_hostname == 'demo2'"}
@@ -94,7 +91,7 @@ def test_a_thawed_worker_does_not_start_the_task_that_waited_for_it(run, cluster
     assert [path.name for path in run.root.glob("demo?")] == ["demo2"]
 
 
-@pytest.mark.parametrize("how", ["SIGTERM", *(pytest.param(how, marks=slow) for how in ("SIGINT", "shutdown"))])
+@pytest.mark.parametrize("how", ["SIGTERM", "SIGINT", "shutdown"])
 def test_a_worker_that_is_stopped_finishes_its_runs_and_takes_no_other(run, cluster, logged, add_worker, how):
     worker, before = add_worker("south"), set(cluster.directory.glob("pyplay-worker-*"))
     run.write(SOUTH)
@@ -113,7 +110,6 @@ def test_a_worker_that_is_stopped_finishes_its_runs_and_takes_no_other(run, clus
     assert len(before - set(cluster.directory.glob("pyplay-worker-*"))) == 1
 
 
-@slow
 def test_idle_hosts_of_a_lost_worker_go_to_it_again_once_it_is_back(run, cluster, add_worker):
     add_worker("south")
     wait = {"shell": shell_wait(run.root / "go"), "when": "inventory_hostname == 'demo2'"}
@@ -131,7 +127,6 @@ def test_idle_hosts_of_a_lost_worker_go_to_it_again_once_it_is_back(run, cluster
     assert "extra is back" in after
 
 
-@slow
 def test_tasks_go_elsewhere_if_their_worker_went_before_it_got_any(run, cluster, add_worker):
     add_worker("west")
     wait = f"touch {run.root}/waiting; {shell_wait(run.root / 'go')}"
@@ -202,7 +197,7 @@ def firewall(port, rate=math.inf):
                     each.shutdown(socket.SHUT_RDWR)
 
 
-@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=slow)])
+@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
 def test_connections_that_die_in_silence_lose_nothing(run, logged, broker, tmp_path):
     with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port) as (port, forget):
         worker_url = cluster.url_of("worker").replace(f":{cluster.port}?", f":{port}?")
@@ -218,7 +213,6 @@ def test_connections_that_die_in_silence_lose_nothing(run, logged, broker, tmp_p
         assert logged("demo1") == logged("demo2") == ONCE
 
 
-@slow
 @pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
 def test_an_idle_worker_replaces_all_its_dead_connections(run, broker, tmp_path):
     with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port) as (port, forget):
@@ -230,7 +224,6 @@ def test_an_idle_worker_replaces_all_its_dead_connections(run, broker, tmp_path)
         assert wait_until(lambda: run("adhoc", "demo", "-m", "debug", "--executor", cluster.url).code == 0)
 
 
-@slow
 @pytest.mark.needs("ps")
 def test_a_worker_lets_go_if_the_controller_falls_silent(run):
     wait = f"ps -o ppid= -p $PPID > {run.root}/runner; touch {run.root}/waiting; {shell_wait(run.root / 'go')}"
@@ -248,7 +241,6 @@ def test_a_worker_lets_go_if_the_controller_falls_silent(run):
     assert "lost the worker w1@local" in printed
 
 
-@slow
 @pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
 def test_a_narrow_line_carries_files_both_ways_and_repeats_no_task(run, broker, tmp_path):
     tasks = [
@@ -267,7 +259,6 @@ def test_a_narrow_line_carries_files_both_ways_and_repeats_no_task(run, broker, 
     assert ((run.root / "back").read_bytes(), (run.root / "log").read_text()) == (large, "ran\n")
 
 
-@slow
 def test_a_second_interrupt_does_not_wait_for_a_frozen_worker(run, logged, add_worker):
     worker = add_worker("south")
     run.write(SOUTH)

@@ -8,18 +8,9 @@ import pytest
 from starts import PYPLAY
 from test_parity import CASES, command_lines, files, prepare, run, without
 
-SAMPLE = {"delegation", "files", "handlers", "includes", "loops", "roles", "serial", "templates"}
-
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "case",
-    [
-        pytest.param(path, id=path.name, marks=() if path.name in SAMPLE else pytest.mark.slow)
-        for path in sorted(CASES.iterdir())
-    ],
-)
-@pytest.mark.sample(8)
+@pytest.mark.parametrize("case", sorted(CASES.iterdir()), ids=lambda path: path.name)
 def test_a_case_gives_the_same_results(case, cluster, tmp_path):
     ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
     seen = []

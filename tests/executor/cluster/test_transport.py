@@ -52,7 +52,7 @@ def test_a_bad_url_is_explained(url, message):
 
 
 @pytest.mark.parametrize("broker", ["bare", pytest.param("rabbitmq", marks=pytest.mark.long)])
-@pytest.mark.slow
+@pytest.mark.long
 def test_both_sides_must_prove_who_they_are(broker, request, tmp_path, monkeypatch):
     bare = request.getfixturevalue(broker)
     monkeypatch.setenv("SSL_CERT_FILE", f"{bare.directory}/ca.pem")  # the authorities of the system do not count
@@ -86,7 +86,7 @@ def test_a_server_that_admits_anybody_is_refused(bare):
             client.config_set(name, strict)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_rabbitmq_may_take_the_user_from_the_certificate_but_must_ask_for_one(tmp_path):
     with cluster_with(tmp_path, broker="rabbitmq") as cluster:
         cluster.kill_server()

@@ -70,7 +70,7 @@ def leaks(make_templar: Callable[..., Templar]) -> Callable[[list[str]], list[tu
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("call", ["v | F", *(pytest.param(call, marks=pytest.mark.slow) for call in CALLS)])
+@pytest.mark.parametrize("call", ["v | F", *(pytest.param(call, marks=pytest.mark.long) for call in CALLS)])
 def test_no_filter_shows_a_secret(leaks: Any, call: str) -> None:
     found = leaks([call.replace("F", name) for name in FILTER_NAMES])
     assert not found, str(found)

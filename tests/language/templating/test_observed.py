@@ -63,7 +63,7 @@ def rows() -> list[Any]:
     return found
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(("expression", "outcome", "variables"), rows())
 def test_an_expression_gives_what_core_gave(
     expression: str, outcome: dict[str, Any], variables: dict[str, Any], monkeypatch: pytest.MonkeyPatch
@@ -105,7 +105,6 @@ def load_observe() -> Any:
     return module
 
 
-@pytest.mark.slow
 @pytest.mark.parity
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
 @pytest.mark.parametrize("path", sorted(HERE.glob("*/cases/*.json")), ids=lambda path: path.stem)

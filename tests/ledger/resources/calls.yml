@@ -139,7 +139,7 @@ pull:
   moves: commit 3
   withdraws: rm -rf repo; commit 4
 subversion:
-  slow: true
+  long: true
   programs: [svn, svnadmin]
   setup: revision a
   subversion: {repo: "file://$D/repo", dest: $D/w}
@@ -182,21 +182,21 @@ boolean:
   expect: [update seboolean a]
   synonyms: [{state: false}]
 rpm key:
-  slow: true
+  long: true
   programs: [rpm, gpg, apt-get]
   setup: public_key; program rpm 'exec /usr/bin/rpm --dbpath $D/../rpmdb "$@"'; rm -rf ../rpmdb
   rpm_key: {key: $D/key.asc}
   expect: [create rpm_key 350947F8]
   synonyms: [{key: "0x350947f8"}]
 pip:
-  slow: true
+  long: true
   setup: wheel a_b 1 c; wheel c 1; [ -d ../venv ] || python3 -m venv ../venv; rm -rf ../venv/lib/*/*/a_b-* ../venv/lib/*/*/c-*
   pip: {name: a_b, state: latest, virtualenv: $D/../venv, extra_args: --no-index -f $D/wheels}
   expect: ["create python_package */venv#a-b", "create python_package */venv#c"]
   synonyms: [{name: A.B>=1, state: present, virtualenv: null, executable: $D/../venv/bin/pip}]
   moves: wheel a_b 2 c; wheel c 2
 dnf:
-  slow: true
+  long: true
   programs: [dnf, rpmbuild, createrepo_c]
   setup: rpm_package a 1 b; rpm_package b 1
   dnf: {name: a, state: latest, installroot: $D/root, conf_file: $D/dnf.conf, releasever: "1", disable_gpg_check: true}
@@ -216,7 +216,7 @@ declared for a program:
 
 selinux:
   lab: true
-  slow: true
+  long: true
   setup: printf 'SELINUX=permissive\nSELINUXTYPE=mls\n' >config; mkdir -p mls/policy
   selinux: {state: disabled, configfile: $D/config}
   expect: [update selinux $D/config]
@@ -229,7 +229,7 @@ package:
   synonyms: [{name: jq=1.*}, {name: jq>=1}, {name: "j[q]"}]
 latest package:
   lab: true
-  slow: true
+  long: true
   setup: dpkg -P demo; publish 1.0
   apt: {name: demo, state: latest}
   expect: ["create package demo:*"]
@@ -237,54 +237,54 @@ latest package:
   withdraws: publish 2.0
 upgrade:
   lab: true
-  slow: true
+  long: true
   setup: publish; demo 1.0
   apt: {upgrade: safe}
   expect: ["update package demo:*"]
 package file:
   lab: true
-  slow: true
+  long: true
   setup: dpkg -P tree; cp /opt/repo/tree_* t.deb
   apt: {deb: $D/t.deb}
   expect: ["create package tree:*"]
   synonyms: [{deb: null, name: tree}]
 package removed:
   lab: true
-  slow: true
+  long: true
   setup: dpkg -i /opt/repo/tree_*
   apt: {name: tree, state: absent}
   expect: ["remove package tree:*"]
 selection:
   lab: true
-  slow: true
+  long: true
   setup: echo zip install | dpkg --set-selections
   dpkg_selections: {name: zip, selection: hold}
   expect: ["update selection zip:*"]
   synonyms: [{selection: install}]
 debconf:
   lab: true
-  slow: true
+  long: true
   setup: echo a a/b string old | debconf-set-selections
   debconf: {name: a, question: a/b, vtype: string, value: new}
   expect: ["update debconf a#a/b"]
   synonyms: [{value: other}]
 apt source:
   lab: true
-  slow: true
+  long: true
   setup: rm -f /etc/apt/sources.list.d/a.list
   apt_repository: {repo: "deb [b=1 a=1] http://me:secret@a.example x y", filename: a, update_cache: false}
   expect: ["create apt_repository deb ?a=1 b=1? http://a.example x y"]
   synonyms: [{repo: "deb  [a=1 b=1]  http://me:secret@a.example x y", filename: b}]
 deb822:
   lab: true
-  slow: true
+  long: true
   setup: public_key; rm -f /etc/apt/sources.list.d/b.sources /etc/apt/keyrings/b.*
   deb822_repository: {name: b, uris: "http://b.example", suites: x, components: z, enabled: false, signed_by: "file://$D/key.asc"}
   expect: [create path /etc/apt/keyrings/b.asc, create path /etc/apt/sources.list.d/b.sources]
   race: echo >>key.asc
 apt key:
   lab: true
-  slow: true
+  long: true
   setup: public_key
   apt_key: {file: $D/key.asc, keyring: $D/ring.gpg}
   expect: ["create apt_key $D/ring.gpg#350947F8"]
@@ -297,26 +297,26 @@ service:
   synonyms: [{name: cron.service}]
 unit:
   lab: true
-  slow: true
+  long: true
   setup: systemctl disable ssh
   systemd_service: {name: ssh, enabled: true}
   expect: [update service ssh.service]
   synonyms: [{name: sshd}]
 masked unit:
   lab: true
-  slow: true
+  long: true
   setup: systemctl unmask rsync
   systemd: {name: rsync, masked: true}
   expect: [update service rsync.service]
 init script:
   lab: true
-  slow: true
+  long: true
   setup: systemctl reset-failed; systemctl stop cron
   sysvinit: {name: cron, state: started}
   expect: [update service cron.service]
 group:
   lab: true
-  slow: true
+  long: true
   setup: no_user team
   group: {name: team, gid: 3000}
   expect: [create group team]
@@ -324,7 +324,7 @@ group:
   synonyms: [{local: true, gid: null}]
 new user:
   lab: true
-  slow: true
+  long: true
   setup: no_user ann
   user: {name: ann, groups: "4,mail", password: $6$a$b, expires: 2000000000, generate_ssh_key: true, ssh_key_type: ed25519}
   expect: [create group ann, create user ann, create path /home/ann, create path */.ssh, create path */id_ed25519, create path *.pub]
@@ -337,34 +337,34 @@ changed user:
   synonyms: [{name: null, user: bob}]
 removed user:
   lab: true
-  slow: true
+  long: true
   setup: id eve || useradd -m -u 3100 eve
   user: {name: eve, state: absent, remove: true}
   expect: [remove user eve, remove group eve, remove path /home/eve]
 authorized key:
   lab: true
-  slow: true
+  long: true
   setup: no_user kim; useradd -m kim
   authorized_key: {user: kim, key: ssh-ed25519 AAAA one}
   expect: [create path /home/kim/.ssh, create path */authorized_keys, "create authorized_key ~kim/.ssh/authorized_keys#SHA256:*"]
   synonyms: [{key: no-pty ssh-ed25519 AAAA two}, {path: /home/kim/.ssh/authorized_keys}]
 exclusive key:
   lab: true
-  slow: true
+  long: true
   setup: echo ssh-ed25519 BBBB >keys
   authorized_key: {user: root, key: ssh-ed25519 AAAA, path: $D/keys, manage_dir: false, exclusive: true}
   expect: ["create authorized_key $D/keys#*", "remove authorized_key $D/keys#*"]
   race: echo ssh-ed25519 CCCC >>keys
 crontab:
   lab: true
-  slow: true
+  long: true
   setup: crontab -r || true
   cron: {name: a, job: "true", hour: "3"}
   expect: ["create cron root#job:a"]
   synonyms: [{user: root, job: "false"}]
 sysctl:
   lab: true
-  slow: true
+  long: true
   setup: echo net.ipv4.ip_default_ttl = 64 >s; sysctl -p s
   sysctl: {name: net.ipv4.ip_default_ttl, value: "65", sysctl_file: $D/s, sysctl_set: true}
   expect: ["update sysctl $D/s#net.ipv4.ip_default_ttl"]
@@ -372,13 +372,13 @@ sysctl:
   synonyms: [{name: net/ipv4/ip_default_ttl}]
 mount:
   lab: true
-  slow: true
+  long: true
   setup: umount /mnt/m || true; rm -rf /mnt/m; echo >/etc/fstab
   mount: {path: /mnt/m, src: tmpfs, fstype: tmpfs, state: mounted}
   expect: [create path /mnt/m, "create mount /etc/fstab#/mnt/m"]
 acl:
   lab: true
-  slow: true
+  long: true
   setup: touch f; setfacl -m u:daemon:r f
   acl: {path: $D/f, etype: user, entity: daemon, permissions: wr, state: present}
   expect: ["update acl $D/f#user:daemon"]
@@ -386,7 +386,7 @@ acl:
   synonyms: [{etype: null, entity: null, permissions: null, entry: "u:1:r"}]
 hostname:
   lab: true
-  slow: true
+  long: true
   setup: echo 127.0.0.1 old new >>/etc/hosts; hostname old; echo old >/etc/hostname
   hostname: {name: new, use: debian}
   expect: [update hostname system]

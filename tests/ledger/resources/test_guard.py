@@ -17,8 +17,8 @@ JOB = {"async": 30, "poll": 1}
 RACES = {
     "items that were sent ahead": {"lab": True, "tasks": [{"ping": {}}, LOOP, LATER], "left": "1 2 raced"},
     "a job": {"tasks": [{"lineinfile": {"path": "$D/raced", "line": "a", "create": True}, **JOB}, LATER]},
-    "a job of others": {"slow": True, "tasks": [{"flag": {"path": "$D/raced"}, **JOB}, LATER]},
-    "a script": {"slow": True, "files": {"s": ""}, "tasks": [{"script": "s removes=$D/raced"}, LATER]},
+    "a job of others": {"long": True, "tasks": [{"flag": {"path": "$D/raced"}, **JOB}, LATER]},
+    "a script": {"long": True, "files": {"s": ""}, "tasks": [{"script": "s removes=$D/raced"}, LATER]},
 }
 RACING_CALLBACK = """
 import os, subprocess

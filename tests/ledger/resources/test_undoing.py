@@ -48,7 +48,6 @@ def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(10)
 @pytest.mark.parametrize("case", rows(playbooks()))
 def test_an_undo_reverts_the_destroy(machine: Machine, tmp_path: Path) -> None:
     project = Project(machine, tmp_path)

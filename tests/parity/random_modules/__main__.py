@@ -1,11 +1,12 @@
 """Compares modules with ansible-core, or measures what that reaches. Run it from tests/parity, as root:
 
-    python -m random_modules --cache DIR --count 0 --new apt     # compare the cases that have not yet agreed
+    python -m random_modules --cache DIR --count 0 apt           # compare the chosen cases
     python -m random_modules --cache DIR --edges --only ^null apt  # each option null; also ^empty and ^delegated
     python -m random_modules --cache DIR --measure --lines apt   # the share, and the lines that nothing reaches
 
 A module's cases are the chosen ones of its table and `--count` random ones; `draw` describes the tables. The comparison
 prints each case that differs, with lines of the form "pyplay's for ansible-core's", then the totals of each module.
+ansible-core runs only for the outcomes that `agreed` does not know.
 
 The measure runs only ansible-core, on the same cases and on the module's written case; `reach` describes what it counts.
 The cache keeps ansible-core's record and trace of each case, and several processes can share it. A changed `prepare`, `reset`
@@ -32,7 +33,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples"))
 
 from module_cases import CASES, read
-from random_modules.compare import verdict
+from random_modules.compare import judge
 from random_modules.draw import POSIX, Draw, draw, is_random, picked, specifications
 from random_modules.edges import edges
 from random_modules.reach import listing, measure, summary
@@ -44,7 +45,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 BATCH = 40
-COLUMNS = ("cases", "agree", "documented", "differ", "core fails")
+COLUMNS = ("cases", "agree", "documented", "differ")
 PLACES = ("local", "lab") if os.environ.get("PYPLAY_LAB") else ("local",)
 
 
@@ -56,7 +57,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--edges", action="store_true", help="add null and empty options, and delegation")
     parser.add_argument("--only", default="", metavar="REGEX", help="only cases whose heading matches")
     parser.add_argument("--cache", type=Path, help="keeps ansible-core's records; one directory for each version")
-    parser.add_argument("--new", action="store_true", help="skip the cases that agreed when they last ran")
+    parser.add_argument("--where", choices=PLACES, help="only the cases of this machine, or those of the lab")
     parser.add_argument("--show", action="store_true", help="also print ansible-core's record of each case")
     parser.add_argument("--measure", action="store_true", help="give the share of statements that is reached")
     parser.add_argument("--kept", action="store_true", help="with --measure, run nothing: count what the cache has")
@@ -74,6 +75,7 @@ def _cases(pair: Pair, names: list[str], options: argparse.Namespace) -> list[Dr
         seeds = range(options.first, options.first + options.count) if is_random(name) else ()
         cases += [*picked(name), *(draw(name, seed, specification) for seed in seeds)]
         cases += edges(name, specification) if options.edges else []
+    cases = [case for case in cases if options.where in (None, case.where)]
     return [case for case in cases if re.search(options.only, f"{case.label} of {case}")]
 
 
@@ -86,14 +88,10 @@ def _batches(cases: list[Draw]) -> Iterator[list[Draw]]:
 def _compare(pair: Pair, cases: list[Draw], *, show: bool) -> int:
     totals = defaultdict[str, Counter[str]](Counter)
     for batch in _batches(cases):
-        for case, (core, ours) in zip(batch, pair.records(batch), strict=True):
-            lines, rows = verdict(case, core, ours)
-            fails = any(core[run]["result"].get("failed") for run in case.runs if run != "check")
-            totals[case.module].update(["cases", "differ" if lines else "documented" if rows else "agree"])
-            totals[case.module]["core fails"] += fails
-            agreed = pair.path_of(case).with_suffix(".agreed")
-            agreed.unlink(missing_ok=True) if lines else agreed.touch()
-            lines += [f"ansible-core's {run}: {core[run]}" for run in case.runs if show]
+        for case, (word, lines) in zip(batch, judge(pair, batch), strict=True):
+            totals[case.module].update(["cases", word])
+            for core in pair.core_records([case]) if show else ():
+                lines.extend(f"ansible-core's {run}: {core[run]}" for run in case.runs)
             if lines:
                 sys.stdout.write(f"== {case.label} of {case}\n" + "".join(f"  {line}\n" for line in lines))
         sys.stdout.flush()
@@ -128,8 +126,6 @@ def main() -> int:
         cases = _cases(pair, names, options)
         if options.measure:
             return _measure(pair, names, cases, lines=options.lines, kept=options.kept)
-        if options.new:
-            cases = [case for case in cases if not pair.path_of(case).with_suffix(".agreed").exists()]
         return _compare(pair, cases, show=options.show)
 
 

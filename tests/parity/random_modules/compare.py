@@ -10,15 +10,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import yaml
+from agreed import Comparison, rules
 from module_cases import Case, differences, kinder, shape
 from random_modules.draw import modules, table
 
 if TYPE_CHECKING:
     from random_modules.draw import Draw, Table
-    from random_modules.runs import Record
+    from random_modules.runs import Pair, Record
 
-DOCUMENTED = yaml.safe_load(Path(__file__).with_name("documented.yml").read_text(encoding="utf-8"))
-DOCUMENTED += [entry for name in modules("local", "lab") for entry in table(name).get("documented", [])]
+SHARED = yaml.safe_load(Path(__file__).with_name("documented.yml").read_text(encoding="utf-8"))
+DOCUMENTED = SHARED + [entry for name in modules("local", "lab") for entry in table(name).get("documented", [])]
 TRAFFIC = re.compile(r"sent [\d,]+ bytes .*? bytes/sec|speedup is [\d.,]+")
 """rsync's statistics, which depend on the time and on the order of a directory."""
 
@@ -35,20 +36,20 @@ def _status(result: dict[str, Any]) -> str:
 
 
 def _normal(result: dict[str, Any], own: Table) -> dict[str, Any]:
-    """Return a result without an empty diff, and with its unordered lists sorted."""
+    """Return the shape of a result, without an empty diff, and with its unordered lists sorted."""
     result = json.loads(TRAFFIC.sub("TRAFFIC", json.dumps(result)))
     kept = {key: value for key, value in result.items() if key != "diff" or value not in ("", {}, {"prepared": ""})}
-    return kept | {key: sorted(kept[key], key=itemgetter("path")) for key in own.get("unordered", []) if key in kept}
+    kept |= {key: sorted(kept[key], key=itemgetter("path")) for key in own.get("unordered", []) if key in kept}
+    return shape(kept, Case("", own["where"], own | {"words": ["msg", *own.get("words", [])]}))
 
 
 def _differences(case: Draw, core: Record, ours: Record) -> list[str]:
     own = table(case.module)
-    rules = Case(case.module, own["where"], own | {"words": ["msg", *own.get("words", [])]})
     lines = [f"the state cannot be made: {record['broken']}" for record in (core, ours) if "broken" in record]
     for run in case.runs:
         actual, expected = ours[run]["result"], core[run]["result"]
         if _status(actual) == _status(expected):
-            actual, expected = (shape(_normal(result, own), rules) for result in (actual, expected))
+            actual, expected = _normal(actual, own), _normal(expected, own)
             lines += differences(kinder(actual, expected, f"_{run}_"), expected, run)
         else:
             said = f"{actual.get('msg')!r} for {expected.get('msg')!r}"
@@ -71,3 +72,28 @@ def verdict(case: Draw, core: Record, ours: Record) -> Verdict:
         for line in _differences(case, core, ours)
     }
     return Verdict([line for line, row in rows.items() if not row], {row for row in rows.values() if row})
+
+
+def _comparisons(pair: Pair, case: Draw, ours: Record) -> dict[str, Comparison]:
+    """Return the two ways in which pyplay's record can have agreed. Only the second depends on the excuses."""
+    own = table(case.module)
+    ends = [(_status(ours[run]["result"]), _normal(ours[run]["result"], own), ours[run]["host"]) for run in case.runs]
+    facts = pair.path_of(case).name, ours.get("broken"), ends, rules(_differences, differences, kinder)
+    excuses = SHARED, own.get("documented"), [ours[run]["result"].get("warnings") for run in case.runs]
+    return {"agree": Comparison(pair.oracle, facts), "documented": Comparison(pair.oracle, facts, excuses)}
+
+
+def judge(pair: Pair, cases: list[Draw]) -> list[tuple[str, list[str]]]:
+    """Return `agree`, `documented` or `differ` for each case, with the differences. All must run in the same place."""
+    records = pair.our_records(cases)
+    ways = [_comparisons(pair, case, ours) for case, ours in zip(cases, records, strict=True)]
+    words = [next((word for word, way in each.items() if way.has_agreed), None) for each in ways]
+    judged = {number: (word, []) for number, word in enumerate(words) if word}
+    unknown = [number for number, word in enumerate(words) if not word]
+    for number, core in zip(unknown, pair.core_records([cases[number] for number in unknown]), strict=True):
+        lines, rows = verdict(cases[number], core, records[number])
+        word = "differ" if lines else "documented" if rows else "agree"
+        judged[number] = word, lines
+        if not lines:
+            ways[number][word].agrees()
+    return [judged[number] for number in range(len(cases))]

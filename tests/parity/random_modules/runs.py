@@ -174,9 +174,9 @@ class Pair:
                 keep(path, record)
         return [new.get(path) or json.loads(path.read_text()) for path in paths]
 
-    def records(self, cases: list[Draw]) -> list[tuple[Record, Record]]:
-        """Return ansible-core's and pyplay's record of each case. All cases must run in the same place."""
-        return list(zip(self.core_records(cases), self._run(cases, core=False), strict=True))
+    def our_records(self, cases: list[Draw]) -> list[Record]:
+        """Return pyplay's record of each case. All cases must run in the same place."""
+        return self._run(cases, core=False)
 
     def new_project(self) -> Path:
         """Return a fresh directory for the next `play`."""

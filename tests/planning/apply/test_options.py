@@ -15,7 +15,7 @@ def write(pyplay: Any, *tasks: Any, **play: Any) -> None:
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks, **play}])})
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("before", "option", "code", "content"),
     [

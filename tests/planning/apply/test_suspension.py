@@ -34,7 +34,7 @@ def test_locks_are_retaken_after_a_suspension_unless_another_has_them(tmp_path: 
     ledger.close()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(("other", "code"), [("unrelated", 0), ("conf", 6)])
 def test_a_suspended_apply_checks_the_ledger_before_it_goes_on(pyplay: Any, other: str, code: int) -> None:
     def write(name: str, *tasks: Any) -> None:

@@ -38,7 +38,7 @@ def network(vpc="main", group="web", instance="web-server"):
     ]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_an_instance_keeps_its_id_when_its_name_is_changed_or_removed(aws):
     aws.write(machine("web-server"))
     assert "aws_instance web-server (new)" in aws.run("apply")
@@ -53,7 +53,7 @@ def test_an_instance_keeps_its_id_when_its_name_is_changed_or_removed(aws):
     assert not aws.instances()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_resource_is_gone_only_if_it_was_looked_for_where_it_was_made(aws):
     aws.write(machine("web"), names_region=False)
     aws.pyplay.environ["AWS_REGION"] = "us-east-1"
@@ -68,7 +68,7 @@ def test_a_resource_is_gone_only_if_it_was_looked_for_where_it_was_made(aws):
     assert "Done: 1 forgotten." in aws.run("destroy")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_network_is_renamed_repaired_and_destroyed_in_reverse_order(aws):
     aws.write(*network())
     aws.run("apply")
@@ -98,7 +98,7 @@ def test_a_network_is_renamed_repaired_and_destroyed_in_reverse_order(aws):
     assert (aws.vpcs(), aws.instances()) == ({}, {})
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_only_what_pyplay_created_and_no_task_manages_is_removed(aws):
     def launch(name):
         tags = [{"ResourceType": "instance", "Tags": [{"Key": "Name", "Value": name}]}]
@@ -121,7 +121,7 @@ def test_only_what_pyplay_created_and_no_task_manages_is_removed(aws):
     assert aws.instances().keys() == {theirs, namesake}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_an_instance_is_no_orphan_while_its_renamed_task_is_undecided(aws):
     aws.write(machine("web"))
     aws.run("apply")
@@ -134,7 +134,7 @@ def test_an_instance_is_no_orphan_while_its_renamed_task_is_undecided(aws):
     assert aws.instances() == {instance: {"Name": "web", "env": "a"}}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_counted_instances_are_renamed_and_scaled(aws):
     aws.write(machine("a", exact_count=2))
     aws.run("apply")
@@ -151,7 +151,7 @@ def test_counted_instances_are_renamed_and_scaled(aws):
     assert not aws.instances()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_new_task_does_not_take_over_a_machine_by_its_position_or_former_name(aws):
     aws.write(machine("a"))
     aws.run("apply")
@@ -167,7 +167,7 @@ def test_a_new_task_does_not_take_over_a_machine_by_its_position_or_former_name(
     assert (names.pop(first), list(names.values())) == ("old", ["a"])
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_plain_run_searches_by_name(aws):
     aws.write(machine("a"))
     aws.run("apply")
@@ -176,7 +176,7 @@ def test_a_plain_run_searches_by_name(aws):
     assert sorted(tags["Name"] for tags in aws.instances().values()) == ["a", "b"]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_saved_plan_is_refused_once_the_instance_has_changed(aws):
     aws.write(machine("a"))
     aws.run("apply")
@@ -190,7 +190,7 @@ def test_a_saved_plan_is_refused_once_the_instance_has_changed(aws):
     assert aws.instances() == {instance: {"Name": "c"}}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_renamed_bucket_is_a_new_one_and_data_is_removed_only_on_request(aws):
     aws.write(bucket("first"))
     aws.run("apply")
@@ -210,7 +210,7 @@ def test_a_renamed_bucket_is_a_new_one_and_data_is_removed_only_on_request(aws):
     assert aws.s3.list_buckets()["Buckets"] == []
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_bucket_is_no_orphan_when_its_endpoint_is_spelt_differently(aws):
     aws.write(bucket("first"))
     aws.run("apply")

@@ -142,7 +142,7 @@ def test_the_tables_follow_the_options_of_the_modules(pyplay):
     "edits",
     [
         pytest.param(list(EDITS)[:3], id="several at once"),
-        *(pytest.param([edit], id=edit, marks=pytest.mark.slow) for edit in EDITS),
+        *(pytest.param([edit], id=edit) for edit in EDITS),
     ],
 )
 def test_drift_reports_what_the_plan_would_repair(pyplay, edits):

@@ -60,7 +60,6 @@ def succeed(pyplay, *command):
     return done.out + done.err
 
 
-@pytest.mark.sample(9)
 @pytest.mark.parametrize("exists", [True, False])
 @pytest.mark.parametrize("writer", WRITERS)
 @pytest.mark.parametrize("reader", READERS)

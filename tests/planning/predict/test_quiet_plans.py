@@ -200,7 +200,7 @@ COUNTED = {
 }
 
 
-@pytest.mark.sweep(5)
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("title", [*LISTED, *COUNTED])
 def test_a_step_is_left_out_only_if_present_values_speak_for_that(pyplay, title):
     files = {

@@ -36,7 +36,7 @@ SECRETS = """
 """
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_the_commands_on_postgresql(pyplay: Any) -> None:
     with server() as url:
         pyplay.write({".pyplay/unused": ""})

@@ -10,12 +10,13 @@ from typing import Any
 
 import killed_applies
 import pytest
+from seeds import fresh_seeds
 
 
 @pytest.mark.long
 @pytest.mark.skipif(not Path("/proc/thread-self/children").exists(), reason="needs Linux's list of child processes")
-@pytest.mark.parametrize("rounds", [4, pytest.param(200, marks=pytest.mark.slow)])
-def test_kills_at_random_moments(pyplay: Any, rounds: int) -> None:
+def test_kills_at_random_moments(pyplay: Any) -> None:
+    rounds = 4 + len(fresh_seeds(200))
     argv = [sys.executable, killed_applies.__file__, str(rounds)]
     done = subprocess.run(
         argv, cwd=pyplay.root, env=pyplay.environ, capture_output=True, text=True, check=False, timeout=60 * rounds

@@ -59,7 +59,7 @@ def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_change
     assert (pyplay.root / "t/old").read_text() == "by hand"
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: Any) -> None:
     def stored() -> dict[Any, Any]:
         entries = ledger.entries("localhost").values()
@@ -89,7 +89,7 @@ def test_without_the_key_everything_but_former_contents_can_be_undone(pyplay: An
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/*")} == {"old": "old"}, done.out
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
 def test_a_removal_with_the_wrong_key_can_be_finished_with_the_right_one(pyplay: Any, command: str) -> None:
     tasks = [
@@ -106,7 +106,7 @@ def test_a_removal_with_the_wrong_key_can_be_finished_with_the_right_one(pyplay:
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/*")} == {"lines": ""}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_job_at_an_endpoint_is_pending_until_it_is_seen(pyplay: Any) -> None:
     def run(*words: str) -> str:
         done = pyplay(*words)

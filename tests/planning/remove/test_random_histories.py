@@ -310,23 +310,14 @@ class History(RuleBasedStateMachine):
         self.check_nothing_is_left(stack, set())
 
 
-def explore(examples, steps):
+@pytest.mark.long
+def test_random_histories():
+    more = len(fresh_seeds(30))
     limits = settings(
-        max_examples=examples,
-        stateful_step_count=steps,
+        max_examples=4 + more,
+        stateful_step_count=8 if more else 6,
         deadline=None,
         phases=[Phase.generate],  # shrinking would take hours
         suppress_health_check=list(HealthCheck),
     )
     run_state_machine_as_test(History, settings=limits)
-
-
-@pytest.mark.long
-@pytest.mark.sample
-def test_a_few_histories():
-    explore(4, steps=6)
-
-
-@pytest.mark.slow
-def test_many_histories():
-    explore(len(fresh_seeds(30)), steps=8)

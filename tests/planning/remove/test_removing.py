@@ -194,7 +194,7 @@ def managed(content: str = "original", mode: str = "0644") -> list[Any]:
 MODE_FIRST = [{"file": {"path": "t/found", "mode": "0600"}}, copy("found", "original")]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("by_hand", "applies", "content"),
     [
@@ -223,7 +223,7 @@ def test_drift_is_not_saved_as_the_original(
     assert ("its previous content was not saved" in done.out) == (content == "new")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_destroy_does_not_bring_back_a_file_that_appeared_by_hand(pyplay: CommandLine) -> None:
     absent = [{"file": {"path": "t/banned", "state": "absent"}}]
     apply(pyplay, absent)
@@ -234,7 +234,7 @@ def test_destroy_does_not_bring_back_a_file_that_appeared_by_hand(pyplay: Comman
     assert tree(pyplay) == {}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_destroy_reverts_a_file_and_a_line_that_undo_each_other(pyplay: CommandLine) -> None:
     found = {"same": "ours\n", "other": "theirs\n"}
     pyplay.write({f"t/{name}": text for name, text in found.items()})
@@ -246,7 +246,7 @@ def test_destroy_reverts_a_file_and_a_line_that_undo_each_other(pyplay: CommandL
     assert tree(pyplay) == found
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_destroy_restores_a_line_that_drifted_between_two_changes(pyplay: CommandLine) -> None:
     text = "a=0\n# BEGIN ANSIBLE MANAGED BLOCK\nb=0\n# END ANSIBLE MANAGED BLOCK\n"
     for found, value in ((text, 1), (text.replace("0", "by hand"), 2)):
@@ -275,7 +275,7 @@ def test_only_a_plan_that_asks_the_host_promises_a_removal(pyplay: CommandLine) 
     assert "Orphans: 1 to leave in place." in pyplay("plan", "site.yml", "--prune").out
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_published_modules_remove_only_what_they_added(pyplay: CommandLine) -> None:
     path = os.environ.get("PYPLAY_ANSIBLE_WHEEL") or pytest.skip("PYPLAY_ANSIBLE_WHEEL names no wheel of ansible")
     with zipfile.ZipFile(path) as wheel:

@@ -135,7 +135,7 @@ def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("strategy", ["linear", pytest.param("graph", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("strategy", ["linear", "graph"])
 def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> None:
     def watcher(name: str, *references: Any) -> dict[str, Any]:
         actions = [logs("after_destroy", name)]
@@ -172,7 +172,7 @@ def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> N
     assert "mood of '{{ item }}', which has no such attribute" in site.run(3, PLAN)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_plain_run_leaves_the_trigger_of_a_value_to_the_apply(site: Site) -> None:
     site.write(task("value", "pyplay.builtin.data", {"input": "{{ v }}"}, {}), file("b", replace_triggered_by="value"))
     site.run(1)
@@ -180,7 +180,7 @@ def test_a_plain_run_leaves_the_trigger_of_a_value_to_the_apply(site: Site) -> N
     assert "-/+ path b" in site.run(2, PLAN)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_trigger_outlasts_a_failed_apply_and_an_edit_stops_the_replacement(site: Site) -> None:
     breaks = {"shell": "cd {{ d }}; mv edit b; test ! -e broken", "changed_when": False}
     site.write(file("a", "{{ v }}"), breaks, file("b", replace_triggered_by="a"))
@@ -194,7 +194,7 @@ def test_a_trigger_outlasts_a_failed_apply_and_an_edit_stops_the_replacement(sit
     assert (site.root / "b").read_text() == "by hand"
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_only_a_tainted_resource_is_replaced_even_without_rules(site: Site) -> None:
     fails = {"events": "after_create", "actions": [{"command": "false"}]}
     rules: dict[str, Any] = {
@@ -231,7 +231,7 @@ def test_actions_on_destroy_outlast_their_task_and_are_sealed(site: Site) -> Non
     assert (site.paths(), site.log()) == (["halts"], ["1", "{{ 6 * 7 }} hunter2 x"])
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_protection_stops_replacements_and_tasks_that_no_plan_has_seen(site: Site) -> None:
     site.write(file("dbV", prevent_destroy=True), file("a"), file("b"))
     site.run(1)
@@ -244,7 +244,7 @@ def test_protection_stops_replacements_and_tasks_that_no_plan_has_seen(site: Sit
     assert site.paths() == ["db1"]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_third_party_module_replaces_and_keeps_ignored_parts(site: Site) -> None:
     def queue(name: str, size: str, **rules: Any) -> dict[str, Any]:
         both = {"labels": {"A": "{{ v }}", "B": "{{ v }}"}, "groups": ["{{ v }}", "{{ v }}"]}
@@ -317,7 +317,7 @@ def test_failed_when_taints_and_a_later_task_does_not_clear_that(site: Site) -> 
     assert "it is tainted" in site.run(2, PLAN)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_the_actions_of_undecided_tasks_are_planned(site: Site) -> None:
     def made(name: str) -> dict[str, Any]:
         return file(name, action_trigger=logs("after_create", name[0]))
@@ -334,7 +334,7 @@ def test_the_actions_of_undecided_tasks_are_planned(site: Site) -> None:
     assert site.log() == list("abcde")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_undoing_an_update_runs_no_action_on_destroy(site: Site) -> None:
     old, new = (file(name, "{{ v }}", action_trigger=logs("before_destroy", name)) for name in ("old", "new"))
     site.write(old, new | {"when": "v == 2"})

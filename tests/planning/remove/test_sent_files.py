@@ -35,7 +35,6 @@ def test_an_undo_reverts_a_patch_only_with_the_file_that_was_applied(pyplay, pat
     assert (undo()[0], patched.read_text()) == (0, "one\n")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("words", [("destroy", "site.yml"), ("apply", "site.yml", "--prune")])
 def test_a_patch_is_destroyed_and_pruned(pyplay, patched, words):
     if "--prune" in words:

@@ -15,7 +15,7 @@ ORACLE = os.environ.get("PYPLAY_ORACLE")
 
 pytestmark = [
     pytest.mark.parity,
-    pytest.mark.slow,
+    pytest.mark.long,
     pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no ansible-core"),
 ]
 

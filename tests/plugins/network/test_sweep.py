@@ -28,13 +28,9 @@ PLATFORMS = {
     " cisco.nxos.nxos community.zabbix.zabbix dellemc.enterprise_sonic.sonic fortinet.fortimanager.fortimanager"
     " fortinet.fortios.fortios splunk.es.splunk",
 }
-WHOLE = [
-    pytest.param(connection, name, ["1"], marks=pytest.mark.slow)
-    for connection, names in PLATFORMS.items()
-    for name in names.split()
-]
+WHOLE = [(connection, name, ["1"]) for connection, names in PLATFORMS.items() for name in names.split()]
 WHOLE += [  # the few modules of these collections that need a command line
-    pytest.param("network_cli", name, ["1", pattern], marks=pytest.mark.slow)
+    ("network_cli", name, ["1", pattern])
     for name, pattern in [
         ("dellemc.enterprise_sonic.sonic", "sonic_co[mn]*"),
         ("junipernetworks.junos.junos", "junos_[np][ei]*"),
@@ -58,7 +54,6 @@ def sweep(tmp_path, connection, network_os, selection):
     return report
 
 
-@pytest.mark.sample
 def test_a_sample_of_each_connection(tmp_path):
     for platform in SAMPLE:
         assert sweep(tmp_path, *platform)["verdicts"]["action"] > 0

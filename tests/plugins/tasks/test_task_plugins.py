@@ -73,7 +73,6 @@ def test_action_plugins_run_unmodified(project: CommandLine) -> None:
     passes(project, "actions.yml", "idioms.yml", *LOCAL)
 
 
-@pytest.mark.slow
 @pytest.mark.parity
 @pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
 def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> None:

@@ -510,7 +510,7 @@ def test_a_failure_and_a_resume_do_what_one_clean_run_does(plays, failing, broke
     check_that_resuming_equals_a_clean_run(plays, failing, broken)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @settings(max_examples=30)
 @given(**_CASES)
 def test_many_failures_and_resumes_do_what_one_clean_run_does(plays, failing, broken):

@@ -61,7 +61,7 @@ def test_the_first_command_of_a_reboot_has_a_time_limit() -> None:
         simulate(reboot.run(call))
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_reboot_names_the_test_command_that_hangs() -> None:
     outputs = iter(["old boot", "", "old boot", "new boot"])
 

@@ -46,7 +46,7 @@ def processes_in(directory: Path) -> list[str]:
     return found
 
 
-@pytest.mark.sample
+@pytest.mark.sample(1)
 @both
 def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core, tmp_path_factory) -> None:
     pyplay.write({
@@ -102,7 +102,6 @@ def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core, t
     assert wait_until(lambda: not processes_in(pyplay.root))  # the watcher of a job ends some seconds after it
 
 
-@pytest.mark.sample
 @needs_old
 @needs_new
 @needs_python_2
@@ -168,7 +167,6 @@ def test_ctrl_c_leaves_nothing_running_and_the_run_can_be_resumed(pyplay, core) 
     assert (pyplay.root / "log").read_text() == "once\n"
 
 
-@pytest.mark.sample
 @needs_new
 def test_an_apply_sends_the_planned_files_and_stops_at_a_change_made_since(pyplay) -> None:
     pyplay.write({"files/tree/a": "planned", "kept": "kept"})
@@ -186,7 +184,6 @@ def test_an_apply_sends_the_planned_files_and_stops_at_a_change_made_since(pypla
     assert (done.code, (pyplay.root / "kept").read_text(), (pyplay.root / "later").exists()) == (6, "a hotfix", False)
 
 
-@pytest.mark.sample
 @needs_new
 def test_a_prune_keeps_what_a_task_made_before_it_was_handed_over(pyplay) -> None:
     tasks = [{"name": "File", "copy": {"content": "text", "dest": f"{pyplay.root}/made"}}]
@@ -196,7 +193,6 @@ def test_a_prune_keeps_what_a_task_made_before_it_was_handed_over(pyplay) -> Non
 
 
 @needs_new
-@pytest.mark.sample
 def test_the_text_of_a_vault_file_is_masked_in_a_diff(pyplay) -> None:
     pyplay.write({"password": "sesame", "files/keys/key": "canary-of-the-vault\n"})
     passes(pyplay("vault", "encrypt", "--vault-password-file", "password", "files/keys/key"))

@@ -141,7 +141,7 @@ WORDS: list[tuple[str, dict[str, Any], str]] = [
 ]  # fmt: skip
 
 
-@pytest.mark.sweep(3)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(("kind", "variables", "words"), WORDS)
 def test_each_engine_gets_its_command_line(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str, variables: dict[str, Any], words: str
@@ -305,7 +305,7 @@ def test_the_names_cover_every_supported_plugin_of_ansible() -> None:
     assert {engine_of(row).name for row in KNOWN} == {engine.name for engine in ALL_ENGINES} - {"nspawn", "machinectl"}
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(("plugin", "way", "name"), named())
 def test_every_name_takes_effect_or_says_why_not(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, plugin: str, way: str, name: str

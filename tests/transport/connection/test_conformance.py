@@ -92,7 +92,7 @@ async def collect(process: Process, stdin: bytes | None = None) -> tuple[int, by
 WORDS = ["", " ", "a b", "'", '"', "$HOME", "`id`", "\\", "*", "ü€", "-n", "a\nb", "!x", "~"]
 
 
-@pytest.mark.sweep(4)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("argv", "stdin", "expected"),
     [

@@ -8,6 +8,7 @@ import shutil
 import subprocess
 
 import pytest
+from seeds import fresh_seeds
 
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.login.config import SshConfigs
@@ -101,9 +102,8 @@ def resolved_by_us(path, host):
 
 @pytest.mark.long
 @pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
-@pytest.mark.parametrize("seeds", [range(150), pytest.param(range(150, 1000), marks=pytest.mark.slow)], ids=str)
-def test_a_generated_config_resolves_as_in_ssh(tmp_path, seeds):
-    for seed in seeds:
+def test_a_generated_config_resolves_as_in_ssh(tmp_path):
+    for seed in (*range(150), *fresh_seeds(850)):
         choose = random.Random(seed)
         path, host = generate(choose, tmp_path), choose.choice(HOSTS)
         assert resolved_by_us(path, host) == resolved_by_ssh(path, host), f"{seed}: {host} in\n{path.read_text()}"
