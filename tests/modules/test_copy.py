@@ -24,6 +24,15 @@ def test_without_force_a_remote_tree_leaves_a_directory_alone(
     assert (result["changed"], list((tmp_path / "t/tree").iterdir())) == (False, [])
 
 
+@pytest.mark.parametrize("follow", [False, True])
+def test_a_link_to_the_same_content_is_replaced_unless_it_is_followed(module, tmp_path, follow) -> None:
+    for name in "a", "target":
+        (tmp_path / name).write_text("same")
+    (tmp_path / "t").symlink_to("target")
+    result = module("copy", src=tmp_path / "a", dest=tmp_path / "t", remote_src=True, follow=follow)
+    assert (result["changed"], (tmp_path / "t").is_symlink()) == (not follow, follow)
+
+
 def test_without_force_a_remote_file_replaces_a_broken_link(module: RunModule, tmp_path: Path) -> None:
     (tmp_path / "a").write_text("a")
     (tmp_path / "t").symlink_to("nowhere")

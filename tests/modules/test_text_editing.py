@@ -170,6 +170,24 @@ def test_only_the_multiline_flag_places_a_block_across_lines(module, tmp_path, p
         assert path.read_text().split().index("BEGIN") == position
 
 
+@pytest.mark.parametrize(
+    ("options", "after"),
+    [
+        ({}, "a\nb\nx\n"),
+        ({"insertafter": "^b"}, "a\nb\nx\n"),
+        ({"insertafter": "^a"}, "a\nx\nb"),
+        ({"insertafter": "none"}, "a\nb\nx\n"),
+        ({"insertbefore": "^b"}, "a\nx\nb"),
+        ({"insertbefore": "BOF"}, "x\na\nb"),
+    ],
+)
+def test_a_new_line_is_not_joined_to_an_unterminated_one(module, tmp_path, options, after):
+    path = tmp_path / "f"
+    path.write_text("a\nb")
+    module("lineinfile", path=path, line="x", **options)
+    assert path.read_text() == after
+
+
 @pytest.mark.parametrize("regexp", [None, "other"])
 def test_an_unterminated_line_after_the_first_match_is_left_alone(module, tmp_path, regexp):
     path = tmp_path / "f"

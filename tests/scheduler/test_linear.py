@@ -167,9 +167,10 @@ class TestAnyErrorsFatal:
 
 
 class TestMaxFailPercentage:
-    def test_failures_up_to_the_percentage_are_tolerated(self, stage: Any) -> None:
-        stage.run(["f", "after"], "a b c", failing("f:a"), max_fail_percentage=40)
-        assert stage.trace == ["f:abc", "after:bc"]
+    @pytest.mark.parametrize(("limit", "after"), [(40, ["after:bcd"]), (25, ["after:bcd"]), (24.9, [])])
+    def test_failures_up_to_the_percentage_are_tolerated(self, stage: Any, limit: float, after: list[str]) -> None:
+        stage.run(["f", "after"], "a b c d", failing("f:a"), max_fail_percentage=limit)
+        assert stage.trace == ["f:abcd", *after]
 
     def test_failures_above_the_percentage_end_the_play_without_rescue(self, stage: Any) -> None:
         block = stage.build.block("f", "rest", always=["end"])

@@ -83,6 +83,13 @@ def test_every_level_counts(world: Any, level: int) -> None:
     assert world.render("{{ v }}") == 7
 
 
+@pytest.mark.parametrize(("name", "define"), LEVELS, ids=[name for name, _ in LEVELS])
+def test_hostvars_has_the_levels_of_a_host_and_none_of_a_play(world: Any, name: str, define: Any) -> None:
+    define(world, 7)
+    is_of_host = name.startswith(("inventory", "playbook", "facts", "include_vars", "set_fact", "extra"))
+    assert world.render("{{ hostvars.h1.v | default(0) }}") == (7 if is_of_host else 0)
+
+
 @pytest.mark.long
 @settings(max_examples=40, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.sets(st.integers(0, len(LEVELS) - 1), min_size=1))

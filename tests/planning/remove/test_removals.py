@@ -47,6 +47,13 @@ def test_a_directory_goes_only_with_what_it_holds(inner: LedgerEntry, dispositio
     assert [f"{each.disposition} {each.key.identity}" for each in destroyed(entry("/d"), inner)] == dispositions
 
 
+def test_what_a_kept_resource_needs_through_another_is_kept() -> None:
+    owned = replace(entry("/d"), needs=(ResourceId("user", "app"),))
+    user = replace(entry("app"), key=Key("h", "user", "app"))
+    removals = destroyed(user, owned, entry("/d/f", "other"), entry("/e"))
+    assert {each.key.identity: each.disposition for each in removals} == {"app": "keep", "/d": "keep", "/e": "remove"}
+
+
 def test_prevent_destroy_names_rule_place_and_command() -> None:
     (fault,) = check_removals(destroyed(PROTECTED), {PROTECTED.key: PROTECTED}, "destroy")
     assert (

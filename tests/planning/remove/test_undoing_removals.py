@@ -1,5 +1,6 @@
 """What `test_random_undos` does not draw: accidents around the undo of a prune, and third-party modules."""
 
+import json
 import os
 
 import pytest
@@ -27,6 +28,16 @@ def test_a_file_in_the_way_stays_and_the_undo_can_be_repeated(pyplay):
     (pyplay.root / "t/b").unlink()
     assert (pyplay(*UNDO).code, tree(pyplay)) == (0, dict.fromkeys("abc", "x"))
     assert judged(pyplay) == dict.fromkeys("ab", "remove: its task no longer asks for it")
+
+
+def test_what_a_later_run_has_changed_is_left_to_the_undo_of_that_run(pyplay):
+    for content in "first", "second":
+        play(pyplay, {"copy": {"dest": "t/a", "content": content}})
+        apply(pyplay)
+    first, second = (json.loads(line)["run"] for line in pyplay("ledger", "runs", "--json").out.splitlines())
+    done = pyplay("undo", first, "--auto-approve")
+    assert f"run {second} changed it later" in " ".join((done.out + done.err).split())
+    assert tree(pyplay) == {"a": "second"}
 
 
 def test_more_content_than_one_answer_holds_comes_back_with_its_extended_attributes(pyplay):
