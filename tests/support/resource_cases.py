@@ -36,7 +36,7 @@ BUILDER = ModuleBuilder(ModuleSearch(None, [str(FOLDER)]))
 CALLS: dict[str, Any] = yaml.safe_load((FOLDER / "calls.yml").read_text())
 UNTRIED = {"dnf5"}
 """The modules without a case, because Debian lacks their program. `modules/test_dnf5.py` uses a stand-in."""
-_KEYS = {"setup", "expect", "race", "synonyms", "moves", "withdraws", "lab", "slow", "programs"}
+_KEYS = {"setup", "expect", "race", "synonyms", "moves", "withdraws", "lab", "long", "programs"}
 
 
 def call_of(case: dict[str, Any]) -> tuple[str, dict[str, Any]]:
