@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import asyncio
 import fcntl
 import os
 import re
@@ -13,7 +12,6 @@ import sys
 from pyplay_lab.commands import cmd_cut, cmd_down, cmd_exec, cmd_freeze, cmd_kill, cmd_reset, cmd_up
 from pyplay_lab.fleet import cmd_fleet
 from pyplay_lab.image import cmd_build
-from pyplay_lab.proxy import proxy
 from pyplay_lab.selinux import cmd_selinux
 from pyplay_lab.status import cmd_status
 from pyplay_lab.system import LAB_DIR, LabError
@@ -55,6 +53,10 @@ def parser() -> argparse.ArgumentParser:
 
 def main(argv: list[str]) -> int:
     if argv[:1] == ["_proxy"]:
+        import asyncio  # noqa: PLC0415  # importing it takes longer than `exec` does
+
+        from pyplay_lab.proxy import proxy  # noqa: PLC0415
+
         asyncio.run(proxy(float(argv[1]) / 1000))
         return 0
     args = parser().parse_args(argv)

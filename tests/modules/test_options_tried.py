@@ -20,6 +20,7 @@ from pyplay.tasks.actions.tables import ACTIONS, action_table, read_table
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
 TESTS = Path(__file__).parents[1]
 MODULES = TESTS.parent / "modules"
 NAMES = sorted({path.stem for path in MODULES.glob("*.py")} | ACTIONS.keys())

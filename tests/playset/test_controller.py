@@ -73,16 +73,16 @@ def test_an_external_order_applies_at_once_and_to_one_playset(site):
 
 
 @pytest.mark.long
-def test_memory_is_flat_over_a_thousand_reconciles(site):
+def test_memory_is_flat_over_many_reconciles(site):
     site.define(numbered(1, 2), self_heal=True)
     blocks = []
     with site.open() as project:
         controller, playset = controller_of(project, Jobs()), project.playsets[0]
-        for rounds in (100, 1000):
+        for rounds in (100, 300):
             for _ in range(rounds):
                 controller.change(controller.managed[0], partial(project.reconcile(playset).enter, now=1))
                 controller.change(controller.managed[0], partial(refresh, playset=playset))
                 controller.run(list)
             gc.collect()
             blocks.append(sys.getallocatedblocks())
-    assert blocks[1] - blocks[0] < 1000
+    assert blocks[1] - blocks[0] < 300

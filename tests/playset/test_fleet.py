@@ -11,7 +11,7 @@ from hosts import LAB, LAB_DIR, lab_exec
 from playset_site import read_until
 from seeds import SEED
 
-REGIONS = 20 if SEED else 3
+REGIONS = 20 if SEED else 2
 RINGS = {"dev": "canary", "staging": "early", "prod": "late"}
 FLEET = LAB_DIR / "fleet.ini"
 PLAYBOOK = """

@@ -1,4 +1,4 @@
-"""A playbook that renders and parses the examples in the documentation of each resource module of `cisco.ios`."""
+"""A playbook that renders and parses the examples in the documentation of a resource module of `cisco.ios`."""
 
 import ast
 import json
@@ -25,29 +25,27 @@ def _calls(module, examples):
             yield {"running_config": listing[1], "state": "parsed"}
 
 
-def write_playbook(collections: Path, directory: Path) -> Path:
-    """Write the playbook for the host `switch`. It puts each module's results into the directory `out`."""
-    tasks, calls = [], {}
-    for file in sorted((collections / "cisco/ios/plugins/modules").glob("ios_*.py")):
-        tree = ast.parse(file.read_text())
-        if "rendered" in yaml.safe_load(_text(tree, "DOCUMENTATION"))["options"].get("state", {}).get("choices", ()):
-            unique = {json.dumps(call, default=str) for call in _calls(file.stem, _text(tree, "EXAMPLES"))}
-            calls[file.stem] = [json.loads(call) for call in sorted(unique)]
-    for module in calls:
-        args = {name: f"{{{{ item.{name} | default(omit) }}}}" for name in ("config", "running_config", "state")}
-        kept = "{{ got.results | map('dict2items') | map('selectattr', 'key', 'in', ['rendered', 'parsed', 'failed'])"
-        tasks += [
-            {
-                f"cisco.ios.{module}": args,
-                "loop": f"{{{{ calls.{module} }}}}",
-                "register": "got",
-                "ignore_errors": True,
-            },
-            {
-                "copy": {"content": kept + " | map('items2dict') | to_json }}", "dest": f"{{{{ out }}}}/{module}.json"},
-                "delegate_to": "localhost",
-            },
-        ]
+def resource_modules(collections: Path) -> list[Path]:
+    """Return the files of the modules that have the state `rendered`."""
+    files = sorted((collections / "cisco/ios/plugins/modules").glob("ios_*.py"))
+    return [file for file in files if re.search(r"(?m)^ +- rendered$|choices: \[.*\brendered\b", file.read_text())]
+
+
+def write_playbook(file: Path, directory: Path) -> Path:
+    """Write the playbook for the host `switch`. It puts the results of the module in `file` into the file `out`."""
+    unique = {
+        json.dumps(call, default=str) for call in _calls(file.stem, _text(ast.parse(file.read_text()), "EXAMPLES"))
+    }
+    args = {name: f"{{{{ item.{name} | default(omit) }}}}" for name in ("config", "running_config", "state")}
+    kept = "{{ got.results | map('dict2items') | map('selectattr', 'key', 'in', ['rendered', 'parsed', 'failed'])"
+    tasks = [
+        {f"cisco.ios.{file.stem}": args, "loop": "{{ calls }}", "register": "got", "ignore_errors": True},
+        {
+            "copy": {"content": kept + " | map('items2dict') | to_json }}", "dest": "{{ out }}"},
+            "delegate_to": "localhost",
+        },
+    ]
+    calls = [json.loads(call) for call in sorted(unique)]
     play = {"hosts": "switch", "gather_facts": False, "vars": {"calls": calls}, "tasks": tasks}
     (playbook := directory / "examples.yml").write_text(yaml.safe_dump([play]))
     return playbook

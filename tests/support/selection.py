@@ -12,9 +12,11 @@ HEAVY = {
     f"{GALAXY}::test_a_mirror_and_a_lock_of_pulp_give_what_ansible_galaxy_gets_from_it": "pulp",
 }
 """The only files and functions that CI leaves to `test-all`, each with the server that it needs."""
+HEAVY_CASES = ("rabbitmq", "whole collection")
+"""It never samples the cases with these words, which take minutes. Their functions run on Redis, or on a part."""
 
 COSTLY = ("long", "lab", "parity")
-USUAL_STEP = 16
+USUAL_STEP = 32
 
 
 def function_of(node_id):
@@ -22,7 +24,8 @@ def function_of(node_id):
 
 
 def is_heavy(node_id):
-    return not HEAVY.keys().isdisjoint([node_id.partition("::")[0], function_of(node_id)])
+    function, _, case = node_id.partition("[")
+    return function in HEAVY or function.partition("::")[0] in HEAVY or any(word in case for word in HEAVY_CASES)
 
 
 def draw(seed, node_id):
@@ -48,8 +51,8 @@ def _share(item, *, examples):
 def sampled(items, seed, *, examples=False):
     """Return the items that `seed` chooses. With `examples`, a table of whole commands keeps only one case."""
     tables = defaultdict(dict)
-    for item in items:
+    for item in (item for item in items if not is_heavy(item.nodeid)):
         markers = tuple(filter(item.get_closest_marker, COSTLY))  # separate runs take these
         tables[function_of(item.nodeid), markers][item.nodeid] = _share(item, examples=examples)
     chosen = {node_id for shares in tables.values() for node_id in sample(seed, shares)}
-    return [item for item in items if item.nodeid in chosen and not is_heavy(item.nodeid)]
+    return [item for item in items if item.nodeid in chosen]

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
+from agreed import Comparison, contents
 
 PROJECT = Path(__file__).with_name("odd_hosts")
 DOCS = Path(__file__).parents[2] / "docs/reference/tested-hosts.md"
@@ -211,6 +212,9 @@ def test_pyplay_on_a_shape(lab, arguments):
 def test_ansible_core_on_a_shape(lab, shape, request):
     if not os.environ.get("PYPLAY_ORACLE"):
         pytest.skip("PYPLAY_ORACLE names no directory with ansible-playbook")
+    comparison = Comparison(os.environ["PYPLAY_ORACLE"], shape, contents(PROJECT), RESULTS, STATE, LOOK)
+    if comparison.has_agreed:
+        return
     words = [*request.getfixturevalue("arguments"), "-v"]
     lab.exec(HOST, "touch /run/slowly")
     environment = lab.environment(ANSIBLE_SSH_ARGS="-o ControlMaster=auto -o ControlPersist=3s")
@@ -220,6 +224,7 @@ def test_ansible_core_on_a_shape(lab, shape, request):
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
     assert outcome(lab) == (RESULTS, STATE), done.stdout
+    comparison.agrees()
 
 
 def test_the_manual_has_this_table():

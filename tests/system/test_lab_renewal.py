@@ -7,6 +7,7 @@ import os
 import subprocess
 
 import pytest
+from agreed import Comparison, rules
 
 pytestmark = pytest.mark.lab
 
@@ -97,8 +98,11 @@ def test_each_change_reaches_the_next_task(lab) -> None:
 @pytest.mark.parity
 @pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE"), reason="PYPLAY_ORACLE names no ansible-core")
 def test_tasks_see_the_same_changes_as_under_ansible(lab) -> None:
-    core = changes_seen(lab, [f"{os.environ['PYPLAY_ORACLE']}/ansible-playbook"])
-    assert changes_seen(lab, lab.command_line()) == core
+    ours = changes_seen(lab, lab.command_line())
+    comparison = Comparison(os.environ["PYPLAY_ORACLE"], TABLE, WAYS, PROBE, ours, rules(changes_seen))
+    if not comparison.has_agreed:
+        assert ours == changes_seen(lab, [f"{os.environ['PYPLAY_ORACLE']}/ansible-playbook"])
+        comparison.agrees()
 
 
 def test_a_runner_stays_while_its_login_is_the_same(lab) -> None:

@@ -75,8 +75,8 @@ def test_a_limit_from_a_pipe_is_refused_rather_than_lost(pyplay: CommandLine) ->
 @pytest.mark.long
 @pytest.mark.parametrize("task", ["include_vars: {dir: tree/0}", "copy: {src: tree/0, dest: out}"])
 def test_a_tree_that_links_make_almost_endless_is_not_walked_to_its_end(pyplay: CommandLine, task: str) -> None:
-    for level in range(13):
+    for level in range(3):
         (pyplay.root / f"tree/{level}").mkdir(parents=True)
-        for name in "abcdef" if level < 12 else "":
+        for name in range(230 if level < 2 else 0):
             (pyplay.root / f"tree/{level}/{name}").symlink_to(f"../{level + 1}")
     assert "more than 50000 directories" in pyplay.play(f"- {task}").out

@@ -8,32 +8,30 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from agreed import Comparison
 from devices import COLLECTIONS
-from ios_examples import write_playbook
+from ios_examples import resource_modules, write_playbook
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
+MODULES = resource_modules(Path(COLLECTIONS or "", "ansible_collections"))
 
 pytestmark = [
     pytest.mark.parity,
-    pytest.mark.long,
     pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no ansible-core"),
 ]
 
 
-def results_in(directory):
-    return {file.name: json.loads(file.read_text()) for file in directory.iterdir()}
-
-
-def test_rendered_and_parsed(rack, tmp_path):
+@pytest.mark.parametrize("module", MODULES, ids=lambda file: file.stem)
+def test_rendered_and_parsed(rack, tmp_path, module):
     rack.add("switch")
     rack.pyplay.environ["PYTHONHASHSEED"] = "0"  # the collection takes some lists from sets
-    playbook = str(write_playbook(Path(COLLECTIONS, "ansible_collections"), tmp_path))
-    ours, theirs = tmp_path / "ours", tmp_path / "theirs"
-    ours.mkdir()
-    theirs.mkdir()
-    rack.run(playbook, "-e", f"out={ours} ansible_become=false")
-    command = [f"{ORACLE}/ansible-playbook", playbook, "-e", f"out={theirs} ansible_become=false"]
-    subprocess.run(command, cwd=tmp_path, env=rack.pyplay.environ, stdin=subprocess.DEVNULL, check=True)
-    expected = results_in(theirs)
-    assert sum("rendered" in result for results in expected.values() for result in results) > 100
-    assert results_in(ours) == expected
+    playbook, ours, theirs = write_playbook(module, tmp_path), tmp_path / "ours", tmp_path / "theirs"
+    rack.run(str(playbook), "-e", f"out={ours} ansible_become=false")
+    results = json.loads(ours.read_text())
+    assert any("rendered" in result or "parsed" in result for result in results)
+    comparison = Comparison(ORACLE, module.read_text(), playbook.read_text(), results)
+    if not comparison.has_agreed:
+        command = [f"{ORACLE}/ansible-playbook", playbook, "-e", f"out={theirs} ansible_become=false"]
+        subprocess.run(command, cwd=tmp_path, env=rack.pyplay.environ, stdin=subprocess.DEVNULL, check=True)
+        assert results == json.loads(theirs.read_text())
+        comparison.agrees()

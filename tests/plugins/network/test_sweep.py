@@ -44,21 +44,20 @@ SAMPLE = [
 ]
 
 
-def sweep(tmp_path, connection, network_os, selection):
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    "row",
+    [
+        *(pytest.param(row, id=f"{row[0]} {row[1]}") for row in SAMPLE),
+        *(pytest.param(row, id=f"whole collection {row[0]} {row[1]}") for row in WHOLE),
+    ],
+)
+def test_a_plan_of_the_documented_examples_writes_nothing(tmp_path, row):
+    connection, network_os, selection = row
     script = [sys.executable, device_sweep.__file__, str(tmp_path), connection, network_os, *selection]
     environ = {**os.environ, "PYTHONPATH": str(EXAMPLES)}
     subprocess.run(["unshare", "--map-root-user", "--net", *script], env=environ, check=True)
     report = json.loads(Path(tmp_path, "report.json").read_text())
     assert (report["writes"], report["differing_crashes"]) == ([], {})
     assert report["requests"] > 0
-    return report
-
-
-def test_a_sample_of_each_connection(tmp_path):
-    for platform in SAMPLE:
-        assert sweep(tmp_path, *platform)["verdicts"]["action"] > 0
-
-
-@pytest.mark.parametrize(("connection", "network_os", "selection"), WHOLE)
-def test_all_documented_examples(tmp_path, connection, network_os, selection):
-    assert sweep(tmp_path, connection, network_os, selection)["examples"] > 0
+    assert report["verdicts"]["action"] > 0 if row in SAMPLE else report["examples"] > 0
