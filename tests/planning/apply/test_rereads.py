@@ -52,6 +52,7 @@ def applied(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, str]:
     return pyplay.root / "d", done.out
 
 
+@pytest.mark.long
 @pytest.mark.sample(1)
 @pytest.mark.parametrize("host", ROWS)
 def test_a_changed_read(applied: tuple[Path, str], host: str) -> None:

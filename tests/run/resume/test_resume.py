@@ -14,6 +14,7 @@ from command_line import CommandLine
 from emulated_terminal import EmulatedTerminal
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
+from seeds import fresh_seeds
 from starts import PYPLAY
 from stopping_site import FRAGILE, RUN, Site, gate, play, say
 from waiting import shell_wait, wait_until
@@ -503,17 +504,10 @@ _CASES = {"plays": _PLAYS, "failing": st.integers(0, 20), "broken": st.sets(st.s
 
 
 @pytest.mark.long
-@settings(max_examples=3)
+@settings(max_examples=3 + len(fresh_seeds(30)))
 @example(plays=[(0, ["plain", "once", "register"])], failing=2, broken={"b"})
 @given(**_CASES)
 def test_a_failure_and_a_resume_do_what_one_clean_run_does(plays, failing, broken):
-    check_that_resuming_equals_a_clean_run(plays, failing, broken)
-
-
-@pytest.mark.long
-@settings(max_examples=30)
-@given(**_CASES)
-def test_many_failures_and_resumes_do_what_one_clean_run_does(plays, failing, broken):
     check_that_resuming_equals_a_clean_run(plays, failing, broken)
 
 

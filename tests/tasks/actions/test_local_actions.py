@@ -60,7 +60,7 @@ ROWS = [
      {**OK, "ansible_stats": {"data": {"n_2": 1}, "per_host": False, "aggregate": False}}),
     ("set_stats: {data: {a b: 1}}", {**FAILED, "msg": "Invalid variable name 'a b': names start with a letter or underscore and contain only ASCII letters, digits and underscores; true, false, none and not are reserved"}),
     ("set_stats: {data: text}", {**FAILED, "msg": "The 'data' option needs to be a dictionary/hash"}),
-    ("group_by: {key: os y}", {"changed": True, "failed": False, "add_group": "os-y", "parent_groups": ["all"]}),
+    ("group_by: {key: os_y}", {"changed": True, "failed": False, "add_group": "os_y", "parent_groups": ["all"]}),
     ("group_by: {key: k, parents: [p q]}", {"changed": True, "failed": False, "add_group": "k", "parent_groups": ["p-q"]}),
     ("group_by:", {**FAILED, "msg": "the 'key' param is required when using group_by"}),
     ("add_host: {name: 'z:22', groups: 'a,b', foo: 1}",
@@ -330,6 +330,10 @@ def test_a_reboot_may_wait_whole_minutes(delay: int, minutes: int) -> None:
 def test_the_file_of_include_vars_may_be_a_folded_text(bench: Bench) -> None:
     Path(bench.basedir, "folded.yml").write_text("a: 1\n")
     assert bench.run("include_vars: >\n  folded.yml\n").result["ansible_facts"] == {"a": 1}
+
+
+def test_the_result_of_group_by_has_dashes_for_spaces(bench: Bench) -> None:
+    assert bench.run("group_by: {key: a b}").result["add_group"] == "a-b"
 
 
 def test_under_compat_a_groups_spaces_become_dashes(pyplay):
