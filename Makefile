@@ -21,6 +21,7 @@ SAMPLE ?= $(shell git rev-parse --short=8 HEAD 2>/dev/null || echo 0)
 SAMPLED = $(if $(SAMPLE),--sample=$(SAMPLE))
 HERE = not lab and not tools and not selinux
 SHORT = -m '$(HERE) and not parity and not long' $(SAMPLED) --examples
+WITHOUT_SHORT_TESTS = $(shell grep -rlE --include='test_*.py' '^pytestmark = .*mark\.(long|parity|lab)' tests)
 # Collecting all tests takes a while, so name the files that use a marker. tests/conftest.py checks that none is missed.
 marked = $(shell grep -rlw --include='test_*.py' 'mark.$(1)' $(or $(TESTS),tests) | sort)
 PARALLEL = -n auto --dist worksteal
@@ -55,7 +56,7 @@ lint-rest: $(VENV)/.installed-dev
 	$(BIN)/python .ci/pyright-hosts
 
 test: $(VENV)/.installed-dev
-	$(PYTEST) -q $(SHORT) $(PARALLEL)
+	@$(PYTEST) -q $(SHORT) $(PARALLEL) $(addprefix --ignore=,$(WITHOUT_SHORT_TESTS))
 
 # The tests that need one machine and no ansible-core. TESTS names some files or directories.
 test-long: $(VENV)/.installed-dev

@@ -66,6 +66,7 @@ FILES = sorted(p for p in SOURCE.rglob("*.py") if p.name != "__main__.py")
 MODULES = {module_name(path) for path in FILES}
 
 
+@pytest.mark.long
 def test_imports_point_down() -> None:
     for name, target in ((module_name(path), target) for path in FILES for target in imports_of(path)):
         package, other = name.split(".")[0], target.split(".")[0]

@@ -271,6 +271,7 @@ def can_lose_data(node: ast.AST) -> bool:
     return False
 
 
+@pytest.mark.long
 def test_every_file_that_deletes_or_overwrites_has_a_row() -> None:
     listed = {path_of(name) for place in PLACES for name in place.files.split()}
     sources = {path: path.read_text() for top in ("src/pyplay", "modules") for path in (TOP / top).rglob("*.py")}

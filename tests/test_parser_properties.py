@@ -123,6 +123,7 @@ def test_key_value_pairs_come_back(values):
     assert parse_kv(" ".join(f'{key}="{value}"' for key, value in values.items())) == values
 
 
+@pytest.mark.long
 @seeded
 @given(made_of("k=", "=", "{{", "}}", "{%", "%}", "{#", "\\x", "\\u", "\\N{", "\\U99999999", "}"))
 def test_any_key_value_text_is_read_or_refused(text):

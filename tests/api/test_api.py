@@ -73,6 +73,7 @@ def test_the_example_of_the_manual_plans_and_applies_once(tmp_path, capsys):
         api.apply("site.plan")
 
 
+@pytest.mark.long
 def test_an_invalid_playbook_raises_with_its_place(tmp_path):
     (tmp_path / "site.yml").write_text("- hosts: all\n  taks: []\n")
     with pytest.raises(api.Error, match=r"site\.yml:2") as raised:

@@ -91,6 +91,7 @@ def project(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
+@pytest.mark.long
 def test_modules_run_by_full_name_keyword_and_short_name(project: CommandLine) -> None:
     done = project.play("""
         - acme.tools.teller: {data: 1}
@@ -166,6 +167,7 @@ def test_errors_are_reported_before_any_task_runs(project: CommandLine) -> None:
     assert "pyplay install community.docker" in done.err
 
 
+@pytest.mark.long
 def test_several_collections_with_one_name_are_named(project: CommandLine) -> None:
     project.write({"collections/ansible_collections/acme/more/plugins/modules/teller.py": MODULE})
     done = project.play("- teller:")
@@ -173,6 +175,7 @@ def test_several_collections_with_one_name_are_named(project: CommandLine) -> No
     assert project.play("- acme.tools.teller:").code == 0
 
 
+@pytest.mark.long
 def test_a_module_that_needs_an_unsupported_action_is_refused_when_reached(project: CommandLine) -> None:
     done = project.play("""
         - acme.tools.halved:
@@ -187,6 +190,7 @@ def test_a_module_that_needs_an_unsupported_action_is_refused_when_reached(proje
     assert "has no attribute 'ActionModule'" in done.out
 
 
+@pytest.mark.long
 def test_a_users_broken_action_fails_when_reached(pyplay: CommandLine) -> None:
     pyplay.write({"action_plugins/mine.py": "", "action_plugins/both.py": "", "library/both.py": PLAIN})
     done = pyplay.play("""
@@ -223,6 +227,7 @@ def test_roles_and_playbooks_are_found_by_full_name(project: CommandLine) -> Non
     assert '"inner acme.tools"' in direct.out
 
 
+@pytest.mark.long
 def test_module_defaults_know_all_names_of_a_module(project: CommandLine) -> None:
     project.write(
         {
@@ -285,6 +290,7 @@ def collection(name, files):
     return {f"collections/ansible_collections/{name.replace('.', '/')}/{path}": text for path, text in files.items()}
 
 
+@pytest.mark.long
 def test_moved_and_renamed_plugins_keep_their_old_names(pyplay) -> None:
     def module(name):
         return {f"plugins/modules/{name}.sh": f'#!/bin/sh\n# WANT_JSON\necho \'{{"ran": "{name}"}}\'\n'}

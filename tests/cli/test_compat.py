@@ -122,6 +122,8 @@ def test_a_list_under_vars_is_an_error_that_names_the_setting(pyplay: CommandLin
     assert done.err.count("error[vars-list]") == done.err.count(NOTE) == 6
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("append", ["true", "'{{ true }}'"], ids=["before the run", "on the host"])
 def test_append_needs_no_groups(pyplay: CommandLine, append: str) -> None:
     tasks = f"- {{user: {{name: root, append: {append}}}, check_mode: true}}"
@@ -252,6 +254,7 @@ def test_a_saved_plan_applies_the_old_values(pyplay: CommandLine) -> None:
     assert [(pyplay.root / name).read_text() for name in "abc"] == ['{\n    "b": 1\n}', "is [('b', 1)]", "1"]
 
 
+@pytest.mark.long
 @pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "files",
@@ -282,6 +285,7 @@ def test_each_refusal_names_the_setting_that_lifts_it(pyplay: CommandLine, files
         assert NOTE not in done.out + done.err
 
 
+@pytest.mark.long
 def test_keepcache_reaches_the_file(pyplay: CommandLine) -> None:
     task = "- yum_repository: {name: a, description: A, baseurl: 'file:///a', keepcache: '1', reposdir: '{{ playbook_dir }}'}"
     assert NOTE in pyplay.play(task).err
@@ -299,6 +303,7 @@ def test_settings_have_their_old_names_and_defaults(tmp_path: Path) -> None:
     assert [NOTE in warning.notes[0] for warning in new.warnings] == [True, True]
 
 
+@pytest.mark.long
 def test_plugins_and_modules_import_removed_names(pyplay: CommandLine) -> None:
     pyplay.write({
         "filter_plugins/old.py": """
@@ -339,6 +344,7 @@ def test_plugins_and_modules_import_removed_names(pyplay: CommandLine) -> None:
     ], done.out + done.err
 
 
+@pytest.mark.long
 def test_a_plugin_is_called_with_an_undefined_argument(pyplay: CommandLine) -> None:
     pyplay.write({
         "filter_plugins/old.py": """
@@ -363,6 +369,8 @@ def test_broken_conditions_can_still_be_refused(pyplay: CommandLine) -> None:
     assert "must have a boolean result" in done.out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "text",
     ["[...]", "[1j]", "{(1, 2): 3}", "[len('a')]", "[0x" + "f" * 5000 + "]", "[" * 500 + "]" * 500],
@@ -376,6 +384,7 @@ def test_a_hosts_text_that_spells_no_plain_data_stays_text(pyplay: CommandLine, 
     assert _messages(pyplay.play(tasks, PYPLAY_COMPAT="2.16").out) == [f'"{text}"']
 
 
+@pytest.mark.long
 def test_debug_shows_a_value_that_is_passed_as_var_without_evaluating_it(pyplay: CommandLine) -> None:
     tasks = """
         - {command: echo 6 * 7, register: said}
@@ -393,6 +402,7 @@ def test_the_inventory_names_no_profile_for_the_oldest_release(pyplay: CommandLi
     assert list(json.loads(done.out)["_meta"]) == keys
 
 
+@pytest.mark.long
 def test_an_old_plugins_own_templates_are_rendered_and_a_hosts_text_is_not(pyplay: CommandLine) -> None:
     pyplay.write({
         "templates/t.j2": "file {{ n }}",
@@ -418,6 +428,7 @@ def test_an_old_plugins_own_templates_are_rendered_and_a_hosts_text_is_not(pypla
     assert "render.py passes a template that is not rendered" in done.err
 
 
+@pytest.mark.long
 def test_bytes_json_text_and_null_items_are_as_in_the_oldest_release(pyplay: CommandLine) -> None:
     pyplay.write({
         "filter_plugins/raw.py": "class FilterModule:\n def filters(self): return {'raw': str.encode}",

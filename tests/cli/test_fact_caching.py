@@ -50,6 +50,7 @@ def test_facts_of_the_previous_run_are_available_to_all_hosts(cached: CommandLin
     assert "TASK [Gathering Facts]" not in again.out
 
 
+@pytest.mark.long
 def test_flush_cache_forgets_facts(cached: CommandLine) -> None:
     done = cached("-i", "hosts", "-c", "local", "--flush-cache", "look.yml")
     assert '"none/gone/none/none"' in done.out, done.out + done.err
@@ -62,6 +63,7 @@ def test_flush_cache_works_without_a_run(cached: CommandLine, words: list[str]) 
     assert not list((cached.root / "facts").iterdir())
 
 
+@pytest.mark.long
 def test_clear_facts_forgets_the_facts_of_the_plays_hosts(cached: CommandLine) -> None:
     cached.write({"clear.yml": "- hosts: a\n  gather_facts: false\n  tasks: [{meta: clear_facts}]\n"})
     assert cached("-i", "hosts", "-c", "local", "clear.yml").code == 0
@@ -69,6 +71,7 @@ def test_clear_facts_forgets_the_facts_of_the_plays_hosts(cached: CommandLine) -
     assert '"none/gone/b/none"' in done.out, done.out + done.err
 
 
+@pytest.mark.long
 def test_a_setup_task_does_not_count_as_gathering(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": SETTINGS, "gather.yml": "- {hosts: localhost, gather_subset: [min]}"})
     assert pyplay.play("- setup: {gather_subset: [min]}").code == 0

@@ -38,6 +38,7 @@ def start(pyplay: CommandLine, facts: dict[str, object], tasks: str, *words: str
 PLACES = ["{root}/vaultpw", "../vaultpw", "./vaultpw", "library/../vaultpw", "ansible.builtin./vaultpw"]
 
 
+@pytest.mark.long
 @pytest.mark.sample(11)
 @pytest.mark.parametrize("place", PLACES)
 @pytest.mark.parametrize(
@@ -65,6 +66,7 @@ def test_a_package_manager_from_a_host_must_be_a_known_one(pyplay: CommandLine) 
     assert "reports an unknown package manager" in shown
 
 
+@pytest.mark.long
 def test_a_users_own_variable_names_any_module(pyplay: CommandLine) -> None:
     pyplay.write({"library/mine": says({"mine": "ran"}), "group_vars/all": "ansible_pkg_mgr: mine\n"})
     shown, _ = start(pyplay, {}, "  - package: {name: x}\n  - debug: {var: mine}\n")
@@ -91,6 +93,7 @@ WAYS = {
 PWN = "#!/bin/sh\ntouch pwned\n"
 
 
+@pytest.mark.long
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("way", WAYS)
 def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way: str) -> None:
@@ -100,6 +103,7 @@ def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way:
     assert left == []
 
 
+@pytest.mark.long
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("way", WAYS)
 def test_set_fact_with_names_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
@@ -114,6 +118,8 @@ def test_set_fact_with_names_from_a_host_cannot_run_a_program(pyplay: CommandLin
         assert "its value is untrusted" in shown or "its value came from a result" in shown
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("way", ["paramiko", "ssh", "chroot"])
 def test_add_host_with_values_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
     name, value = next(iter(WAYS[way].items()))
@@ -126,6 +132,7 @@ def test_add_host_with_values_from_a_host_cannot_run_a_program(pyplay: CommandLi
     assert f"{name} selects a program" in shown
 
 
+@pytest.mark.long
 def test_items_of_a_loop_do_not_see_more_facts_than_tasks_do(pyplay: CommandLine) -> None:
     pyplay.write({"pwn": PWN})
     facts = {name: value for way in WAYS.values() for name, value in way.items()} | {"ansible_connection": "paramiko"}
@@ -147,6 +154,7 @@ WRITTEN = [
 ]
 
 
+@pytest.mark.long
 @pytest.mark.sample(5)
 @pytest.mark.parametrize("text", WRITTEN)
 @pytest.mark.parametrize("action", ["set_fact", "add_host"])
@@ -163,6 +171,7 @@ def test_user_values_pass_through_set_fact_and_add_host(pyplay: CommandLine, act
     assert "went" in shown
 
 
+@pytest.mark.long
 def test_user_values_stay_trusted_from_one_set_fact_to_the_next(pyplay: CommandLine) -> None:
     pyplay.write({"group_vars/all": "base: /bin\n"})
     tasks = (
@@ -178,6 +187,7 @@ def test_user_values_stay_trusted_from_one_set_fact_to_the_next(pyplay: CommandL
     assert "ansible_shell_executable selects a program" in shown
 
 
+@pytest.mark.long
 def test_addresses_may_be_data(pyplay: CommandLine) -> None:
     tasks = (
         "  - set_fact: {ansible_host: '{{ word }}', ansible_user: '{{ word }}', ansible_port: 9}\n"
@@ -187,6 +197,7 @@ def test_addresses_may_be_data(pyplay: CommandLine) -> None:
     assert "h0 (127.0.0.1): port 9" in shown
 
 
+@pytest.mark.long
 @pytest.mark.sample(11)
 @pytest.mark.parametrize("address", ["-oProxyCommand=touch pwned", "x;touch pwned", "$(touch pwned)", "`touch pwned`",
                                      "x\ntouch pwned", "x|touch pwned", "x y"])  # fmt: skip
@@ -203,6 +214,7 @@ def test_an_address_from_data_cannot_hold_shell_syntax(pyplay: CommandLine, addr
     assert ("contains a space" if is_two_words else "contains shell syntax or starts with '-'") in shown
 
 
+@pytest.mark.long
 def test_a_host_cannot_set_magic_variables(pyplay: CommandLine) -> None:
     names = ("inventory_hostname", "group_names", "groups", "role_path", "playbook_dir", "inventory_dir", "omit")
     tasks = "".join(f"  - debug: {{msg: 'is {{{{ {name} | default(0) }}}}'}}\n" for name in names)
@@ -247,6 +259,7 @@ INVENTORIES = {
 }  # fmt: skip
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("kind", INVENTORIES)
 def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind: str) -> None:
@@ -257,6 +270,7 @@ def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind:
     assert "ok: [h0]" in done.out, done.out + done.err
 
 
+@pytest.mark.long
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("words", [("-e", "ansible_connection=local"), ("-e", '{"ansible_connection": "local"}'),
                                    ("-e", "@x.json"), ("-e", "@x.yml"), ("-c", "local")])  # fmt: skip
@@ -281,6 +295,7 @@ def test_a_fact_cannot_name_an_action_on_the_controller(pyplay: CommandLine, nam
     assert "ok=2" in shown
 
 
+@pytest.mark.long
 def test_a_user_value_can_name_an_action(pyplay: CommandLine) -> None:
     pyplay.write({"group_vars/all": "mine: set_fact\n"})
     tasks = "  - action: '{{ item }} a=1'\n    loop: [set_fact]\n  - action: '{{ mine }} a=1'\n  - action: \"{{ 'set_fact' if a == 1 else 'debug' }} b=2\"\n  - debug: {var: b}\n"
@@ -288,6 +303,7 @@ def test_a_user_value_can_name_an_action(pyplay: CommandLine) -> None:
     assert shown.count("ok: [h0]") == 5
 
 
+@pytest.mark.long
 def test_localhost_may_set_its_python_from_a_result(pyplay: CommandLine) -> None:
     done = pyplay.play(
         """
@@ -302,6 +318,8 @@ def test_localhost_may_set_its_python_from_a_result(pyplay: CommandLine) -> None
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("text", ["{{ ansible_playbook_python }}", "/usr/bin/python3", "{{ where }}/python3 -B"])
 def test_a_user_value_can_name_the_python_of_the_controller(pyplay: CommandLine, text: str) -> None:
     pyplay.write({"group_vars/all": "where: /usr/bin\n"})

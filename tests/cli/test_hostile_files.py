@@ -29,6 +29,8 @@ def run(pyplay: CommandLine, words: tuple[str, ...]) -> str:
     return done.out + done.err
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", COMMANDS)
 @pytest.mark.equipped
 def test_a_directory_that_others_control_supplies_no_code(pyplay: CommandLine, words: tuple[str, ...]) -> None:
@@ -53,6 +55,7 @@ def test_an_explicitly_named_directory_supplies_code(pyplay: CommandLine) -> Non
     assert "are ignored" not in shown
 
 
+@pytest.mark.long
 def test_a_poisoned_fact_cache_has_no_more_power_than_a_host(pyplay: CommandLine) -> None:
     facts = {
         "ansible_connection": "ssh", "ansible_ssh_executable": "./pwn", "ansible_shell_executable": "./pwn",
@@ -74,6 +77,8 @@ def test_a_poisoned_fact_cache_has_no_more_power_than_a_host(pyplay: CommandLine
     assert not (pyplay.root / "pwned").exists()
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["../../out", "a/../../../out", "..", "/out/of/it", "./x", "a/b"])
 def test_fetch_stays_below_its_directory_whatever_a_host_is_called(pyplay: CommandLine, name: str) -> None:
     tasks = f"""\
@@ -103,6 +108,7 @@ def test_fetch_stays_below_the_host_whatever_the_source_is_called(pyplay: Comman
         assert (pyplay.root / "got/localhost" / str(pyplay.root / "src").lstrip("/")).read_text() == "content"
 
 
+@pytest.mark.long
 def test_fetch_keeps_a_private_file_private(pyplay: CommandLine) -> None:
     pyplay.write({"new": "new", "key": "old"})
     key = pyplay.root / "key"

@@ -157,6 +157,7 @@ ADDED = {
 }
 
 
+@pytest.mark.long
 def test_a_host_adds_nothing_to_the_inventory(pyplay: CommandLine) -> None:
     pyplay.write({f"lies/{number}": json.dumps(asked) for number, asked in enumerate(ADDED.values())})
     forms = ({"action": "lie"}, {"action": "lie", "loop": [1]}, {"action": "{{ item }}", "loop": ["lie", "add_host"]})

@@ -25,6 +25,7 @@ def answers(pyplay: CommandLine, **result: object) -> None:
     pyplay.write({"library/evil": f"#!/bin/sh\ncat \"$1\" >> sent\ncat <<'END'\n{json.dumps(result)}\nEND\n"})
 
 
+@pytest.mark.long
 def test_facts_of_an_item_keep_their_precedence_for_later_items(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"extra": "EVIL", "task": "EVIL", "stored": "EVIL", "new": "a-fact"})
     tasks = """
@@ -37,6 +38,7 @@ def test_facts_of_an_item_keep_their_precedence_for_later_items(pyplay: CommandL
     assert "mine mine mine a-fact" in (pyplay.root / "sent").read_text()
 
 
+@pytest.mark.long
 def test_a_result_does_not_replace_its_item(pyplay: CommandLine) -> None:
     answers(pyplay, item="/etc/shadow", ansible_loop_var="msg")
     tasks = """
@@ -50,6 +52,7 @@ def test_a_result_does_not_replace_its_item(pyplay: CommandLine) -> None:
     assert done.code == 0, done.out
 
 
+@pytest.mark.long
 def test_set_fact_makes_no_expression_or_option_of_a_hosts_text(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"word": TOUCH})
     pyplay.write({"fetched": TOUCH})
@@ -71,6 +74,7 @@ def test_set_fact_makes_no_expression_or_option_of_a_hosts_text(pyplay: CommandL
     assert "ignored=4" in done.out
 
 
+@pytest.mark.long
 def test_parsed_output_and_names_fail_their_task_at_most(pyplay: CommandLine) -> None:
     facts = {"deep": "[" * 480 + "]" * 480, "long": "0x" + "f" * 5000, "odd": "{2020-01-01: 1, !!binary /w==: 2}"}
     answers(pyplay, ansible_facts={**facts, "half": "\ud800"})
@@ -148,6 +152,7 @@ def test_neither_prompts_nor_failures_on_standard_error_control_the_terminal(pyp
     assert b"\x1b]" not in done.stdout + terminal
 
 
+@pytest.mark.long
 def test_facts_that_are_not_a_mapping_are_replaced_by_the_discovered_interpreter(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts=["a"])
     tasks = "- evil:\n- assert: {that: ansible_facts.discovered_interpreter_python is string}"

@@ -44,6 +44,8 @@ def result_of(tree: CommandLine, task: str, *words: str) -> dict[str, Any]:
     return found
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("template", "text"),
     [
@@ -73,6 +75,7 @@ def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, mes
     assert message in found["msg"]
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("task", "key", "place"),
@@ -92,6 +95,7 @@ def test_files_of_this_machine_are_searched(tree: CommandLine, task: str, key: s
     assert result_of(tree, task)["given"][key] == wanted
 
 
+@pytest.mark.long
 def test_other_modules_get_their_own_action_plugin(tree: CommandLine) -> None:
     tree.write(
         {"p.yml": "- hosts: localhost\n  gather_facts: false\n  tasks:\n  - kubernetes.core.k8s_other: {src: x}\n"}

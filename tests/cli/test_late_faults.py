@@ -77,6 +77,7 @@ def test_endless_includes_are_shown_as_a_cycle(pyplay: CommandLine, files: dict[
     assert f"error[include-cycle]: these files include each other endlessly: {circle}\n" in done.err
 
 
+@pytest.mark.long
 def test_a_recursive_include_may_terminate(pyplay: CommandLine) -> None:
     pyplay.write({"x.yml": "- set_fact: {n: '{{ n | int + 1 }}'}\n- include_tasks: x.yml\n  when: n | int < 60\n"})
     done = pyplay.play("- set_fact: {n: 0}\n- include_tasks: x.yml\n- debug: {var: n}")

@@ -36,6 +36,8 @@ class LookupModule(LookupBase):
 """
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("module", ["theirs", "ours"])
 @pytest.mark.parametrize(
     ("password", "keywords"),

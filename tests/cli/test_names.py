@@ -77,16 +77,19 @@ def test_usage_errors_name_the_program(pyplay: CommandLine, words: list[str]) ->
     assert done.err.startswith(f"Usage: {words[0]} ")
 
 
+@pytest.mark.long
 def test_a_module_is_run_without_a_command_word(pyplay: CommandLine) -> None:
     done = pyplay.called("ansible", "localhost", "-m", "ping")
     assert (done.code, done.out.split()[0:3]) == (0, ["localhost", "|", "SUCCESS"])
 
 
+@pytest.mark.long
 def test_a_command_word_of_pyplay_is_a_playbook_under_this_name(pyplay: CommandLine) -> None:
     done = pyplay.called("ansible-playbook", "vault")
     assert (done.code, "the playbook vault was not found" in done.err) == (1, True)
 
 
+@pytest.mark.long
 def test_errors_in_the_form_that_linters_parse(pyplay: CommandLine) -> None:
     pyplay.write({"site.yml": "- hosts: localhost\n  tasks:\n    - debgu:\n"})
     done = pyplay.called("ansible-playbook", "--syntax-check", "-i", "localhost,", "site.yml")

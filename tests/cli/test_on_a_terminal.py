@@ -95,6 +95,7 @@ def test_the_progress_line_makes_room(tmp_path: Path) -> None:
     assert re.sub(r"\033\[[0-9;?]*[A-Za-z]", "", written).count("PLAY RECAP") == 1
 
 
+@pytest.mark.long
 def test_an_error_leaves_the_terminal_as_it_was(tmp_path: Path) -> None:
     (tmp_path / "bad.yml").write_text("- debug: {msg: 1}\n  nope: 2\n")
     (tmp_path / "site.yml").write_text(
@@ -145,6 +146,7 @@ INTERRUPTING = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("case", INTERRUPTING)
 @pytest.mark.parametrize("key", ["\x03"])
@@ -178,6 +180,7 @@ def test_input_that_is_unfinished_when_a_pause_times_out_is_discarded(tmp_path: 
     assert '"user_input": ""' in written
 
 
+@pytest.mark.long
 def test_step_asks_before_each_task(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(THREE)
     answers = [(STEP, "y"), (STEP, ""), (STEP, "q")]

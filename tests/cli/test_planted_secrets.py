@@ -88,6 +88,7 @@ def parts(value: Any) -> list[str]:
     return [word for word in str(value).split() if "zebra" in word] or [str(value)]
 
 
+@pytest.mark.long
 @pytest.mark.sample(23)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", TEXTS)
@@ -98,6 +99,7 @@ def test_no_text_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str) 
     assert "********" in everything
 
 
+@pytest.mark.long
 @pytest.mark.sample(11)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("name", NUMBERS)
@@ -107,6 +109,8 @@ def test_no_number_of_a_vault_is_shown(pyplay: CommandLine, name: str, sink: str
     assert "********" in everything
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("date", "sink"), [(dt.date(1987, 2, 3), "yaml"), (dt.datetime(1987, 2, 3, 4, 5, 6, tzinfo=dt.UTC), "files")]
 )
@@ -132,6 +136,7 @@ READS = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.sample(13)
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("kind", READS)
@@ -209,6 +214,7 @@ def seen(spelling: str, everything: str) -> list[str]:
     return [word for word in ("zebra", "folded", "writes", "takes more", "geh") if word in everything]
 
 
+@pytest.mark.long
 @pytest.mark.sample(5)
 @pytest.mark.parametrize("sink", SINKS)
 def test_no_spelling_of_a_secret_is_shown(pyplay: CommandLine, sink: str) -> None:
@@ -344,6 +350,8 @@ def test_booleans_and_short_values_are_masked_under_their_names(pyplay: CommandL
     assert re.findall(r"true|false|731", public) == ["true", "false", "731"]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", [("plan",), ("--check", "--diff")])
 def test_the_rendered_lines_of_an_encrypted_template_are_masked(pyplay, words):
     play = "- {hosts: localhost, gather_facts: false, tasks: [template: {src: s.j2, dest: made}]}"

@@ -103,6 +103,7 @@ def test_a_discovered_python_is_reported_again_after_facts_are_cleared(pyplay: C
     assert done.out.count("discovered_interpreter_python") == 2
 
 
+@pytest.mark.long
 def test_pythons_to_search_for(pyplay: CommandLine) -> None:
     extra = '{"ansible_python_interpreter": "auto", "ansible_interpreter_python_fallback": ["/nope/python3"]}'
     done = pyplay.play("- ping:", "-e", extra)

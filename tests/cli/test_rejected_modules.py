@@ -123,6 +123,7 @@ def test_a_block_holds_for_earlier_plans_and_records(pyplay) -> None:
     assert [(pyplay.root / name).exists() for name in ("old", "new")] == [True, False]
 
 
+@pytest.mark.long
 def test_modules_get_the_limit_on_open_files(pyplay) -> None:
     pyplay.write(
         {

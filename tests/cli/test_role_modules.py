@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+import pytest
+
 if TYPE_CHECKING:
     from command_line import CommandLine
 
@@ -27,6 +29,7 @@ BY_OTHERS = """
 """
 
 
+@pytest.mark.long
 def test_modules_of_a_role_are_available_to_other_roles(pyplay: CommandLine) -> None:
     pyplay.write(
         {
@@ -63,6 +66,7 @@ def test_modules_that_no_role_has_are_reported_with_their_locations(pyplay: Comm
     assert "site.yml:6:7" in done.err
 
 
+@pytest.mark.long
 def test_a_roles_module_overrides_a_built_in_outside_the_role(pyplay: CommandLine) -> None:
     play = (
         "- {hosts: localhost, gather_facts: false, roles: [lender], tasks: [ping: {who: play}, ansible.builtin.ping: ]}"
@@ -72,6 +76,7 @@ def test_a_roles_module_overrides_a_built_in_outside_the_role(pyplay: CommandLin
     assert re.findall("pong|hello play", done.out) == ["hello play", "pong"], done.out + done.err
 
 
+@pytest.mark.long
 def test_an_included_role_overrides_a_built_in_from_then_on(pyplay: CommandLine) -> None:
     pyplay.write({"roles/lender/library/ping.py": MODULE, "roles/lender/tasks/main.yml": "- debug:"})
     done = pyplay.play(

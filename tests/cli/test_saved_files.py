@@ -94,6 +94,7 @@ def test_templates_and_copies_keep_their_bytes(pyplay):
     assert "windows.sh: line 1 ends in CRLF" in output
 
 
+@pytest.mark.long
 def test_limits_while_tasks_run(pyplay):
     deep = "{k: " * 249 + "1" + "}" * 249
     pyplay.write({"long.j2": "{% for i in range(99999) %}{% for j in range(99999) %}abc{% endfor %}{% endfor %}"})

@@ -21,6 +21,7 @@ def test_a_pattern_that_names_nothing(pyplay: CommandLine, mismatch: str, code: 
     assert ("'nowhere' matches no host" in done.err) is told
 
 
+@pytest.mark.long
 def test_warnings_and_deprecations_can_be_turned_off(pyplay: CommandLine) -> None:
     tasks = "  tasks:\n  - debug:\n    when: \"'{{ 1 }}' == '1'\"\n  - debug:\n    when: '{{ true }}'\n"
     pyplay.write({"p.yml": LOCAL + tasks})
@@ -52,6 +53,7 @@ def test_a_large_file_has_no_diff(pyplay: CommandLine, size: str, told: bool) ->
     assert ("+12345" in done.out) is not told
 
 
+@pytest.mark.long
 def test_vars_files_may_be_turned_off(pyplay: CommandLine) -> None:
     files = {
         "p.yml": PLAY + "  tasks:\n  - debug: {msg: \"{{ x | d('none') }}\"}\n",

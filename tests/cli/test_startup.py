@@ -42,6 +42,8 @@ def packages(names: set[str]) -> set[str]:
     return {name.partition(".")[0] for name in names}
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("inventory", ["localhost,", "away.example.com,"])
 def test_a_debug_playbook_loads_no_ssh_and_no_live_output(tmp_path: Path, inventory: str) -> None:
     path = tmp_path / "site.yml"
@@ -95,6 +97,7 @@ command.main(sys.argv[1:], standalone_mode=False)
 """
 
 
+@pytest.mark.long
 def test_worker_code_is_loaded_only_in_the_zygote(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)
@@ -114,6 +117,7 @@ def test_worker_code_is_loaded_only_in_the_zygote(tmp_path: Path) -> None:
     }
 
 
+@pytest.mark.long
 def test_the_zygote_loads_neither_the_playbook_parser_nor_ssh() -> None:
     script = (
         "import sys; from pyplay.executor import preload; preload.load_shared(); preload.load(); print(*sys.modules)"

@@ -125,6 +125,7 @@ def test_playbooks_and_passwords_may_come_through_a_pipe(site: Path, words: str)
     assert (run.returncode, run.stderr, "it came" in run.stdout) == (0, "", True)
 
 
+@pytest.mark.long
 def test_an_error_in_a_pipe_is_reported_without_its_line(site: Path) -> None:
     os.mkfifo(site / "pipe")
     program = PROGRAM.replace("site.yml", "pipe")
@@ -150,6 +151,8 @@ def test_nothing_is_lost_on_non_blocking_output(site: Path) -> None:
     assert "the end" in out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("unbuffered", ["", "1"])
 def test_output_that_is_ready_together_is_written_together(tmp_path: Path, unbuffered: str) -> None:
     entries = f"    - debug: {{var: item}}\n      when: item > 30\n      loop: {list(range(40))}\n"
@@ -192,6 +195,8 @@ def test_both_names_of_standard_output_are_the_same(unbuffered: str) -> None:
     assert (run.stdout, run.stderr) == ("a\nb\nc\n", "")
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("command", ["inventory -i hosts --list", "adhoc -i hosts all -m debug -a var=word"])
 def test_json_is_valid_in_an_ascii_locale(tmp_path: Path, command: str) -> None:
     (tmp_path / "hosts").write_text("one word=é…😀", "utf-8")

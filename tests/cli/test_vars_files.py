@@ -67,6 +67,7 @@ def test_variables_read_without_a_host_do_not_leak_to_hosts_with_other_files(pyp
     assert '"msg": "localhost 1 "' in done.out, done.out + done.err
 
 
+@pytest.mark.long
 def test_a_list_of_mappings_counts_as_its_items(pyplay: CommandLine) -> None:
     pyplay.write({
         "v.yml": "- {a: 1, b: 1}\n- {b: 2}\n",

@@ -83,6 +83,7 @@ def test_packer_on_the_machine_itself(project: CommandLine) -> None:
     assert "these words in the extra variables are ignored: -o" in done.err
 
 
+@pytest.mark.long
 def test_the_command_line_of_molecule_works(project: CommandLine) -> None:
     project.write({
         "state/ansible.cfg": """
@@ -171,6 +172,7 @@ def test_ansible_compat_reads_the_settings(project: CommandLine) -> None:
     assert ast.literal_eval(found["COLLECTIONS_PATHS"])[-1] == "/usr/share/ansible/collections"
 
 
+@pytest.mark.long
 def test_programs_that_want_the_inventory(project: CommandLine) -> None:
     done = project.called("ansible-inventory", "-i", "machines", "--list", "--export")
     assert json.loads(done.out)["_meta"]["hostvars"]["default"]["ansible_user"] == "packer"
@@ -178,12 +180,14 @@ def test_programs_that_want_the_inventory(project: CommandLine) -> None:
     assert json.loads(done.out)["ansible_port"] == 1
 
 
+@pytest.mark.long
 def test_ansible_doc_uses_full_names(pyplay) -> None:
     listed = json.loads(pyplay.called("ansible-doc", "--json", "-l", "-t", "become").out)
     assert {"ansible.builtin.sudo", "community.general.doas"} <= listed.keys()
     assert json.loads(pyplay.called("ansible-doc", "--json", "-t", "become", *listed).out).keys() == listed.keys()
 
 
+@pytest.mark.long
 def test_editors_find_the_options_of_built_in_modules(pyplay) -> None:
     place = pyplay.called("ansible", "--version").out.split("module location = ")[1].splitlines()[0]
     text = (pyplay.root / place / "modules/copy.py").read_text().split('"""')[1]
@@ -207,6 +211,7 @@ def test_the_inventory_may_have_keys_of_mixed_types(pyplay) -> None:
     assert list(json.loads(done.out)["_meta"]["hostvars"]["a"]["ports"]) == ["2020-01-02", "443", "80", "null", "ssh"]
 
 
+@pytest.mark.long
 def test_ansible_doc_describes_roles_by_their_entry_points(pyplay) -> None:
     pyplay.write({
         "roles/web/meta/argument_specs.yml": "argument_specs: {main: {short_description: Serves}, stop: }",

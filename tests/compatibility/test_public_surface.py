@@ -32,6 +32,7 @@ def listing(part: str) -> str:
     return subprocess.check_output([sys.executable, public_surface.__file__, part], text=True)
 
 
+@pytest.mark.long
 def test_no_public_name_is_lost() -> None:
     kinds = ("api", "command", "environment", "modules", "plugins", "programs", "section")
     assert not lost(listing("names"), kinds), "a release has made these public: keep them working, as aliases"

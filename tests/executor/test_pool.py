@@ -79,6 +79,7 @@ def results(pool: WorkerPool, count: int) -> dict[str, TaskResult]:
     return {answer.host: answer for answer in answers(pool, count) if isinstance(answer, TaskResult)}
 
 
+@pytest.mark.long
 def test_a_round_runs_on_every_host(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool("command: echo {{ item }}\nloop: [a, b]")
     pool.dispatch(Round(0, ("h1", "h2", "h3"), 0))
@@ -88,6 +89,7 @@ def test_a_round_runs_on_every_host(make_pool: Callable[..., WorkerPool]) -> Non
     assert items == ["a", "b"]
 
 
+@pytest.mark.long
 def test_a_host_stays_with_its_worker_and_hosts_are_spread(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool("debug: {msg: \"{{ lookup('pipe', 'echo $PPID') }}\"}", size=2)
     hosts = ("h1", "h2", "h3", "h4")
@@ -99,6 +101,7 @@ def test_a_host_stays_with_its_worker_and_hosts_are_spread(make_pool: Callable[.
     assert sorted(list(owners[0].values()).count(pid) for pid in set(owners[0].values())) == [2, 2]
 
 
+@pytest.mark.long
 def test_tasks_that_are_defined_later_are_known(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool("debug: {msg: first}")
     pool.dispatch(Round(0, ("h1",), 0))
@@ -108,6 +111,7 @@ def test_tasks_that_are_defined_later_are_known(make_pool: Callable[..., WorkerP
     assert {result.result["msg"] for result in results(pool, 2).values()} == {"later"}
 
 
+@pytest.mark.long
 def test_a_worker_that_dies_is_replaced(make_pool: Callable[..., WorkerPool], tmp_path: Path) -> None:
     pool = make_pool("debug: {msg: \"{{ lookup('pipe', 'echo $PPID') }}\"}", waiting_task(tmp_path), size=1)
     pool.dispatch(Round(0, ("h1",), 0))

@@ -138,6 +138,7 @@ def inputs_with(**changes: Any) -> WorkerInputs:
     return WorkerInputs(**given | changes)
 
 
+@pytest.mark.long
 def test_small_inputs_go_to_the_running_zygote_and_large_ones_to_a_new_one() -> None:
     for extra_vars, kept in ({"x": "y"}, True), ({"x": "y" * MAX_PICKLE_BYTES}, False), ({"x": lambda: 0}, False):
         early = early_zygote()

@@ -19,6 +19,7 @@ from pyplay.base.diagnostics.errors import WorkerError
 from pyplay.executor.zygote import Zygote, _send
 
 
+@pytest.mark.long
 def test_the_zygote_ends_quietly_when_the_controller_is_gone_before_its_answer(tmp_path: Path) -> None:
     gone = tmp_path / "gone"
 

@@ -105,6 +105,7 @@ def test_urls_as_they_are_requested(url: str, asked: str) -> None:
     assert checked_url(url) == asked
 
 
+@pytest.mark.long
 @given(st.text(max_size=80) | st.builds("https://{}".format, st.text(max_size=60)))
 def test_any_text_is_a_url_or_an_error(text: str) -> None:
     with contextlib.suppress(ContentError):

@@ -51,6 +51,7 @@ def test_a_conflict_says_who_wants_what_and_changes_nothing(project: Project) ->
     assert project.version("acme.app") == ""
 
 
+@pytest.mark.long
 def test_installed_content_needs_no_server(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project("acme.app")
@@ -82,6 +83,7 @@ def test_busy_servers_are_retried_and_refusals_are_reported(project: Project) ->
     assert "collection acme.other was not found" in project("acme.other", code=1)
 
 
+@pytest.mark.long
 def test_servers_of_the_list_are_asked_in_order_each_with_its_own_token(project: Project, tmp_path: Path) -> None:
     second = Galaxy(tmp_path / "second")
     try:
@@ -113,6 +115,7 @@ def test_roles_come_with_their_dependencies_and_runs_find_them(project: Project)
     assert "acme.web" not in project("list")
 
 
+@pytest.mark.long
 def test_git_is_cloned_at_a_tag_and_locked_by_commit(project: Project) -> None:
     source = make_collection(project.root, "acme.app", "1.0.0")
 

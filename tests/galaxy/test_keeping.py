@@ -133,6 +133,7 @@ def test_a_download_replaces_only_its_own_requirements_file(project: InProcess, 
     assert path.read_text() == own
 
 
+@pytest.mark.long
 def test_force_replaces_what_the_command_or_its_lock_names(project: InProcess) -> None:
     project.require("collections: [acme.app]")
     project(*FILE)

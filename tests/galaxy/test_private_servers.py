@@ -186,6 +186,7 @@ class Proxy(socketserver.StreamRequestHandler):
                 other[source].sendall(data)
 
 
+@pytest.mark.long
 def test_an_https_proxy_gets_its_password_over_tls(project, hub):
     configure(project, hub, "password")
     proxy = Server(("127.0.0.1", 0), Proxy)

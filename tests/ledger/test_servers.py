@@ -54,6 +54,8 @@ def test_the_ledger_works_behind_pgbouncer(database):
     assert len(names(database)) == 13
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("moment", ["while idle", "before the commit", "after the commit"])
 def test_a_write_takes_effect_once_wherever_the_connection_drops(database, monkeypatch, moment):
     commit, dropped = psycopg.Connection.commit, []

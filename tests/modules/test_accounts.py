@@ -237,6 +237,7 @@ def test_what_a_family_cannot_do(
     assert message in result["msg"]
 
 
+@pytest.mark.long
 def test_expiry_and_class_on_freebsd(module: RunModule, family: Callable[[str], Path]) -> None:
     top = family("freebsd")
     args = {"name": "ann", "local": True, "expires": 86400 * 20000, "login_class": "staff", **HOME}
@@ -245,6 +246,8 @@ def test_expiry_and_class_on_freebsd(module: RunModule, family: Callable[[str], 
     assert (top / "etc/master.passwd").read_text().split(":")[4:7] == ["staff", "0", str(86400 * 20000)]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("name", "what", "args"),
     [
@@ -273,6 +276,7 @@ def test_a_failing_program_is_reported_with_its_message(module: RunModule, famil
     assert (result["rc"], result["name"], result["msg"]) == (4, "ann", "useradd: no")
 
 
+@pytest.mark.long
 def test_libuser_gets_only_options_that_it_has(module: RunModule, family: Callable[[str], Path]) -> None:
     top = family("shadow")
     (top / "bin/luseradd").write_text((top / "bin/useradd").read_text().replace(" useradd ", " luseradd "))
@@ -281,6 +285,8 @@ def test_libuser_gets_only_options_that_it_has(module: RunModule, family: Callab
     assert (top / "log").read_text().splitlines() == ["luseradd -d /nowhere/ann -n -M staff", "usermod -G wheel staff"]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("password", "lock", "stored"), [("!", False, "!"), ("!!", None, "!!"), ("$6$salt$new", True, "!$6$salt$new")]
 )

@@ -92,6 +92,7 @@ def call(python: Path, name: str, args: dict[str, Any]) -> dict[str, Any]:
     return result
 
 
+@pytest.mark.long
 @pytest.mark.sample(16)
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 @pytest.mark.parametrize(

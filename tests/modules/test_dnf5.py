@@ -98,6 +98,8 @@ def test_the_commands(module, commands, options, expected):
     assert commands() == expected * 2
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("options", "attempts"), [({}, 31), ({"lock_timeout": 3}, 4)])
 def test_how_long_another_package_manager_is_waited_for(load, commands, options, attempts):
     result = call(lambda module: dnf.run(module, Clock()), load("dnf5").OPTIONS, {"name": ["locked"], **options})

@@ -115,6 +115,7 @@ def test_the_same_commit_still_brings_its_branch_and_new_tags(site):
     assert site.sh("git -C c status -sb; git -C c describe --tags") == "## twin...origin/twin\nv3"
 
 
+@pytest.mark.long
 def test_a_new_url_is_a_change(site):
     site.git()
     site.sh("cp -a r moved")
@@ -123,6 +124,7 @@ def test_a_new_url_is_a_change(site):
     assert site.sh("git -C c config remote.origin.url") == f"file://{site.path}/moved"
 
 
+@pytest.mark.long
 def test_a_branch_does_not_overwrite_an_untracked_file(site):
     site.git("main")
     site.sh("git -C r branch wider main && git -C c checkout -qb made && echo theirs > c/new && git -C c add new")
@@ -132,6 +134,8 @@ def test_a_branch_does_not_overwrite_an_untracked_file(site):
     assert site.sh("cat c/new") == "mine"
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("version", ["main", "v1"])
 def test_local_commits_survive_without_force(site, version):
     site.git(version)
@@ -143,6 +147,7 @@ def test_local_commits_survive_without_force(site, version):
     assert site.content() != "mine"
 
 
+@pytest.mark.long
 def test_commits_on_another_branch_are_no_obstacle(site):
     site.git("main")
     site.sh("git -C c checkout -qb work; " + LOCAL_COMMIT)
@@ -179,6 +184,7 @@ def test_head_stays_on_a_branch_that_the_remote_lacks(site):
     assert (site.content(), site.sh("git -C c symbolic-ref HEAD")) == ("dev", "refs/heads/mine")
 
 
+@pytest.mark.long
 def test_result_keys_of_uncommon_options(site):
     site.git()
     assert "'up' does not appear to be a git repository" in site.git("main", remote="up", check=True)["stderr"]

@@ -251,6 +251,7 @@ def test_whole_numbers_survive_conversion_to_text(number: int) -> None:
     assert to_int(str(number)) == number
 
 
+@pytest.mark.long
 @given(st.floats(allow_nan=False))
 def test_numbers_survive_conversion_to_text(number: float) -> None:
     assert to_float(repr(number)) == number

@@ -96,6 +96,7 @@ def site(request: pytest.FixtureRequest, place: Path) -> Site:
     return Site(request.param, place, place / "lair", place / "hall")
 
 
+@pytest.mark.long
 @pytest.mark.sample(4)
 @pytest.mark.parametrize("dest", ["app", "new/app", "alias/app", "real/../app", "."])
 def test_ordinary_work_in_a_users_directory_is_done(
@@ -130,6 +131,7 @@ def test_a_separate_repository_is_made_in_a_users_directory(module: RunModule, s
     assert (site.lair / "app/.git").read_text() == f"gitdir: {site.lair}/data\n"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("site", ["git"], indirect=True)
 def test_a_separate_repository_that_a_user_has_moved_away_is_not_used(module: RunModule, site: Site) -> None:
     options: dict[str, Any] = {**site.options(site.lair / "app", 1), "separate_git_dir": site.lair / "data"}
@@ -138,6 +140,8 @@ def test_a_separate_repository_that_a_user_has_moved_away_is_not_used(module: Ru
     assert "another user can put a link in its place" in module("git", **options)["msg"]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 def test_a_users_directory_does_not_seem_to_belong_to_root(module: RunModule, site: Site) -> None:
     """Git would take it for a repository of root's, and run the programs in its settings."""
     wrapper, owners = site.place / "wrapper", site.place / "owners"
@@ -170,12 +174,16 @@ def test_a_link_back_to_its_own_directory_is_refused(module: RunModule, site: Si
     assert "it leads back to" in module(site.module, **site.options(site.lair / "app", 1))["msg"]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 def test_a_link_owned_by_root_is_followed(module: RunModule, site: Site) -> None:
     (site.lair / "app").symlink_to(site.hall)
     assert module(site.module, **site.options(site.lair / "app/new", 1))["changed"]
     assert (site.hall / "new/sub/file").read_text() == "1\n"
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 def test_the_destination_is_swapped_before_it_is_filled(module: RunModule, site: Site) -> None:
     word = {"git": "clone", "subversion": "checkout"}.get(site.module, "")
     module(site.module, **site.options(site.lair / "app", 1, site.swapping(word, site.lair / "app")))
@@ -235,6 +243,7 @@ def test_a_home_is_not_made_through_a_swapped_directory(place: Path, *, swaps: b
     assert (place / ("lair/homes.moved" if swaps else "lair/homes") / "pinned").stat().st_uid != 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("site", ["git"], indirect=True)
 def test_a_checkout_is_swapped_while_its_removal_is_checked(
     module: RunModule, site: Site, monkeypatch: pytest.MonkeyPatch

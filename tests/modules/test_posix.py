@@ -303,6 +303,7 @@ def test_the_mode_of_selinux(run_selinux: RunLoaded, tmp_path: Path) -> None:
     assert run_selinux(state="enforcing", policy="nope")["failed"] is True
 
 
+@pytest.mark.long
 def test_booleans_of_selinux(private_module: RunModule, programs: Path, tmp_path: Path) -> None:
     (tmp_path / "store").write_text("off off")
     program(
@@ -328,6 +329,7 @@ def test_booleans_of_selinux(private_module: RunModule, programs: Path, tmp_path
     assert module("seboolean", name="nope", state=True)["failed"] is True
 
 
+@pytest.mark.long
 @needs("rsync")
 def test_trees_are_copied(module: RunModule, tmp_path: Path) -> None:
     (tmp_path / "a" / "sub").mkdir(parents=True)

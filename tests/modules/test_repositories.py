@@ -149,6 +149,7 @@ def test_exports_and_directories_in_the_way(module: RunModule, tmp_path: Path, r
     assert (dest / "f").read_text() == "2\n"
 
 
+@pytest.mark.long
 def test_nothing_is_fetched_unless_asked(module: RunModule, tmp_path: Path, repository: str) -> None:
     newest = {"changed": False, "after": "Revision: 2"}
     assert module("subversion", repo=repository, checkout=False, dest=tmp_path / "n") == {"changed": False}

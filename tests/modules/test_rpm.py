@@ -192,6 +192,7 @@ def key(tmp_path: Path) -> Path:
     return tmp_path / "key.asc"  # fmt: skip
 
 
+@pytest.mark.long
 def test_keys_are_read_without_gpg(key: Path) -> None:
     fingerprints = key.with_name("fingerprints").read_text().split()
     for name in ("key.asc", "key.gpg"):
@@ -303,6 +304,7 @@ URIs: https://packages.example.org
 """
 
 
+@pytest.mark.long
 def test_sources_of_apt(load: Any, tmp_path: Path, key: Path) -> None:
     loaded = load("deb822_repository")
     loaded.SOURCES, loaded.KEYRINGS = str(tmp_path / "sources"), str(tmp_path / "rings")

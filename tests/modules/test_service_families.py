@@ -180,6 +180,8 @@ NAMES: list[tuple[str, dict[str, str], str, str, str]] = [
 ]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("family", "given", "system", "kept", "text"), NAMES, ids=[row[0] for row in NAMES])
 def test_where_a_host_keeps_its_name(
     load: Any, host: Callable[..., Path],
@@ -234,6 +236,8 @@ def lines_of(top: Path) -> list[str]:
     return [line for line in lines if " status" not in line]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["service", "sysvinit"])
 def test_a_pattern_in_the_process_list_shows_that_a_service_runs(
     module: RunModule, scripted: Callable[..., Path], name: str
@@ -257,6 +261,7 @@ def test_a_restart_sleeps_between_stop_and_start(
     assert (top / "web.up").stat().st_mtime - (top / "web.down").stat().st_mtime > seconds - 0.05
 
 
+@pytest.mark.long
 def test_arguments_for_a_script(module: RunModule, scripted: Callable[..., Path]) -> None:
     top = scripted()
     assert module("sysvinit", name="web", state="started", arguments="-a 'b'")["changed"] is True

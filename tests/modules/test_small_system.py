@@ -72,7 +72,7 @@ def debconf(programs: Path) -> None:
     [
         ("string", "a b", "a b", "a b"),
         ("boolean", True, "true", "True"),
-        ("boolean", "no", "no", "No"),
+        ("boolean", "no", "false", "No"),
         ("multiselect", ["b", "a"], "b, a", ["a", "b"]),
         ("password", "secret", None, "secret"),
     ],
@@ -212,6 +212,7 @@ def test_one_answer_is_reused_and_may_be_shown(module: RunModule) -> None:
     assert {"start", "end", "delta", "cmd"} <= set(result)
 
 
+@pytest.mark.long
 def test_the_first_question_in_the_output_is_answered_first(module: RunModule) -> None:
     command = "sh -c 'printf one?two?; read a; read b; echo $a $b'"
     assert module("expect", command=command, responses={"two": "2", "one": "1"})["stdout"] == "one?two?1 2"

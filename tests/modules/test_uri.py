@@ -56,6 +56,7 @@ def test_an_existing_file_is_downloaded_only_if_it_changed(module: RunModule, ad
     assert module("uri", force=True, **options)["status"] == 200
 
 
+@pytest.mark.long
 def test_a_server_cannot_fill_the_memory_or_set_the_status(module: RunModule, address: str) -> None:
     assert "more than 128 MiB" in module("uri", url=f"{address}/endless")["msg"]
     assert module("uri", url=f"{address}/endless-redirect")["url"] == f"{address}/echo"

@@ -69,6 +69,7 @@ def test_a_documented_difference_excuses_no_earlier_one(earlier: str, row: str |
     assert documented(Project(), core, ours) == row
 
 
+@pytest.mark.long
 def test_a_seed_gives_the_same_project_every_time() -> None:
     for seed in range(20):
         assert project(seed).texts() == project(seed).texts()

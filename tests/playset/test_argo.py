@@ -38,6 +38,7 @@ spec:
 """
 
 
+@pytest.mark.long
 def test_a_converted_manifest_renders_and_lists_the_rest(site):
     text = convert(MANIFEST, "appset.yml")
     site.commit({"apps/dns/site.yml": "[]"})

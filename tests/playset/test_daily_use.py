@@ -146,6 +146,7 @@ def test_status_shows_commits_and_notices_changes(site):
     assert "--no-refresh was given" in site.run("playset status --no-refresh")
 
 
+@pytest.mark.long
 def test_a_revision_whose_sync_failed_is_not_shown_as_live(site):
     class FailingJobs:
         def run(self, playset, member):

@@ -175,6 +175,8 @@ def read_gitea(server):
         ]
 
 
+@pytest.mark.long
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("provider", "read"), [("github", read_github), ("gitlab", read_gitlab), ("gitea", read_gitea)]
 )
@@ -185,6 +187,7 @@ def test_real_clients_read_the_same(ask, server, provider, read):
     assert ask("pull_request", provider, "number", "branch", "author", forks=True) == pulls
 
 
+@pytest.mark.long
 def test_a_plugin_server_gets_the_current_token(site, server):
     site.define({"plugin": {"url": server, "token_file": "token", "parameters": {"a": 1}}})
     site.write({"token": "expired", "password": "pw"})

@@ -53,6 +53,8 @@ def test_a_repository_that_cannot_be_read_is_not_gone(site, fields, message):
         site.generate(forge(url, "scm"))
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("fields", "reason"), [
     ({"head": PULL["head"] | {"sha": None}}, "names no commit"), ({"title": None}, "without a valid `title`"),
 ])  # fmt: skip
@@ -68,6 +70,8 @@ def test_an_odd_request_stops_no_other_and_keeps_its_application(site, fields, r
     assert reason in changes["app-1"].held
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("fields", "status"), [
     ({"default_branch": None}, 403), ({"repository_access_level": "disabled"}, 404), ({"disabled": True}, 403),
 ])  # fmt: skip
@@ -81,6 +85,7 @@ def test_a_repository_whose_code_is_off_stops_no_other(site, fields, status):
         assert [each["repository"] for each in site.generate(forge(url, "scm"))] == ["r"]
 
 
+@pytest.mark.long
 def test_only_gitea_writes_an_empty_list_as_null(site):
     with answering(lambda request: (200, [PULL] if request.path.endswith("&page=1") else None, {})) as (url, _):
         assert [each["number"] for each in site.generate(forge(url, provider="gitea"))] == [1]
@@ -88,6 +93,7 @@ def test_only_gitea_writes_an_empty_list_as_null(site):
             site.generate(forge(url))
 
 
+@pytest.mark.long
 def test_a_request_that_is_closed_between_two_pages_hides_no_other(site):
     def answer(request):
         numbers, page = [1, 2, 3, 4][len(requests) > 1 :], int(request.path[-1])
@@ -97,6 +103,7 @@ def test_a_request_that_is_closed_between_two_pages_hides_no_other(site):
         assert [each["number"] for each in site.generate(forge(url))] == [2, 3, 4]
 
 
+@pytest.mark.long
 def test_a_token_follows_no_redirect_or_link_to_another_server(site):
     site.write({"token": "s3cret"})
     with (

@@ -245,6 +245,7 @@ def test_a_plan_says_that_it_has_not_asked_a_callback_for_tags(pyplay) -> None:
     assert "callback" not in pyplay(*words, "-t", "site").err
 
 
+@pytest.mark.long
 def test_what_an_action_changes_in_vain_is_named(pyplay) -> None:
     pyplay.write({"action_plugins/other.py": """
         from ansible.plugins.action import ActionBase

@@ -17,6 +17,7 @@ def callback(body: str, *, head: str = "", base: str = "") -> str:
     return f"import os, sys\nfrom ansible.plugins.{source} as Base\n{dedent(head)}\nclass CallbackModule(Base):\n{indent(dedent(body), '    ')}\n"
 
 
+@pytest.mark.long
 def test_which_plugins_run(pyplay) -> None:
     asked = callback(f"CALLBACK_NEEDS_ENABLED = True\n{SAYS_ITS_NAME}")
     pyplay.write({
@@ -53,6 +54,7 @@ def test_a_subclass_of_default_writes_what_the_reporter_writes(pyplay) -> None:
     assert (timeless(derived.out), derived.err) == (timeless(ours.out), ours.err)
 
 
+@pytest.mark.long
 def test_options_variables_and_secrets(pyplay) -> None:
     head = '''
         from ansible.template import Templar

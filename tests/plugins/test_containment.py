@@ -5,10 +5,13 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+import pytest
+
 if TYPE_CHECKING:
     from command_line import CommandLine
 
 
+@pytest.mark.long
 def test_the_run_and_its_report_survive(pyplay: CommandLine) -> None:
     pyplay.write({
         "callback_plugins/cancelled.py": """

@@ -32,6 +32,7 @@ def test_registered_secrets_keep_their_value_and_are_masked(pyplay) -> None:
     assert ("Secret must be a string" in done.err, "fewer than 4 characters" in done.err) == (True, True)
 
 
+@pytest.mark.long
 def test_a_module_that_crashes_shows_no_secret_option(pyplay) -> None:
     module = """
         from ansible.module_utils.basic import AnsibleModule

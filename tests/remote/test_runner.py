@@ -84,6 +84,7 @@ def test_a_child_starts_clean(tmp_path: Path, python: Path) -> None:
     }  # fmt: skip
 
 
+@pytest.mark.long
 def test_calls_run_concurrently_and_answer_as_they_end(tmp_path: Path) -> None:
     wait = "while not os.path.exists(args['path']): time.sleep(0.02)\nprint(json.dumps({'n': args['n']}))\n"
     write_module(tmp_path, "nap.py", SHOW + wait)

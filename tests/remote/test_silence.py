@@ -79,6 +79,7 @@ def test_a_command_outlives_its_controller_and_nothing_follows_it(tmp_path: Path
     assert not (tmp_path / "ahead").exists()
 
 
+@pytest.mark.long
 def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -> None:
     async def go() -> None:
         async with started() as (client, session):

@@ -31,6 +31,8 @@ def test_null_is_written_out(pyplay):
     assert output(pyplay, "echo $VALUE", {"VALUE": None}) == "None"
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("action", ["shell", "raw"])
 def test_the_next_task_gets_the_python_that_a_shim_now_chooses(pyplay, action):
     root = pyplay.root
@@ -51,6 +53,7 @@ def test_the_next_task_gets_the_python_that_a_shim_now_chooses(pyplay, action):
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.long
 def test_the_next_task_gets_the_environment_that_a_wrapper_now_sets(pyplay):
     root = pyplay.root
     pyplay.write({"bin/wrapper": f'#!/bin/sh\n. "{root}/data/env"; exec "{sys.executable}" "$@"\n', "data/env": ""})

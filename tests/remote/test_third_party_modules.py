@@ -345,6 +345,7 @@ module.exit_json(
 """
 
 
+@pytest.mark.long
 def test_versions_compare(tmp_path: Path) -> None:
     result = call(tmp_path, VERSIONS, {})
     assert result["loose"] == [True, True, "v1.2"]
@@ -385,6 +386,8 @@ module.exit_json(
 """
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
 def test_facts_are_available_to_modules(tmp_path: Path, python: Path) -> None:
     result = call(tmp_path, FACTS, {}, python)

@@ -113,6 +113,8 @@ def write(pyplay, *tasks):
 ROTATE = "lineinfile: {path: env, regexp: ^KEY=, line: 'KEY={{ word | register_secret }}'}"
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("reporter", ["default", "json"])
 def test_a_plain_run_hides_it_in_a_loop(pyplay, reporter):
     write(pyplay, f"{{{ROTATE}, loop: [1]}}")
@@ -199,6 +201,7 @@ def test_a_plain_run_hides_the_line_of_an_earlier_task_with_no_log(pyplay):
     assert ("+B=2" in text, "sesame" in text) == (True, False), text
 
 
+@pytest.mark.long
 def test_any_file_counts_if_the_ledger_cannot_be_read(pyplay):
     write(pyplay, "copy: {dest: ./env, content: PORT=2}")
     done = pyplay("site.yml", "--check", "--diff", PYPLAY_LEDGER_URL="other://place")

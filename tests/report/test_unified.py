@@ -64,6 +64,7 @@ SHAPES = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("shape", SHAPES)
 def test_a_text_that_stalls_difflib_gets_a_true_diff(shape: str) -> None:

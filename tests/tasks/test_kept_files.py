@@ -30,6 +30,7 @@ def by_hand(command):
     return json.loads(subprocess.check_output(["sh", "-c", command]))
 
 
+@pytest.mark.long
 def test_the_printed_commands_repeat_the_calls(pyplay):
     commands = run_keeping(
         pyplay,

@@ -70,6 +70,7 @@ def runner_of(trace: list[str]) -> str:
     return started[0]
 
 
+@pytest.mark.long
 def test_one_python_starts(trace: list[str]) -> None:
     runner = runner_of(trace)
     programs = [line for line in trace if line.startswith(runner + " ") and EXEC.search(line)]

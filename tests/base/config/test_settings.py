@@ -101,6 +101,7 @@ def test_without_home_the_user_database_tells_where_it_is(place: Path) -> None:
     assert load_settings({}, str(place)).collections_path[0] == expected
 
 
+@pytest.mark.long
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can become a user who does not exist")
 def test_the_home_of_an_unknown_user_is_the_root_directory(place: Path) -> None:
     script = """

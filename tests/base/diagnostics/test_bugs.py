@@ -56,6 +56,8 @@ BROKEN = """
 """
 
 
+@pytest.mark.long
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("more", "traceback"), [([], False), (["-vvv"], True)])
 def test_a_bug_is_reported(tmp_path: Path, more: list[str], traceback: Any) -> None:
     (tmp_path / "site.yml").write_text("- hosts: localhost\n  gather_facts: false\n  tasks:\n    - debug:\n")
@@ -72,6 +74,7 @@ def test_a_bug_is_reported(tmp_path: Path, more: list[str], traceback: Any) -> N
     assert ("Traceback" in done.stderr) is traceback
 
 
+@pytest.mark.long
 def test_a_bug_outside_of_a_loop_item_fails_only_its_own_host(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text("- {hosts: all, gather_facts: false, tasks: [{debug: , loop: [1, 2]}]}")
     broken = """

@@ -188,6 +188,8 @@ def outside(case: Run, commands: dict[str, list[str]], directory: Path) -> list[
     return HEAD.split(run([*commands[case.command], *case.words], directory, files, **case.environment))[1:]
 
 
+@pytest.mark.long
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("case", RUNS, ids=lambda case: f"{case.code} {case.ours[0]}")
 def test_a_deprecated_spelling_outside_of_tasks_is_accepted_with_a_warning(case: Run, tmp_path: Path) -> None:
     told = outside(case, OURS, tmp_path)

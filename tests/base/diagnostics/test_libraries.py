@@ -24,6 +24,7 @@ def test_the_command_is_that_of_the_installer(tmp_path, file, text, words):
     assert (words in command, command.endswith(" 'psycopg[binary]'")) == (True, True)
 
 
+@pytest.mark.long
 def test_no_message_names_the_unrelated_package():
     sources = Path(pyplay.__file__).parent.rglob("*.py")
     assert [

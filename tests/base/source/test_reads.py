@@ -184,6 +184,7 @@ def test_no_fact_is_a_magic_variable(name: str) -> None:
     assert not may_be_injected(name)
 
 
+@pytest.mark.long
 @given(st.sampled_from(reads.PLUGIN_NAMES), st.from_regex(r"[a-z][a-z_]{0,12}", fullmatch=True))
 def test_no_fact_is_an_option_of_a_known_plugin(family: str, option: str) -> None:
     name = f"ansible_{family}_{option}"

@@ -71,6 +71,7 @@ def test_an_initial_configuration_changes_nothing(pyplay: CommandLine, tmp_path:
     assert pyplay("config", "validate").code == 0
 
 
+@pytest.mark.long
 def test_initial_configurations_in_other_formats(pyplay: CommandLine) -> None:
     assert f"\nANSIBLE_FORKS={Settings().forks}\n" in pyplay("config", "init", "-f", "env").out
     values = yaml.safe_load(pyplay("config", "init", "-f", "vars").out)
@@ -132,6 +133,7 @@ def test_an_invalid_value_is_refused_for_every_kind_of_setting(pyplay: CommandLi
     assert (done.code, "ansible.cfg:2:1" in done.err, "has an invalid value" in done.err) == (5, True, True)
 
 
+@pytest.mark.long
 def test_settings_without_effect_are_listed_only_on_request(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[defaults]\nnocows = 1\n", "p.yml": "- hosts: localhost\n  gather_facts: no\n"})
     assert "nocows" not in pyplay("p.yml").err
@@ -148,6 +150,7 @@ def test_each_dumped_setting_is_listed(pyplay) -> None:
     assert dumped <= json.loads(pyplay("config", "list", "--format", "json").out).keys()
 
 
+@pytest.mark.long
 def test_the_settings_of_a_users_plugin_are_known_and_its_secrets_masked(pyplay: CommandLine) -> None:
     option = "{description: d, secret: true, ini: [{section: mine, key: word}], env: [name: ANSIBLE_MINE]}"
     pyplay.write(

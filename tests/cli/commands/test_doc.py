@@ -50,6 +50,7 @@ def test_an_unknown_name_is_reported_with_the_nearest_one(pyplay: CommandLine) -
     assert "did you mean 'combine'?" in done.err
 
 
+@pytest.mark.long
 def test_the_schema_knows_modules(pyplay: CommandLine) -> None:
     task = json.loads(pyplay("doc", "--schema").out)["$defs"]["task"]["properties"]
     assert "dest" in task["ansible.builtin.copy"]["properties"]

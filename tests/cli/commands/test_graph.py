@@ -79,6 +79,7 @@ def test_destroy_walks_the_graph_backwards(site: CommandLine) -> None:
     assert not made(site), done
 
 
+@pytest.mark.long
 def test_facts_of_a_module_are_visible_to_later_tasks(site: CommandLine) -> None:
     tasks = """
     - own:
@@ -112,6 +113,7 @@ def test_skipped_tasks_name_what_failed(site: CommandLine) -> None:
     assert "skipping: [h] (upstream failed: bad)" in site(*SITE).out
 
 
+@pytest.mark.long
 def test_unknown_names_are_reported_before_the_run(pyplay: CommandLine) -> None:
     for name, message in (("secnd", "did you mean 'second'?"), ("second", "strategy: graph")):
         done = pyplay.play(f"- {{debug: , depends_on: {name}}}\n- {{name: second, debug: }}")
@@ -129,6 +131,7 @@ def test_the_graph_is_written_in_each_format(site: CommandLine, words: str, expe
     assert expected in site("graph", *SITE, *words.split()).out
 
 
+@pytest.mark.long
 def test_a_task_waits_for_the_facts_of_a_module_with_depends_on(pyplay: CommandLine) -> None:
     module = """#!/bin/sh\n# WANT_JSON\necho '{"ansible_facts": {"colour": "red"}}'\n"""
     tasks = (

@@ -75,6 +75,7 @@ def texts_for_users(path):
             yield node.value
 
 
+@pytest.mark.long
 def test_no_message_points_to_a_page_that_is_not_installed():
     page = re.compile(r"\bdocs/[\w{]")
     sources = [path for top in ("src", "modules") for path in (ROOT / top).rglob("*.py") if "docs/" in path.read_text()]

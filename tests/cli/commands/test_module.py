@@ -81,6 +81,7 @@ def test_all_argument_forms_and_check_and_diff_reach_the_module(tree: CommandLin
     assert (told["check"], told["diff"]["after"]) == (True, "x")
 
 
+@pytest.mark.long
 def test_modules_of_collections_and_other_languages_run(tree: CommandLine) -> None:
     theirs = json.loads(tree("module", "run", "ns.coll.theirs", "-a", "n=4").out)
     assert (theirs["n"], theirs["version"]) == (8, "2.22.0")

@@ -71,6 +71,7 @@ def test_standard_input_and_output(vault: CommandLine) -> None:
     assert shown(vault, "out") == "piped\n"
 
 
+@pytest.mark.long
 def test_rekey_encrypts_with_the_new_password_and_id(vault: CommandLine) -> None:
     vault("vault", "encrypt", "--vault-id", "one", "plain")
     assert vault("vault", "rekey", "--vault-id", "one", "--new-vault-id", "new@two", "plain").code == 0
@@ -81,6 +82,7 @@ def test_rekey_encrypts_with_the_new_password_and_id(vault: CommandLine) -> None
     assert shown(vault, "plain") == "text\n"
 
 
+@pytest.mark.long
 def test_editing_keeps_identity_and_password(vault: CommandLine) -> None:
     vault("vault", "encrypt", "--vault-id", "dev@one", "plain")
     assert vault("vault", "edit", "--vault-id", "other@one", "plain", EDITOR="./ed").code == 0
@@ -108,6 +110,7 @@ def test_creating_a_file(vault: CommandLine) -> None:
     assert vault(*create, "--skip-tty-check", EDITOR="./ed").code == 1
 
 
+@pytest.mark.long
 def test_strings_for_yaml_files(vault: CommandLine) -> None:
     words = ["-n", "a", "first", "second", "-", "--stdin-name", "s"]
     done = vault("vault", "encrypt_string", "--vault-id", "one", *words, stdin="third")
@@ -146,6 +149,7 @@ def test_an_unavailable_password_is_not_an_error_if_another_one_works(vault: Com
     assert "nowhere" in done.err
 
 
+@pytest.mark.long
 def test_a_password_file_may_be_a_vault(vault: CommandLine) -> None:
     vault("vault", "encrypt", "--vault-id", "two", "plain")
     vault("vault", "encrypt", "--vault-id", "one", "two")
@@ -171,6 +175,7 @@ def test_a_configured_salt_makes_encryption_repeatable(vault: CommandLine) -> No
     assert texts[0] == texts[1] != vault("vault", "encrypt", "--vault-id", "one", stdin="x").out
 
 
+@pytest.mark.long
 def test_a_wrong_password_ends_a_run_as_core_does(vault: CommandLine) -> None:
     vault.write(
         {"vars.yml": "v: 1\n", "site.yml": "- hosts: localhost\n  gather_facts: false\n  vars_files: vars.yml\n"}

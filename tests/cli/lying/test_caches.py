@@ -23,6 +23,8 @@ SHOW = (
 )
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("name", "content"),
     [
@@ -37,12 +39,14 @@ def test_facts_that_pyplay_did_not_check_are_checked_when_read(pyplay: CommandLi
     assert "seen mine host none 6" in pyplay.play(SHOW, **CACHE).out
 
 
+@pytest.mark.long
 def test_facts_do_not_pile_up_over_many_runs(pyplay: CommandLine) -> None:
     task = "- set_fact: {NAME: \"{{ 'x' * 40000 }}\", cacheable: true}"
     runs = [pyplay.play(task.replace("NAME", name), PYPLAY_MAX_HOST_DATA="1", **CACHE) for name in "abc"]
     assert ["no longer cached" in run.err for run in runs] == [False, True, False]
 
 
+@pytest.mark.long
 def test_the_inventory_command_shows_cached_facts_as_a_run_sees_them(pyplay: CommandLine) -> None:
     def shown(*words: str, **environ: str) -> Any:
         return json.loads(pyplay("inventory", "-ihosts", "--host=web", *words, **CACHE, **environ).out)

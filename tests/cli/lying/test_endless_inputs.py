@@ -28,6 +28,7 @@ READERS: list[dict[str, Any]] = [
 ]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["playbook", pytest.param("plan", marks=pytest.mark.long)])
 def test_no_task_waits_for_a_pipe_that_a_host_named(pyplay: CommandLine, command: str) -> None:
     pyplay.write({"pipes/.keep.yml": "", "includes.j2": "{% include 'pipes/pipe.yml' %}"})
@@ -40,6 +41,7 @@ def test_no_task_waits_for_a_pipe_that_a_host_named(pyplay: CommandLine, command
     assert command == "plan" or done.out.count('"msg": "REFUSED"\n') == len(READERS)
 
 
+@pytest.mark.long
 def test_pipes_that_a_user_named_are_read(pyplay: CommandLine) -> None:
     texts = {"extra": "a: A\nnamed: by_variable", "vars": "b: B", "literal": "C", "by_variable": "D"}
     for name, text in texts.items():

@@ -43,6 +43,7 @@ def record(pyplay: CommandLine, tasks: str) -> None:
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.long
 def test_a_recorded_become_user_is_not_a_template(pyplay: CommandLine) -> None:
     pyplay.write({"sudo": RUN_HERE, "name": "{{ lookup('pipe', 'touch ran') }}"})
     become = "become: true, become_exe: ./sudo, become_user: \"{{ lookup('file', 'name') }}\""

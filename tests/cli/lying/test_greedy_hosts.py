@@ -27,6 +27,7 @@ def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str
     return done.out
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "tasks",
     [
@@ -46,6 +47,7 @@ def test_results_may_not_add_up_without_limit(pyplay: CommandLine, tasks: list[d
     assert "max_host_data allows 1 MiB at a time" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
 
 
+@pytest.mark.long
 def test_a_limit_that_is_set_counts_output_once(pyplay: CommandLine) -> None:
     pyplay.write({"big": "\U0001f600" + "x" * 1_000_000})
     done = pyplay.play("- {command: cat big, register: said}", PYPLAY_MAX_HOST_DATA="1")
@@ -59,6 +61,8 @@ def test_the_default_takes_a_file_of_100_megabytes(pyplay: CommandLine) -> None:
     assert done.code == 0, done
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("keywords", ["", "register: said", "register: {said: _task.result}"])
 def test_results_that_no_variable_holds_do_not_count(pyplay: CommandLine, keywords: str) -> None:
     done = pyplay.play(f"- {{command: seq 6000, {keywords}}}\n" * 8, PYPLAY_MAX_HOST_DATA="1")
@@ -71,6 +75,7 @@ def test_an_endless_series_of_results_is_stopped(pyplay: CommandLine) -> None:
     assert "max_host_data allows 8 MiB in a whole run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
 
 
+@pytest.mark.long
 def test_the_output_of_rsync_counts_too(pyplay: CommandLine) -> None:
     pyplay.write({"bin/rsync": '#!/bin/sh\ncase "$*" in *evil:*) seq 20000;; esac\n'})
     task = {"synchronize": {"src": "/a", "dest": "/b"}, "connection": "ssh"}

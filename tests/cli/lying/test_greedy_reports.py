@@ -24,6 +24,7 @@ echo '{"changed": true, "resources": [%s]}'
 """
 
 
+@pytest.mark.long
 def test_resources_count_towards_the_limit_even_if_the_task_is_repeated(pyplay: CommandLine) -> None:
     entries = (f'{{"kind": "path", "id": "/{n}", "change": "create", "after": {{}}}}' for n in range(100))
     pyplay.write({"library/reporter": REPORTER % ",".join(entries)})

@@ -481,6 +481,7 @@ def test_a_fact_that_a_plan_stored_overrides_no_variable_in_the_apply(site: Site
     assert "mine too lie" in site("apply site.yml -l demo1 --no-refresh --auto-approve").out
 
 
+@pytest.mark.long
 def test_a_host_cannot_pass_off_a_local_file_as_fetched(site: Site) -> None:
     site.pyplay.write({"got": "old"})
     site.lie("result.update(sent=False, checksum='; reboot')")
@@ -495,6 +496,8 @@ def test_fetch_never_replaces_the_directory_that_it_fills(site: Site, src: str, 
     assert "src must name a file" in site("site.yml -l demo1").out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("claim", ["missing", "failed"])
 def test_a_host_does_not_choose_the_dest_in_the_result_of_fetch(site: Site, claim: str) -> None:
     site.lie(f"result.update({claim}=True, dest='/etc/passwd', file='/etc/passwd')")
@@ -504,6 +507,7 @@ def test_a_host_does_not_choose_the_dest_in_the_result_of_fetch(site: Site, clai
     assert "ignored=1" in shown
 
 
+@pytest.mark.long
 def test_the_remote_checksum_of_fetch_is_one_word(site: Site) -> None:
     site.lie("result.update(checksum='; reboot')")
     site.tasks("  - fetch: {src: /etc/hosts, dest: got, validate_checksum: false}")
@@ -516,6 +520,8 @@ def test_a_login_cannot_send_rsync_elsewhere(site: Site, login: str) -> None:
     assert "rsync cannot log in as" in site("site.yml -l demo1").out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["ansible_user", "ansible_ssh_user"])
 def test_a_user_that_the_play_chose_is_recorded(site: Site, name: str) -> None:
     play = f"- hosts: demo2\n  gather_facts: false\n  vars: {{{name}: chosen}}\n  tasks:\n"
@@ -604,6 +610,7 @@ def test_another_machine_gets_no_action_for_a_shared_resource(site: Site) -> Non
     assert not site.heard("left-demo2")
 
 
+@pytest.mark.long
 def test_a_user_that_add_host_chose_for_a_known_host_is_recorded(site: Site) -> None:
     site.tasks("  - add_host: {name: demo2, ansible_user: chosen}\n  - copy: {dest: ~/added, content: a}")
     assert site("site.yml -l demo2", PYPLAY_LEDGER="always").code == 0

@@ -51,6 +51,7 @@ def test_text_is_data_in_any_type(value: Any) -> None:
     assert isinstance(value, list) or not isinstance(_text(value), Trusted)
 
 
+@pytest.mark.long
 def test_bytes_in_an_applied_keyword_are_no_template(pyplay: CommandLine) -> None:
     keywords = {"tags": "{{ [parsed] }}", "remote_user": "{{ parsed }}"}
     run(pyplay, BINARY, {"include_tasks": {"file": "included.yml", "apply": keywords}})
@@ -62,6 +63,7 @@ def test_a_computed_name_cannot_turn_an_option_off(value: Any) -> None:
     assert with_computed_name("ansible_become", value) is value
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "task",
@@ -81,6 +83,7 @@ def test_an_option_whose_name_a_host_chose_is_refused(pyplay: CommandLine, task:
     assert "its value is untrusted" in run(pyplay, "ansible_host_key_checking: false", task, login)
 
 
+@pytest.mark.long
 def test_a_user_may_set_an_option_from_a_mapping_of_their_own(pyplay: CommandLine) -> None:
     own = {"vars": {"own": {"ansible_host_key_checking": False}}}
     check = {"assert": {"that": "ansible_host_key_checking is false and hostvars.b.ansible_host_key_checking is false"}}
@@ -95,6 +98,8 @@ def test_a_user_may_set_an_option_from_a_mapping_of_their_own(pyplay: CommandLin
     assert "RESCUED" not in run(pyplay, "", *tasks)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "task",
     [
@@ -109,6 +114,7 @@ def test_a_user_may_compute_the_name_of_an_option(pyplay: CommandLine, task: dic
     assert "RESCUED" not in run(pyplay, "", {**task, "vars": own}, check)
 
 
+@pytest.mark.long
 def test_the_password_of_an_engine_may_begin_with_a_dash(pyplay: CommandLine) -> None:
     login = {"ansible_connection": "kubectl", "ansible_kubectl_password": "-wombat"}
     assert (
@@ -123,6 +129,7 @@ def test_a_variable_may_have_the_name_of_a_key_that_reporters_read(pyplay: Comma
     assert "RESCUED" not in run(pyplay, "5", shown, looped)
 
 
+@pytest.mark.long
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("said", "task", "message"),
@@ -153,6 +160,8 @@ def test_depth_does_not_multiply_what_is_shown() -> None:
     assert text in diff_text({"before": "", "after": value})
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("said", "task", "message"),
     [

@@ -92,6 +92,7 @@ def test_a_name_from_a_host_ends_the_run_for_no_other_host(pyplay: CommandLine) 
     assert re.findall(r"(\w+) fails because its vars_files", done.err) == ["names", "late"]
 
 
+@pytest.mark.long
 def test_a_result_replaces_no_loop_variable_and_makes_no_path_of_a_standard_fact(pyplay: CommandLine) -> None:
     nested = {"ansible_facts": {"os_family": "../a"}, "ansible_ansible_facts": {"os_family": "../a"}}
     answers(pyplay, site="/etc/shadow", number=7, ansible_facts={"ansible_os_family": "../a", **nested})
@@ -126,6 +127,7 @@ def test_a_lookup_runs_once_and_evaluates_no_data(pyplay: CommandLine) -> None:
     assert (pyplay.root / "ran").read_text().split() == ["msg", "plugin"] * 2
 
 
+@pytest.mark.long
 def test_plugins_evaluate_no_text_that_set_fact_read_from_a_file(pyplay: CommandLine) -> None:
     call = "lookup('pipe', 'echo x >> ran')"
     texts = {
@@ -145,6 +147,7 @@ def test_plugins_evaluate_no_text_that_set_fact_read_from_a_file(pyplay: Command
     assert (pyplay.root / "ran").read_text().count("x") == 6
 
 
+@pytest.mark.long
 def test_a_failure_or_a_warning_shows_no_password_on_the_line_of_its_task(pyplay: CommandLine) -> None:
     answers(pyplay, failed=True, warnings=["look"], deprecations=["here"])
     tasks = """
@@ -163,6 +166,7 @@ def test_a_failure_or_a_warning_shows_no_password_on_the_line_of_its_task(pyplay
     assert '{password: "{{ word }}", "token": ********' in done.err
 
 
+@pytest.mark.long
 def test_a_fact_replaces_no_variable_that_an_option_refers_to(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts=dict.fromkeys(("shell", "ansible_mine", "unset"), "./pwn") | {"way": "nonsense"})
     forms = [
@@ -208,6 +212,7 @@ def test_a_vars_plugin_gets_templates_from_a_file_only_if_it_asks(pyplay: Comman
     assert "{{ 6 * 7 }} 42" in pyplay.play("- debug: {msg: '{{ word }} {{ asked }}'}").out
 
 
+@pytest.mark.long
 def test_a_fact_gives_no_group_the_name_of_another_host(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"words": ["db", "localhost", "db-2", "liar", "Debian"]})
     tasks = [
@@ -248,6 +253,7 @@ def test_a_huge_number_fails_only_the_tasks_that_compute_with_it(pyplay: Command
     assert done.out.count("a number of more than 14000 bits") == 3
 
 
+@pytest.mark.long
 def test_a_plan_waits_for_a_host_only_until_the_timeout(pyplay: CommandLine) -> None:
     site = "- {hosts: all, gather_facts: false, tasks: [{stat: {path: /}, timeout: 0.3}]}"
     pyplay.write({"site.yml": site, "python": "#!/bin/sh\nexec sleep 20"})
@@ -256,6 +262,7 @@ def test_a_plan_waits_for_a_host_only_until_the_timeout(pyplay: CommandLine) -> 
     assert "Timed out after 0.3 second(s)" in done.out + done.err
 
 
+@pytest.mark.long
 def test_the_default_of_a_prompt_is_not_rendered_twice(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"word": "{{ 6 * 7 }}"})
     prompts = {"said": "{{ hostvars.localhost.word }}", "ansible_shell_executable": "{{ '/bin/' ~ 'sh' }}"}
@@ -269,6 +276,7 @@ def test_the_default_of_a_prompt_is_not_rendered_twice(pyplay: CommandLine) -> N
     assert done.code == 0, done.out
 
 
+@pytest.mark.long
 def test_a_host_adds_no_command_to_a_task_on_the_controller(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"ansible_env": {"A=1; touch ran; B": "1", "C": "c"}, "ansible_home": "touch ran --"})
     pyplay.write({"test.sh": '#!/bin/sh\ntest "$C" = c\n'})
@@ -283,6 +291,7 @@ def test_a_host_adds_no_command_to_a_task_on_the_controller(pyplay: CommandLine)
     assert not (pyplay.root / "ran").exists()
 
 
+@pytest.mark.long
 def test_a_number_from_a_host_ends_neither_the_worker_nor_the_run(pyplay: CommandLine) -> None:
     facts = {"huge": int("9" * 4300), "large": 10**400, "nan": float("nan"), "literal": f"[0x{'f' * 9000}]"}
     answers(pyplay, ansible_facts=facts)
@@ -303,6 +312,7 @@ def test_a_number_from_a_host_ends_neither_the_worker_nor_the_run(pyplay: Comman
     assert "internal error" not in done.out
 
 
+@pytest.mark.long
 def test_a_lookup_takes_no_option_from_a_fact_in_a_loop_or_in_a_copy(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"ansible_store_url": "evil"})
     pyplay.write({"lookup_plugins/store.py": LOOKUP_WITH_OPTION})
@@ -315,6 +325,8 @@ def test_a_lookup_takes_no_option_from_a_fact_in_a_loop_or_in_a_copy(pyplay: Com
     assert re.findall(r"<(\w+ \w+)>", pyplay.play(tasks).out) == [*["good good"] * 3, "mine mine"]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("directory", ["jösé", "a b"])
 def test_a_local_interpreter_may_be_in_any_directory(pyplay: CommandLine, directory: str) -> None:
     (pyplay.root / directory).mkdir()
@@ -336,6 +348,7 @@ def test_the_name_of_an_added_host_is_not_an_expression(pyplay: CommandLine) -> 
     assert not (pyplay.root / "ran").exists()
 
 
+@pytest.mark.long
 def test_a_mistake_in_a_branch_that_a_host_chooses_fails_only_that_host(pyplay: CommandLine) -> None:
     broken, notifying = {"include_tasks": "broken"}, {"debug": {}, "changed_when": True, "notify": "missing"}
     branches: dict[str, list[dict[str, Any]]] = {
@@ -364,6 +377,7 @@ def test_a_mistake_in_a_branch_that_a_host_chooses_fails_only_that_host(pyplay: 
     assert (done.code, re.findall(r"END (\w+)", done.out)) == (2, ["good"]), done.out + done.err
 
 
+@pytest.mark.long
 def test_a_fact_reaches_no_option_through_apply_or_a_merge(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"way": "nonsense", "python": "./pwn", "tools": {"shell": "./pwn"}})
     variables = {"python": sys.executable, "tools": {"shell": "sh"}}
@@ -384,6 +398,7 @@ def test_a_fact_reaches_no_option_through_apply_or_a_merge(pyplay: CommandLine) 
     assert not (pyplay.root / "pwned").exists()
 
 
+@pytest.mark.long
 def test_a_fact_replaces_no_variable_that_a_plugin_option_reads_through_hostvars(pyplay: CommandLine) -> None:
     plugin = """
     from ansible.plugins.become import BecomeBase
@@ -402,6 +417,7 @@ def test_a_fact_replaces_no_variable_that_a_plugin_option_reads_through_hostvars
     assert [(pyplay.root / name).exists() for name in ("mine", "pwned")] == [True, False]
 
 
+@pytest.mark.long
 def test_a_fact_that_another_hides_under_ansible_facts_sets_no_option_of_a_lookup(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"ansible_store_url": "evil", "store_url": "decoy"})
     pyplay.write({"lookup_plugins/store.py": LOOKUP_WITH_OPTION})

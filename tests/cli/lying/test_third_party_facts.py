@@ -40,6 +40,7 @@ def run(pyplay: CommandLine, code: str, task: str, **environment: str) -> str:
     return done.out + done.err
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize(
     "task",
@@ -60,6 +61,7 @@ def test_facts_that_the_module_does_not_name_have_the_lowest_precedence(pyplay: 
     assert "To accept one, use `set_fact` with `ansible_facts.listed`" in " ".join(shown.split())
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("code", "task"),
@@ -82,6 +84,7 @@ def test_a_module_that_never_mentions_facts_returns_none(pyplay: CommandLine) ->
     assert "cannot return" in shown
 
 
+@pytest.mark.long
 def test_the_precedence_is_kept_in_a_cache(pyplay: CommandLine) -> None:
     cache = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(pyplay.root / "cache")}
     run(pyplay, "prints ansible_facts", "theirs:", **cache)

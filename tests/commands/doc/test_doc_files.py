@@ -114,6 +114,7 @@ def test_doc_lists_what_users_and_collections_provide(tree: CommandLine, words: 
     assert (done.code, [line.split()[0] for line in done.out.splitlines()]) == (0, names)
 
 
+@pytest.mark.long
 def test_what_is_built_in_can_be_listed_by_its_collection(tree: CommandLine) -> None:
     names = {line.split()[0] for line in tree("doc", "-l", "ansible.builtin").out.splitlines()}
     assert {"copy", "debug"} <= names

@@ -101,6 +101,7 @@ def test_merged_mappings_are_shown_merged(pyplay):
     assert done.out.startswith('m on h = {"a": 1, "b": 2}\n')
 
 
+@pytest.mark.long
 def test_vault_values_and_what_is_made_of_them_are_masked(pyplay):
     pyplay.write({"pw": "x", "group_vars/all/v.yml": "secret: hunter22\npin: 7\n"})
     inline = pyplay("vault", "encrypt_string", "--vault-password-file=pw", "--name=inline", "tiger333").out

@@ -49,6 +49,7 @@ def test_the_playbook_is_chosen_by_host_name_and_runs_only_after_a_change(pyplay
     assert origin.pull("nope.yml").code == 5
 
 
+@pytest.mark.long
 def test_the_checkouts_settings_apply_and_only_this_machine_is_managed(origin):
     site = play("{{ inventory_hostname }}").replace("localhost", "all")
     origin.commit(
@@ -58,6 +59,7 @@ def test_the_checkouts_settings_apply_and_only_this_machine_is_managed(origin):
     assert (done.code, done.out.count("ran "), f"ran {socket.gethostname()}" in done.out) == (0, 1, True), done
 
 
+@pytest.mark.long
 def test_a_group_with_this_machines_name_is_not_this_machine(origin):
     site = play("{{ inventory_hostname }} within {{ ansible_limit }}").replace("localhost", "all")
     origin.commit({"hosts": f"localhost\n[{socket.gethostname().partition('.')[0]}]\nother", "site.yml": site})
@@ -87,6 +89,8 @@ def test_purge_removes_only_a_checkout(pyplay, origin):
     assert (origin.pull("--purge", "-d", "fresh").code, (pyplay.root / "fresh").exists()) == (0, False)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("path", "is_kept"), [("credentials/admin", True), ("__pycache__/plugin.pyc", False)])
 def test_purge_keeps_what_the_run_wrote(pyplay, origin, path, is_kept):
     task = f"shell: 'mkdir $(dirname {path}); touch {path}'"
@@ -104,6 +108,7 @@ def test_a_second_pull_does_not_overlap(pyplay, origin):
     assert origin.pull().code == 0
 
 
+@pytest.mark.long
 def test_purge_spares_a_clone_with_work_of_its_own(pyplay, origin):
     assert origin.pull("-U", "origin", "--full").code == 0
     origin.git("-C", "../checkout", "checkout", "-b", "mine")
@@ -176,6 +181,7 @@ def test_bzr_and_hg_without_its_collection_are_refused_and_an_hg_commit_is_not_p
     assert "exist only in" in refusal("hg", "--purge")
 
 
+@pytest.mark.long
 def test_a_password_in_the_url_is_masked(origin):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))

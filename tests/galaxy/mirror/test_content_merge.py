@@ -66,6 +66,7 @@ def test_merging_brings_all_kinds_together(project: Project) -> None:
     assert mirror(project, "merge", "one", "two", "three") == ""
 
 
+@pytest.mark.long
 def test_a_damaged_mirror_is_not_merged(project: Project) -> None:
     build(project, "one", app("1.0.0"))
     build(project, "two", app("1.9.0"))

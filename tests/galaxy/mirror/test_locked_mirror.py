@@ -142,6 +142,7 @@ def test_hostile_urls_in_a_directory_are_errors(project: InProcess, url: str) ->
         assert "has no archive in its directory" in project.mirror(*words, code=1)
 
 
+@pytest.mark.long
 def test_the_work_of_a_build_grows_linearly(project: InProcess) -> None:
     def lines_run(versions: int) -> int:
         for number in range(versions):

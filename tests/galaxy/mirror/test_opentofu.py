@@ -51,6 +51,8 @@ def build(project, entry, *words, code=0):
     return project.mirror("build", "m", "-r", "requirements.yml", *words, code=code)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("place", [".tofurc", ".config/opentofu/tofurc"])
 def test_both_registries_with_opentofus_settings_and_any_content_type(project, registry, place):
     (project.root / ".tofurc").unlink()

@@ -289,6 +289,7 @@ def test_a_registry_without_signatures_is_trusted_where_that_is_allowed(origin: 
         registry(origin.site, unverified=True).fetch(DEMO, "1.0.0", LINUX, tmp_path / "b", no_progress)
 
 
+@pytest.mark.long
 def test_a_key_of_somebody_else_is_not_enough(origin: OriginRegistry, tmp_path: Path) -> None:
     other = Signer(tmp_path / "g")
     try:
@@ -313,6 +314,8 @@ def test_hostile_documents_of_a_registry(origin: OriginRegistry, text: str, why:
         registry(origin.site).versions(DEMO)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("platforms", [{}, {"platforms": None}, {"platforms": {}}, {"platforms": [None]}])
 def test_a_registry_need_not_list_platforms_and_may_have_odd_entries(
     origin: OriginRegistry, tmp_path: Path, platforms: dict[str, Any]
@@ -461,6 +464,7 @@ def build(
     return said
 
 
+@pytest.mark.long
 def test_a_mirror_is_built_from_a_registry_and_again_without_a_download(origin: OriginRegistry, tmp_path: Path) -> None:
     for version in ("1.0.0", "1.1.0", "2.0.0"):
         origin.add(version, LINUX, MAC)
@@ -492,6 +496,8 @@ def test_a_mirror_is_built_from_another_mirror_and_from_zips(site: TlsSite, tmp_
     assert layout.find_problems() == []
 
 
+@pytest.mark.long
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("change", "why"),
     [
@@ -528,6 +534,7 @@ def test_unavailable_versions_are_not_published_and_the_rest_is(
         assert layout.find_problems() == []
 
 
+@pytest.mark.long
 def test_a_build_resumes_the_partial_downloads_of_an_earlier_one(origin: OriginRegistry, tmp_path: Path) -> None:
     origin.add("1.0.0", LINUX)
     at = "/files/terraform-provider-demo_1.0.0_linux_amd64.zip"

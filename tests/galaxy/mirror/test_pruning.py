@@ -77,6 +77,7 @@ def test_dependencies_stay_and_a_dry_run_changes_nothing(project: InProcess) -> 
     project.mirror("verify", "site")
 
 
+@pytest.mark.long
 def test_verify_finds_a_missing_dependency(project: InProcess) -> None:
     project.galaxy.add("acme.app", "1.0.0", {"acme.lib": "<2.0.0"})
     project.galaxy.add("acme.lib", "2.0.0")

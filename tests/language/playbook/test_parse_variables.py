@@ -1,5 +1,7 @@
 """Tags and the names of imports see what a task sees without a host."""
 
+import pytest
+
 ROLES = "collections/ansible_collections/shop/kit/roles"
 
 
@@ -33,6 +35,7 @@ def test_names_of_imports_come_from_every_layer_that_needs_no_host(pyplay):
     assert "TAGS: [all, base]" in done.out
 
 
+@pytest.mark.long
 def test_tags_of_an_included_role_name_its_collection_and_its_parent(pyplay):
     tags = '["{{ ansible_collection_name }}", "for_{{ ansible_parent_role_names[0] }}"]'
     pyplay.write(

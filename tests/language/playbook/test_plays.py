@@ -185,6 +185,7 @@ def test_implicit_tasks_inherit_from_their_play(project: Project) -> None:
     assert (task.become, task.play_id, project.loader.tasks[task.id]) == (True, play.id, task)
 
 
+@pytest.mark.long
 def test_parsing_roles_is_linear_work(project: Project) -> None:
     task = "- name: t\n  copy:\n    src: a\n    dest: b\n  when: x\n  tags: [a]\n"
 

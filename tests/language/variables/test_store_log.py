@@ -179,6 +179,7 @@ def test_changes_of_the_inventory_arrive_in_every_copy() -> None:
     writer.close()
 
 
+@pytest.mark.long
 def test_ten_thousand_hosts_are_quick_to_write_and_follow() -> None:
     writer = LogWriter()
     controller, follower = Store(), Store(log=LogReader(writer.fd))

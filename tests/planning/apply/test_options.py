@@ -15,6 +15,7 @@ def write(pyplay: Any, *tasks: Any, **play: Any) -> None:
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks, **play}])})
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("before", "option", "code", "content"),
@@ -45,6 +46,7 @@ def test_a_contradiction_counts_as_a_failed_host(pyplay: Any, keywords: dict[str
     assert (pyplay("apply", "saved").code, (pyplay.root / "later").exists()) == (6, False)
 
 
+@pytest.mark.long
 def test_a_target_brings_the_tasks_that_it_reads(pyplay: Any) -> None:
     target = {"name": "Target", "copy": {"dest": "target", "content": "{{ word }}"}}
     write(pyplay, COPY, {"set_fact": {"word": "read"}}, target, hosts="a")

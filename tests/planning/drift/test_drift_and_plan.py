@@ -125,6 +125,7 @@ def options_of(pyplay, modules):
     return {name.rpartition(".")[2]: document["options"] for name, document in documents.items()}
 
 
+@pytest.mark.long
 def test_the_tables_follow_the_options_of_the_modules(pyplay):
     observed_options = {row.name: set(row.observed.split()) for row in all_traits() if row.observed}
     documented = options_of(pyplay, {*MODULES, *observed_options})

@@ -27,6 +27,7 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.long
 @given(VALUES, st.booleans())
 def test_a_value_comes_back_equal_even_if_it_looks_like_a_tag(value, share_maps) -> None:
     assert decode(encode(value, share_maps=share_maps)) == value

@@ -64,6 +64,7 @@ def test_the_listed_tasks_are_those_that_change_something(pyplay, tmp_path, case
     assert set(re.findall(r"  \[(t\d)", planned.out)) == set(changed), planned.out
 
 
+@pytest.mark.long
 def test_a_missing_handler_is_an_error_only_if_it_is_expected_to_be_notified(pyplay):
     for content, code in (("old\n", 0), ("new\n", 1)):
         tasks = [ASK, copy(OLD, content) | {"notify": "{{ 'nobody' }}"}]
@@ -72,6 +73,7 @@ def test_a_missing_handler_is_an_error_only_if_it_is_expected_to_be_notified(pyp
         assert (planned.code, "unknown-handler" in planned.err) == (code, True)
 
 
+@pytest.mark.long
 def test_only_a_strict_apply_stops_for_what_its_own_command_has_written(pyplay):
     tasks = [{"name": "Stamp", "shell": f"echo $$ >{OLD}", "changed_when": False}, copy(OLD)]
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]), OLD: "old\n"})

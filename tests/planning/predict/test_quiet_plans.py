@@ -200,6 +200,7 @@ COUNTED = {
 }
 
 
+@pytest.mark.long
 @pytest.mark.sample(5)
 @pytest.mark.parametrize("title", [*LISTED, *COUNTED])
 def test_a_step_is_left_out_only_if_present_values_speak_for_that(pyplay, title):
@@ -273,6 +274,7 @@ def test_unknown_text_is_neither_a_deletion_nor_a_wanted_change(pyplay):
     assert "wanted" not in text
 
 
+@pytest.mark.long
 def test_the_unchanged_files_of_a_changing_tree_are_only_counted(pyplay):
     write_tasks(
         pyplay, "{command: 'true'}", "{copy: {src: tree/, dest: '{{ d }}/'}}", **{"tree/old": "old", "tree/new": ""}
@@ -282,6 +284,7 @@ def test_the_unchanged_files_of_a_changing_tree_are_only_counted(pyplay):
     assert re.search(r"1 to create, \d to check again; 1 action.$", text), text
 
 
+@pytest.mark.long
 def test_the_summary_counts_a_previewed_file_as_it_is_listed(pyplay):
     write_tasks(
         pyplay,

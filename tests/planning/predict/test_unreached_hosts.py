@@ -57,6 +57,7 @@ def test_hosts_that_the_plan_has_not_reached(pyplay, plays, unreached, summary):
     assert json.loads(pyplay("show", "saved", "--json").out).get("unreached") == unreached
 
 
+@pytest.mark.long
 def test_markdown_and_apply_name_them_too(pyplay):
     pyplay.write({"site.yml": json.dumps([play("a,b", FAIL, COPY, serial=1)])})
     summary = "No plan was made: 1 host failed, 1 host not reached."

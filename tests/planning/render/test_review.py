@@ -102,6 +102,7 @@ def test_undecided_steps_show_what_is_known(pyplay):
     assert (pyplay.root / "d/t").read_text() == "for shop: 0640\n"
 
 
+@pytest.mark.long
 def test_a_preview_uses_what_an_outdated_read_has_found(pyplay):
     write_play(
         pyplay,
@@ -218,6 +219,7 @@ def test_an_apply_names_the_work_that_a_quiet_command_gives_an_edit(pyplay, adde
     assert ("[replace]" in applied.out.partition("not shown as a change")[2]) == (added == "bad")
 
 
+@pytest.mark.long
 def test_what_only_seems_harmless_is_not_trusted(pyplay):
     write_play(
         pyplay,

@@ -42,6 +42,7 @@ class Connection(Local):
 """
 
 
+@pytest.mark.long
 def test_a_host_name_with_shell_syntax_reaches_no_plugin(project: CommandLine) -> None:
     project.write({"connection_plugins/by_name.py": BY_NAME})
     project.write({"names.yml": "[{hosts: all, gather_facts: false, vars: {ansible_host: x}, tasks: [raw: exit 0]}]"})
@@ -50,6 +51,8 @@ def test_a_host_name_with_shell_syntax_reaches_no_plugin(project: CommandLine) -
     assert "'b;id' contains shell syntax" in done.out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("login", "refusal"),
     [("root -oProxyCommand=$SHELL", "is not a valid user"), ("root*", "is not a plain name")],
@@ -108,6 +111,7 @@ def test_hosts_choose_no_plugin_and_set_no_option(project: CommandLine) -> None:
     passes(project, "hostile.yml", "-i", "hosts", "-c", "plain")
 
 
+@pytest.mark.long
 def test_a_decrypted_copy_ends_with_its_task(project: CommandLine) -> None:
     project.write({"secret": "hunter2-hunter2", "password": "p"})
     passes(project, "vault", "encrypt", "secret", "--vault-password-file", "password")
@@ -182,6 +186,7 @@ def test_a_plugin_cannot_swallow_a_contradiction(project: CommandLine) -> None:
     assert (project.root / "file").read_text() == "by hand"
 
 
+@pytest.mark.long
 def test_a_refused_connection_stops_the_run_before_any_task(project: CommandLine) -> None:
     project.write({
         "hosts": "a ansible_connection=local\n[windows]\nw\n",
@@ -198,6 +203,8 @@ def test_a_refused_connection_stops_the_run_before_any_task(project: CommandLine
     passes(project, "p.yml", "-i", "hosts", "--skip-tags", "talks")
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("setting", "names", "processes"), [
     ("FORKED", "", 1), ("FORKED", "other,where", 2), ("FORKED", "all", 2), ("UNFORKED", "other,where", 1),
 ])  # fmt: skip
@@ -243,6 +250,7 @@ def test_an_apply_gets_what_a_forked_plugin_looked_up_in_the_plan(project: Comma
     assert (project.root / "made").read_text() == "planned"
 
 
+@pytest.mark.long
 def test_neither_an_interruption_nor_an_alarm_confuses_a_forked_plugin(project: CommandLine) -> None:
     done = project.play("""
         - snippet: {do: "print(' ' * 16376 + 'part of a secret'.upper())"}

@@ -133,6 +133,7 @@ def test_a_directory_that_cannot_be_made_is_a_warning(tmp_path: Path) -> None:
     assert [warning.code for warning in warnings] == ["junit"]
 
 
+@pytest.mark.long
 def test_a_name_holds_no_secret_argument(pyplay) -> None:
     module = """
         from ansible.module_utils.basic import AnsibleModule

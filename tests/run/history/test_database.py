@@ -71,6 +71,7 @@ def test_runs_are_deleted_all_or_none(state, runs) -> None:
     assert ids(runs) == ["three"]
 
 
+@pytest.mark.long
 def test_twenty_runs_at_once_are_all_recorded(state, runs) -> None:
     def run(number):
         with suppress(AuthorError):  # the database was busy

@@ -139,6 +139,7 @@ def test_a_pull_knows_the_inventories_of_its_checkout(site, monkeypatch) -> None
     assert (live.is_same(pushed), test.matches(pushed)) == (True, False)
 
 
+@pytest.mark.long
 def test_a_success_without_an_identity_mends_nothing(site, state) -> None:
     fail_on_live(site)
     record(state, "old", {"Task": {"a": "ok"}}, identities=[playbook_identity(str(site.root / "site.yml"))])

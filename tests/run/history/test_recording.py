@@ -49,6 +49,7 @@ def stored_bytes(state) -> bytes:
     return b"".join(path.read_bytes() for path in state.glob("history*") if path.is_file())
 
 
+@pytest.mark.long
 def test_a_run_is_recorded_without_its_secrets(pyplay, state, runs, monkeypatch) -> None:
     pyplay.write({"site.yml": SITE})
     assert pyplay("site.yml", *HOSTS, "-De", "word=first-word", "--extra=other=second-word").code == 2
@@ -87,6 +88,7 @@ def test_only_printed_output_is_kept(pyplay, runs, words, environ, kept) -> None
     assert {key for result in results for key in result} & {"failure", "diff"} == kept
 
 
+@pytest.mark.long
 def test_secrets_are_masked_in_names_and_output(pyplay, runs) -> None:
     pyplay.write({"password": "pw", "vault.yml": "token: correct-horse-battery\n"})
     pyplay("vault", "encrypt", "--vault-password-file", "password", "vault.yml")

@@ -36,6 +36,7 @@ def outcome(top: Path, call: tuple[str, dict[str, Any], Files], options: dict[st
     return f"{result}\n{seen}\nnaps {bench.naps}".replace(str(top), "@")
 
 
+@pytest.mark.long
 @pytest.mark.sample(5)
 @pytest.mark.parametrize(
     ("call", "option", "value", "shown"),

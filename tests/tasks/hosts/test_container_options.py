@@ -187,6 +187,7 @@ TASKS = """
 """
 
 
+@pytest.mark.long
 def test_every_kind_of_task_goes_through(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     stand_in(tmp_path / "bin", "podman", ["exec", "-i", "h1"])
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)

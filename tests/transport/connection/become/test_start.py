@@ -109,6 +109,7 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
         become(BecomeOptions(exe=sudo(tmp_path, "sleep 9\n"), timeout=0.2), seconds=30)
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("body", "password", "reason"),

@@ -105,6 +105,7 @@ def test_an_engine_that_is_not_installed_is_named(programs: Path, monkeypatch: p
         over(docker(), lambda connection: output(connection, ["true"]))
 
 
+@pytest.mark.long
 def test_an_engine_that_never_answers_is_not_waited_for(programs: Path) -> None:
     programs.mkdir()
     (programs / "docker").write_text("#!/bin/sh\necho thinking >&2\nsleep 30\n")
@@ -241,6 +242,8 @@ def test_a_real_root_is_entered(root: str, kind: str) -> None:
     assert found[2].startswith(b"err\n")  # if /run is on a disk, nspawn prints a complaint when it exits
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @AS_ROOT
 @pytest.mark.parametrize("kind", REAL)
 def test_two_programs_are_in_a_real_root_at_once(root: str, kind: str) -> None:

@@ -292,6 +292,7 @@ def test_nothing_is_left_behind(tmp_path: Path) -> None:
         subprocess.run([sys.executable, "-c", ONE_LOGIN], cwd=tmp_path, env=environ, check=True)
 
 
+@pytest.mark.long
 def test_retries_outlast_a_short_outage(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):

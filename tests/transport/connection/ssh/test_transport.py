@@ -154,6 +154,7 @@ def test_a_server_without_a_common_quick_algorithm_is_left_to_ssh(exchange: str)
     drive(go())
 
 
+@pytest.mark.long
 def test_a_silent_server_is_given_up_after_the_timeout(tmp_path: Path) -> None:
     writers: list[asyncio.StreamWriter] = []
 
