@@ -76,7 +76,7 @@ def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, mes
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("task", "key", "place"),
     [

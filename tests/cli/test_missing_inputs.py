@@ -20,7 +20,7 @@ def reading(lookup):
     return {"vars": {"db": f"{{{{ query({lookup}) }}}}"}}
 
 
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("keywords", "arguments", "code", "message"),
     [
@@ -43,7 +43,7 @@ def test_nothing_runs(pyplay, keywords, arguments, code, message):
     assert message in done.out + done.err
 
 
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("keywords", "arguments", "message"),
     [
@@ -62,7 +62,6 @@ def test_the_run_goes_on_with_one_warning(pyplay, keywords, arguments, message):
     assert (done.code, "RAN" in done.out, done.err.count(message)) == (0, True, 1), done.out + done.err
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("keywords", "arguments", "shown"),
     [

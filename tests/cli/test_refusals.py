@@ -12,7 +12,6 @@ if TYPE_CHECKING:
 PLAY = "- hosts: localhost\n  gather_facts: false\n  tasks:\n    - debug:\n"
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("words", "code", "said"),
     [
@@ -34,7 +33,6 @@ def test_a_refusal_has_its_message_and_exit_code(pyplay: CommandLine, words: lis
     assert "Hello world" not in done.out
 
 
-@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("options", "code", "saved"),
     [
@@ -216,7 +214,7 @@ def test_a_localhost_that_no_inventory_names_is_grouped_too(pyplay: CommandLine)
     assert "ok=3    changed=1 " in done.out
 
 
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("words", "environment", "told"),
     [

@@ -34,7 +34,7 @@ FILES = {
 }
 
 
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("written", "seen"),
     [

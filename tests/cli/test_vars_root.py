@@ -39,7 +39,7 @@ def tree(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("root", "playbooks", "shown"),
     [

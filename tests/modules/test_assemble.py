@@ -29,3 +29,20 @@ def test_assemble_replaces_a_link_to_other_content(module: RunModule, link: Path
         (parts / "a").write_text(text)
         assert module("assemble", src=parts, dest=link)["changed"] is not stays
         assert (link.is_symlink(), link.read_text(), link.with_name("real").read_text()) == (stays, text, "old\n")
+
+
+@pytest.mark.parametrize(
+    ("options", "text"),
+    [
+        ({}, "h\na\nb\n"),
+        ({"regexp": "a$"}, "a\n"),
+        ({"ignore_hidden": True}, "a\nb\n"),
+        ({"regexp": "[ah]", "ignore_hidden": True}, "a\n"),
+    ],
+)
+def test_which_fragments_are_joined(module, tmp_path, options, text) -> None:
+    (tmp_path / "parts/directory").mkdir(parents=True)
+    for name in "a", "b", ".h":
+        (tmp_path / "parts" / name).write_text(f"{name[-1]}\n")
+    module("assemble", src=tmp_path / "parts", dest=tmp_path / "t", **options)
+    assert (tmp_path / "t").read_text() == text

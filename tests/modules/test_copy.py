@@ -127,3 +127,24 @@ def test_new_remote_copies_keep_extended_attributes_and_read_only_directories(mo
             b"kept",
             0o555,
         )
+
+
+def test_a_missing_directory_is_named_and_not_made(module, tmp_path) -> None:
+    (tmp_path / "a").touch()
+    result = module("copy", src=tmp_path / "a", dest=tmp_path / "none/t", remote_src=True)
+    assert f"Destination directory {tmp_path}/none does not exist" in result["msg"]
+    assert not (tmp_path / "none").exists()
+
+
+def test_a_remote_file_may_preserve_its_mode(module, tmp_path) -> None:
+    (tmp_path / "a").touch()
+    (tmp_path / "a").chmod(0o751)
+    assert module("copy", src=tmp_path / "a", dest=tmp_path / "t", remote_src=True, mode="preserve")["mode"] == "0751"
+
+
+@pytest.mark.parametrize(("exists", "changed", "dest"), [(False, True, "t"), (True, False, "t/")])
+def test_the_contents_of_an_empty_remote_directory(module, tmp_path, exists, changed, dest) -> None:
+    for name in ("tree", "t") if exists else ("tree",):
+        (tmp_path / name).mkdir()
+    result = module("copy", src=f"{tmp_path}/tree/", dest=tmp_path / "t", remote_src=True)
+    assert (result["changed"], result["dest"], (tmp_path / "t").is_dir()) == (changed, f"{tmp_path}/{dest}", True)

@@ -55,3 +55,10 @@ def test_a_link_that_is_not_followed(module: RunModule, link: Path) -> None:
     assert link.lstat().st_mtime < 1_600_000_000 < link.stat().st_mtime
     assert module("file", path=link, src=link.with_name("none"), state="hard")["state"] == "link"
     assert module("file", path=link, src=link.with_name("real"), state="hard")["dest"] == str(link)
+
+
+def test_the_diff_of_a_removed_directory_lists_what_it_held(module, tmp_path) -> None:
+    (tmp_path / "d/inner").mkdir(parents=True)
+    (tmp_path / "d/f").touch()
+    before = module("file", path=tmp_path / "d", state="absent", diff=True)["diff"]["before"]
+    assert before["path_content"] == {"directories": [f"{tmp_path}/d/inner"], "files": [f"{tmp_path}/d/f"]}

@@ -56,3 +56,9 @@ def test_the_name_of_a_download_into_a_directory(module, tmp_path, name, path, d
         Thread(target=server.handle_request, daemon=True).start()
         module(name, url=f"http://127.0.0.1:{server.server_port}/{path}", dest=tmp_path, use_proxy=False)
     assert (tmp_path / saved).read_text() == "data"
+
+
+def test_a_new_mode_for_a_file_that_stays_is_a_change(module, tmp_path) -> None:
+    (tmp_path / "t").touch()
+    args = {"url": f"file://{tmp_path}/t", "dest": tmp_path / "t", "checksum": f"sha256:{hashlib.sha256().hexdigest()}"}
+    assert [module("get_url", mode="0600", **args)["changed"] for _ in range(2)] == [True, False]

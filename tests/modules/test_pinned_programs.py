@@ -97,7 +97,7 @@ def site(request: pytest.FixtureRequest, place: Path) -> Site:
 
 
 @pytest.mark.long
-@pytest.mark.sample(4)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("dest", ["app", "new/app", "alias/app", "real/../app", "."])
 def test_ordinary_work_in_a_users_directory_is_done(
     module: RunModule, site: Site, dest: str, monkeypatch: pytest.MonkeyPatch

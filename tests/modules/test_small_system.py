@@ -223,7 +223,6 @@ def test_a_password_is_asked_on_the_terminal_itself(module: RunModule) -> None:
     assert module("expect", command=command, responses={"pw:": "s"})["stdout"] == "pw:0"
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("options", "message"),
     [

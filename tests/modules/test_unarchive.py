@@ -295,3 +295,11 @@ def test_a_zips_directory_keeps_the_setgid_bit_that_it_inherits(module, tmp_path
     (tmp_path / "dest").chmod(0o2775)
     assert module("unarchive", src=tmp_path / "x.zip", dest=tmp_path / "dest", remote_src=True)["changed"]
     assert stat.S_IMODE((tmp_path / "dest/new").stat().st_mode) == 0o2755
+
+
+@pytest.mark.parametrize(("creates", "unpacked"), [("a.tar", {}), ("none", {"f": "x"})])
+def test_creates_skips_only_if_its_path_exists(module, tmp_path, creates, unpacked) -> None:
+    make_tar(tmp_path / "a.tar", [("f", FILE, "x")])
+    (tmp_path / "t").mkdir()
+    module("unarchive", src=tmp_path / "a.tar", dest=tmp_path / "t", remote_src=True, creates=tmp_path / creates)
+    assert seen(tmp_path / "t") == unpacked

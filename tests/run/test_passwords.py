@@ -41,7 +41,7 @@ def files(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("words", "length"),
     [

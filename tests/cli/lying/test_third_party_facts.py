@@ -41,7 +41,7 @@ def run(pyplay: CommandLine, code: str, task: str, **environment: str) -> str:
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "task",
     [
@@ -62,7 +62,7 @@ def test_facts_that_the_module_does_not_name_have_the_lowest_precedence(pyplay: 
 
 
 @pytest.mark.long
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("code", "task"),
     [

@@ -251,7 +251,7 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
         registry(origin.site).versions(DEMO)
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("changes", "why"),
     [
@@ -497,7 +497,7 @@ def test_a_mirror_is_built_from_another_mirror_and_from_zips(site: TlsSite, tmp_
 
 
 @pytest.mark.long
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("change", "why"),
     [

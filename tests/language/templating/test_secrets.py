@@ -258,7 +258,6 @@ def test_what_a_plugin_filter_makes_of_a_secret_is_masked(others: list[Any]) -> 
     assert texts.mask(mirror("", words=["wombat", *others])) == MASK
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "expression",
     [

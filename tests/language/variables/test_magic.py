@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
+from pyplay.base.config.options import RunOptions
 from pyplay.base.diagnostics.errors import UndefinedError
 from pyplay.base.source.text import Trusted
 from pyplay.language.inventory.members import short_hostname
@@ -279,3 +280,9 @@ def test_each_magic_variable_is_compared_with_ansible_core() -> None:
 
 def test_the_short_name_of_an_address_is_the_address() -> None:
     assert [short_hostname(name) for name in ("192.0.2.1", "1.example.co.uk")] == ["192.0.2.1", "1"]
+
+
+@pytest.mark.parametrize(("option", "seconds"), [(None, 10), (7, 7)])
+def test_the_timeout_is_that_of_the_command_line_or_else_the_setting(world: Any, option: Any, seconds: int) -> None:
+    world.options = RunOptions(timeout=option)
+    assert world.render("{{ ansible_timeout }}") == seconds

@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 
 from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.inventory.varfiles import VarsFiles
+from pyplay.language.variables.scope import MISSING
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -160,3 +161,14 @@ def test_the_source_of_magic_and_undefined_variables(world: Any) -> None:
     scope = world.manager.scope("h1", world.play, world.task)
     assert scope.source_of("playbook_dir").layer == "magic variables"
     assert scope.source_of("nothing") is None
+
+
+def test_the_value_that_a_fact_hides_can_be_found(world: Any) -> None:
+    world.inventory.add_host("h1", (), {"v": "written"})
+    world.write("h1", "facts", v="fact", only="fact")
+    scope = world.manager.templar("h1", world.play, world.task).scope
+    assert (scope.get("v"), scope.find_without_facts("v"), scope.find_without_facts("only")) == (
+        "fact",
+        "written",
+        MISSING,
+    )
