@@ -16,8 +16,8 @@ OLD_ORACLE = .venvs/old-oracle
 OLD_ORACLE_BIN = $(or $(PYPLAY_OLD_ORACLE),$(CURDIR)/$(OLD_ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
 PURE_TESTS = $(addprefix tests/,base scheduler language/inventory language/playbook language/variables planning/model planning/file planning/render planning/snapshot test_layers.py)
-# The seed that samples large tables: the commit. With SAMPLE= all cases run.
-SAMPLE ?= $(shell git rev-parse --short=8 HEAD 2>/dev/null || echo 0)
+# The seed that samples large tables: the last commit that has changed Python code. With SAMPLE= all cases run.
+SAMPLE ?= $(or $(shell git log -1 --abbrev=8 --format=%h -- '*.py' 2>/dev/null),0)
 SAMPLED = $(if $(SAMPLE),--sample=$(SAMPLE))
 HERE = not lab and not tools and not selinux
 SHORT = -m '$(HERE) and not parity and not long' $(SAMPLED) --examples

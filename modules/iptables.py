@@ -341,7 +341,8 @@ def run(module):
     """Bring rule, chain or policy into the wanted state."""
     args = module.args
     empty = sorted(name for name, value in args.items() if value == "" and name not in _MAY_BE_EMPTY)
-    empty += [name for name in _CONDITIONS if name in module.raw_args and module.raw_args[name] is None]
+    if args["state"] == "present":  # a rule that an older release has made without the condition can still be removed
+        empty += [name for name in _CONDITIONS if name in module.raw_args and module.raw_args[name] is None]
     if empty:  # without that condition, the rule would match more packets than was meant
         module.fail("%s cannot be empty: leave the option out, or pass omit" % ", ".join(empty))
     if (args["log_prefix"] is not None or args["log_level"] is not None) and args["jump"] not in (None, "LOG"):
