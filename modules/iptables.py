@@ -131,11 +131,12 @@ OPTIONS = {
 }
 
 _MAY_BE_EMPTY = ("chain", "gateway", "rule_num", "wait")
-_CONDITIONS = (
-    "protocol", "source", "destination", "in_interface", "out_interface", "source_port", "destination_port",
-    "destination_ports", "src_range", "dst_range", "match", "match_set", "match_set_flags", "tcp_flags", "syn",
-    "fragment", "ctstate", "icmp_type", "limit", "uid_owner", "gid_owner",
+_MAY_BE_NULL = _MAY_BE_EMPTY + (
+    "table", "state", "action", "ip_version", "chain_management", "flush", "policy", "numeric", "comment",
+    "set_counters", "jump", "goto", "reject_with", "log_prefix", "log_level", "to_ports", "to_destination", "to_source",
+    "set_dscp_mark", "set_dscp_mark_class",
 )  # fmt: skip
+"""The options that do not decide which packets a rule matches."""
 PROGRAMS = {"ipv4": ("iptables",), "ipv6": ("ip6tables",), "both": ("iptables", "ip6tables")}
 
 
@@ -342,7 +343,7 @@ def run(module):
     args = module.args
     empty = sorted(name for name, value in args.items() if value == "" and name not in _MAY_BE_EMPTY)
     if args["state"] == "present":  # a rule that an older release has made without the condition can still be removed
-        empty += [name for name in _CONDITIONS if name in module.raw_args and module.raw_args[name] is None]
+        empty += [name for name in args if module.raw_args.get(name, "") is None and name not in _MAY_BE_NULL]
     if empty:  # without that condition, the rule would match more packets than was meant
         module.fail("%s cannot be empty: leave the option out, or pass omit" % ", ".join(empty))
     if (args["log_prefix"] is not None or args["log_level"] is not None) and args["jump"] not in (None, "LOG"):

@@ -83,10 +83,7 @@ OPTIONS = {
             "doc": "Generate an SSH key if there is none.",
         },
         "ssh_key_type": {"type": "str", "default": "rsa", "doc": "The SSH key's type."},
-        "ssh_key_bits": {
-            "type": "int",
-            "doc": "The SSH key's size; ssh-keygen's default if unset.",
-        },
+        "ssh_key_bits": {"type": "int", "default": 0, "doc": "The SSH key's size; 0 means ssh-keygen's default."},
         "ssh_key_file": {
             "type": "path",
             "doc": "The SSH key's path, relative to the home directory; .ssh/id_TYPE if unset.",

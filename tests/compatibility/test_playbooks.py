@@ -16,6 +16,14 @@ def test_a_key_with_spaces_gives_the_group_with_dashes_too(pyplay):
     assert "joins the groups 'os Mint' and 'os-Mint'" in done.err
 
 
+def test_the_text_false_in_run_once_means_every_host(pyplay):
+    pyplay.write({"site.yml": "[{hosts: all, gather_facts: false, tasks: [{debug: {}, run_once: '{{ once }}'}]}]"})
+    done = pyplay("-i", "a,b", "-c", "local", "site.yml", "-e", "once=false")
+    assert "ok: [a]" in done.out
+    assert "ok: [b]" in done.out
+    assert done.err.count("run_once is the text 'false'") == 1
+
+
 @pytest.mark.parametrize(
     ("compat", "option", "written"),
     [
@@ -42,6 +50,12 @@ def test_the_line_endings_of_a_template_without_tags(bench, tmp_path, compat, op
         ("copy: {content: new, dest: OUT, backup: null}", "new", "takes its default"),
         ("copy: {content: new, dest: OUT, force: null}", "old\n", "'force' is null, so it is false"),
         ("template: {src: new, dest: OUT, force: null}", "old\n", "'force' is null, so it is false"),
+        ("template: {src: new, dest: OUT, comment_start_string: null}", "new", "takes its default, '{#'"),
+        (
+            "validate_argument_spec: {argument_spec: {a: {choices: [b]}}, provided_arguments: {a: null}}",
+            "old\n",
+            "'a' is null, so it is ignored",
+        ),
         ("debug: {verbosity: null}", "old\n", "takes its default, 0"),
     ],
 )
@@ -61,6 +75,7 @@ def test_a_null_option_gets_one_warning(bench, tmp_path, task, written, warning)
         ("iptables: {chain: INPUT, jump: ACCEPT, source: null}", "source cannot be empty"),
         ("iptables: {chain: INPUT, jump: ACCEPT, ctstate: null}", "ctstate cannot be empty"),
         ("iptables: {chain: INPUT, jump: ACCEPT, syn: null}", "syn cannot be empty"),
+        ("iptables: {chain: INPUT, jump: ACCEPT, limit_burst: null}", "limit_burst cannot be empty"),
         ("cron: {name: n, job: j, user: root, cron_file: OUT, minute: null, hour: 3}", "every minute"),
         ("cron: {name: n, job: j, user: root, cron_file: OUT, special_time: null}", "every minute"),
         ("find: {paths: OUT, patterns: null}", "it is null"),

@@ -80,6 +80,7 @@ EXPECTED: dict[str, list[str]] = {
     "git": ["dest: required None"],
     "shell": ["free_form is missing", "strip_empty_ends is not documented"],
     "fetch": ["src: type path for str"],
+    "user": ["ssh_key_bits: default 0 for None"],
     # ansible-core 2.22 has removed these
     "yum_repository": [
         f"{name} is not documented"

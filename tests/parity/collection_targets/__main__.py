@@ -14,7 +14,6 @@ import shlex
 import shutil
 import subprocess
 import sys
-import tarfile
 import time
 from collections import Counter
 from pathlib import Path
@@ -52,8 +51,7 @@ def download(work: Path, collections: list[str]) -> None:
             f"ansible=={ANSIBLE}",
         )
     wanted = [f"{top}/ansible_collections/{name.replace('.', '/')}/" for name in collections]
-    with tarfile.open(sdist) as archive:
-        archive.extractall(work, (member for member in archive if member.name.startswith(tuple(wanted))), filter="data")
+    subprocess.run(["tar", "-C", work, "-xzf", sdist, *wanted], check=True)
     (work / top / "ansible_collections").rename(work / "ansible_collections")
 
 

@@ -39,7 +39,8 @@ EXPECTED = {
     "script": ["free_form is missing"],
     "set_fact": ["key_value is missing"],
     "set_stats": ["aggregate: raw for bool", "data: raw for dict", "data: required None", "per_host: raw for bool"],
-    "template": ["newline_sequence: choices"],
+    "template": ["comment_end_string: default #} for None", "comment_start_string: default {# for None",
+                 "newline_sequence: choices"],
     "wait_for_connection": [f"{name}: float for int" for name in ("connect_timeout", "delay", "sleep", "timeout")],
 }  # fmt: skip
 """What differs on purpose: free text is `_raw_params`, core takes more than it documents, texts are our own."""

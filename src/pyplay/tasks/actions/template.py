@@ -56,8 +56,8 @@ OPTIONS = {
         "block_end_string": {"type": "str", "default": "%}", "doc": "The closing delimiter of statements."},
         "variable_start_string": {"type": "str", "default": "{{", "doc": "The opening delimiter of expressions."},
         "variable_end_string": {"type": "str", "default": "}}", "doc": "The closing delimiter of expressions."},
-        "comment_start_string": {"type": "str", "doc": "The opening delimiter of comments."},
-        "comment_end_string": {"type": "str", "doc": "The closing delimiter of comments."},
+        "comment_start_string": {"type": "str", "default": "{#", "doc": "The opening delimiter of comments."},
+        "comment_end_string": {"type": "str", "default": "#}", "doc": "The closing delimiter of comments."},
         "trim_blocks": {
             "type": "bool",
             "default": True,

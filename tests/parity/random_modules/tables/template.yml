@@ -18,7 +18,6 @@ forms:
   - always: {variable_start_string: ["[["], variable_end_string: ["]]"]}
   - always: {block_start_string: ["<%"], block_end_string: ["%>"], comment_start_string: ["(#"], comment_end_string: ["#)"]}
 documented:
-  - {row: 'a null delimiter of', case: '^template: .*"comment_\w+_string": null', lines: 'status: changed for failed|host: '}
   - {row: '`newline_sequence` for a template without', case: '^template: .*("\$D/s"|plain\.j2).*"newline_sequence": "\\+r', lines: 'host: |diff|checksum|md5sum|size|status: (ok for changed|changed for ok)'}
   - {row: "`--diff` for content that is not UTF-8", case: '^template: .*latin-1', lines: '\.diff\[0\]\.\w+: .*\\xe9.* for .*\\udce9'}
 plain:

@@ -112,7 +112,6 @@ cases:
     - {name: pu}
   - [[&old "useradd -m -G audio -c Old -p '$6$salt$old' pu", *busybox], {name: pu, uid: 4700, group: users, groups: [games], comment: New, shell: /bin/odd, password_lock: true}]
 documented:
-  - {row: 'options that ansible-core refuses', case: '^user: .*"ssh_key_bits": null', lines: 'status: changed for failed'}
   - {row: '`user` fails to make an account or its SSH key', case: '^user: .*(a/b", "uid": 1|"ssh_key_bits": 5)', lines: 'host'}
   - {row: 'the parent of the `home` of a new `user` is missing', case: '^user: .*(/home/pu2/a/b)', lines: 'stderr|/link l'}
   - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^user: .*(can not be used with|Failed to create ssh directory)', lines: ''}

@@ -12,6 +12,7 @@ from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.remote.module_utils.options import validate  # pyright: ignore[reportUnknownVariableType]  # host-side code has no full types
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.options import Options
+from pyplay.tasks.actions.spec import is_unset, null_warning
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import Result
@@ -58,13 +59,17 @@ async def run(call: ActionCall) -> Result:
         raise ActionFailed("argument_spec and provided_arguments need to be mappings")
     context: Any = args.get("validate_args_context") or {}
     values = await call.render(_values_to_check, call, spec, provided)
-    checked: Any = validate(
-        {"options": options_of(spec), **{rule: args[rule] for rule in _RULES if rule in args}}, values
-    )
-    for secret in _no_log_texts(args["argument_spec"], values):
-        call.templar.environment.secrets.add(secret)
+    options = options_of(spec)
+    checked: Any = validate({"options": options, **{rule: args[rule] for rule in _RULES if rule in args}}, values)
+    warnings: list[str] = []
+    for name, option, value in _values_by_option(options, values):
+        for secret in texts_in(value) if option.get("no_log") else ():
+            call.templar.environment.secrets.add(secret)
+        if value is None and is_unset(value, option) and (warning := null_warning(name, option)):
+            warnings.append(warning)
     if not checked.faults:
-        return {"msg": "The arg spec validation passed", "validate_args_context": context}
+        passed: Result = {"msg": "The arg spec validation passed", "validate_args_context": context}
+        return passed | ({"warnings": warnings} if warnings else {})
     faults = [str(fault) for fault in checked.faults]
     raise ActionFailed(
         "Validation of arguments failed:\n" + "\n".join(faults),
@@ -74,15 +79,14 @@ async def run(call: ActionCall) -> Result:
     )
 
 
-def _no_log_texts(spec: Mapping[str, Any], values: Any) -> Iterator[str]:
-    """Yield the texts in `values` that belong to `no_log` options, at any depth, whether or not they are valid."""
-    for name, option in spec.items() if is_map(values) else ():
+def _values_by_option(options: Mapping[str, Any], values: Any) -> Iterator[tuple[str, Mapping[str, Any], Any]]:
+    """Yield the name, the option and the value or default of each option, at any depth, whether or not it is valid."""
+    for name, option in options.items() if is_map(values) else ():
         given = [values[key] for key in (name, *(option.get("aliases") or ())) if key in values]
-        for value in given or [option.get("default")]:
-            if option.get("no_log"):
-                yield from texts_in(value)
+        for value in given or filter(None, [option.get("default")]):
+            yield name, option, value
             for member in value if is_list(value) else [value]:
-                yield from _no_log_texts(option.get("options") or {}, member)
+                yield from _values_by_option(option.get("options") or {}, member)
 
 
 def _values_to_check(call: ActionCall, spec: Mapping[str, Any], provided: Mapping[str, Any]) -> dict[str, Any]:
