@@ -9,7 +9,7 @@ import pytest
 from guides import differences
 from projects import ORACLE, needs_oracle
 from random_modules.compare import DOCUMENTED, judge, verdict
-from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, specifications, table
+from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, picked, specifications, table
 from random_modules.edges import edges
 from random_modules.runs import Pair, environment
 from web import web
@@ -18,12 +18,19 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 SAMPLE = ["blockinfile", "command", "copy", "file", "get_url", "lineinfile", "stat", "template", "unarchive"]
+WRITERS = ["assemble", "blockinfile", "copy", "file", "get_url", "known_hosts", "lineinfile", "replace", "template", "unarchive"]  # fmt: skip
 EDGES = ["null state", "null regexp", "empty regexp", "empty insertbefore", "empty mode", "delegated"]
 
 
 def never_drawn(module: str, specification: dict[str, Any]) -> set[str]:
     drawn = {name for seed in range(1000) for name in draw(module, seed, specification).options}
     return {name for name, option in specification.items() if not drawn & {name, *option.get("aliases", ())}}
+
+
+def differing(cases: list[Draw], directory: Path) -> dict[str, list[str]]:
+    with web(directory) as servers:
+        judged = judge(Pair(directory, ORACLE or "", servers), cases)
+    return {str(case): lines for case, (_, lines) in zip(cases, judged, strict=True) if lines}
 
 
 @pytest.mark.parity
@@ -40,9 +47,16 @@ def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> Non
     cases = [draw(name, seed, documented[name]) for name in SAMPLE for seed in (1, 2)]
     by_label = {case.label: case for case in edges("lineinfile", documented["lineinfile"])}
     cases += [by_label[label] for label in EDGES]
-    with web(tmp_path) as servers:
-        judged = judge(Pair(tmp_path, ORACLE or "", servers), cases)
-    assert {str(case): lines for case, (_, lines) in zip(cases, judged, strict=True) if lines} == {}
+    assert differing(cases, tmp_path) == {}
+
+
+@pytest.mark.parity
+@pytest.mark.sample(1)
+@needs_oracle
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
+@pytest.mark.parametrize("module", WRITERS)
+def test_the_chosen_cases_of_a_module_that_writes_files_agree(module: str, tmp_path: Path) -> None:
+    assert differing(picked(module), tmp_path) == {}
 
 
 def test_excused_differences_are_in_the_documentation() -> None:
