@@ -41,6 +41,7 @@ def bench(tmp_path) -> Bench:
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--sample", metavar="SEED", help="run a sample of each costly table, and no heavy server")
     parser.addoption("--examples", action="store_true", help="with --sample, run one case of a table of commands")
+    parser.addoption("--whole", action="store_true", help="with --sample, run all cases but those marked `sweep`")
     parser.addoption("--complete", action="store_true", help="run nothing, and fail for a function that --passed lacks")
     parser.addoption("--passed", type=Path, help="leave out the tests that this file lists, and add those that pass")
     parser.addoption("--no-skips", action="store_true", help="fail a test that is skipped")
@@ -65,7 +66,9 @@ def _mentions(path: Path, text: str) -> bool:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Carry out the markers, `--sample`, `--passed` and `--complete`."""
     if seed := config.getoption("sample"):
-        items[:] = selection.sampled(items, seed, examples=config.getoption("examples"))
+        items[:] = selection.sampled(
+            items, seed, examples=config.getoption("examples"), whole=config.getoption("whole")
+        )
     path = config.getoption("passed")
     passed = set(path.read_text().splitlines() if path and path.exists() else ())
     if config.getoption("complete"):
@@ -97,7 +100,9 @@ def pytest_terminal_summary(terminalreporter, config: pytest.Config):
     """End with the seed, and with what the skipped tests need."""
     yield
     if seed := config.getoption("sample"):
-        terminalreporter.write_line(f"Tables were sampled with --sample={seed}")
+        terminalreporter.write_line(
+            f"{'Sweeps' if config.getoption('whole') else 'Tables'} were sampled with --sample={seed}"
+        )
     if skipped := terminalreporter.stats.get("skipped"):
         terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))
     if path := config.getoption("passed"):

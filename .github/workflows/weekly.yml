@@ -16,10 +16,10 @@ jobs:
     uses: ./.github/workflows/debian.yml
     with:
       arguments: test-all
-      parts: '["long", "modules", "tools", "selinux", "hosts", "lab-modules", "collections"]'
+      parts: '["long", "hosts", "tools", "selinux"]'
 
   search:
     uses: ./.github/workflows/debian.yml
     with:
       arguments: search --seed ${{ inputs.seed || github.run_number }}
-      parts: '["long", "modules", "hosts", "lab-modules"]'
+      parts: '["long", "modules", "hosts", "lab-modules", "collections"]'

@@ -48,11 +48,14 @@ def _share(item, *, examples):
     return 1 / USUAL_STEP if any(map(item.get_closest_marker, COSTLY)) else 1
 
 
-def sampled(items, seed, *, examples=False):
-    """Return the items that `seed` chooses. With `examples`, a table of whole commands keeps only one case."""
+def sampled(items, seed, *, examples=False, whole=False):
+    """Return the items that `seed` chooses.
+
+    With `examples`, a table of whole commands keeps only one case. With `whole`, only the sweeps are sampled.
+    """
     tables = defaultdict(dict)
     for item in (item for item in items if not is_heavy(item.nodeid)):
         markers = tuple(filter(item.get_closest_marker, COSTLY))  # separate runs take these
         tables[function_of(item.nodeid), markers][item.nodeid] = _share(item, examples=examples)
     chosen = {node_id for shares in tables.values() for node_id in sample(seed, shares)}
-    return [item for item in items if item.nodeid in chosen]
+    return [item for item in items if item.nodeid in chosen or (whole and not item.get_closest_marker("sweep"))]

@@ -14,7 +14,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
-from agreed import Comparison, contents
 
 PROJECT = Path(__file__).with_name("odd_hosts")
 DOCS = Path(__file__).parents[2] / "docs/reference/tested-hosts.md"
@@ -208,14 +207,12 @@ def test_pyplay_on_a_shape(lab, arguments):
 
 
 @pytest.mark.lab
+@pytest.mark.sweep
 @pytest.mark.parametrize("shape", [each for each in SHAPES if not each.core], ids=lambda shape: shape.name)
-def test_ansible_core_on_a_shape(lab, shape, request):
+def test_ansible_core_on_a_shape(lab, shape, arguments):
     if not os.environ.get("PYPLAY_ORACLE"):
         pytest.skip("PYPLAY_ORACLE names no directory with ansible-playbook")
-    comparison = Comparison(os.environ["PYPLAY_ORACLE"], shape, contents(PROJECT), RESULTS, STATE, LOOK)
-    if comparison.has_agreed:
-        return
-    words = [*request.getfixturevalue("arguments"), "-v"]
+    words = [*arguments, "-v"]
     lab.exec(HOST, "touch /run/slowly")
     environment = lab.environment(ANSIBLE_SSH_ARGS="-o ControlMaster=auto -o ControlPersist=3s")
     done = subprocess.run(
@@ -224,7 +221,6 @@ def test_ansible_core_on_a_shape(lab, shape, request):
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
     assert outcome(lab) == (RESULTS, STATE), done.stdout
-    comparison.agrees()
 
 
 def test_the_manual_has_this_table():

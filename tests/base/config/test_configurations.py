@@ -60,6 +60,7 @@ def test_a_file_is_read_as_ansible_reads_it(path: Path, tmp_path: Path) -> None:
 
 @pytest.mark.long
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
+@pytest.mark.sweep
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_what_is_stored_is_what_ansible_config_says_now(path: Path, tmp_path: Path) -> None:
     stored = json.loads(MEANINGS.read_text())[path.stem]

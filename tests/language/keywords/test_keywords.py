@@ -76,6 +76,7 @@ def test_each_keyword_has_its_effect(plays: list[Variant], tmp_path: Path) -> No
 
 @pytest.mark.parity
 @pytest.mark.skipif(not CORE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
+@pytest.mark.sweep
 @pytest.mark.parametrize("plays", [plays for plays in RUNS if "core" not in plays[0].entry], ids=label)
 def test_each_keyword_has_that_effect_in_ansible_core(plays: list[Variant], tmp_path: Path) -> None:
     shown = run([f"{CORE}/ansible-playbook"], tmp_path / "project", plays)

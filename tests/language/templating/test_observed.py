@@ -107,6 +107,7 @@ def load_observe() -> Any:
 
 @pytest.mark.parity
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
+@pytest.mark.sweep
 @pytest.mark.parametrize("path", sorted(HERE.glob("*/cases/*.json")), ids=lambda path: path.stem)
 def test_core_still_gives_the_stored_outcome(path: Path) -> None:
     table = json.loads(path.read_text())

@@ -49,7 +49,7 @@ SAMPLE = [
     "row",
     [
         *(pytest.param(row, id=f"{row[0]} {row[1]}") for row in SAMPLE),
-        *(pytest.param(row, id=f"whole collection {row[0]} {row[1]}") for row in WHOLE),
+        *(pytest.param(row, id=f"whole collection {row[0]} {row[1]}", marks=pytest.mark.sweep) for row in WHOLE),
     ],
 )
 def test_a_plan_of_the_documented_examples_writes_nothing(tmp_path, row):
