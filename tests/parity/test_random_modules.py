@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any
+import tempfile
+from pathlib import Path
+from typing import Any
 
 import pytest
 from guides import differences
@@ -13,9 +15,6 @@ from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, pic
 from random_modules.edges import edges
 from random_modules.runs import Pair, environment
 from web import web
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 SAMPLE = ["blockinfile", "command", "copy", "file", "get_url", "lineinfile", "stat", "template", "unarchive"]
 WRITERS = ["assemble", "blockinfile", "copy", "file", "get_url", "known_hosts", "lineinfile", "replace", "template", "unarchive"]  # fmt: skip
@@ -27,15 +26,15 @@ def never_drawn(module: str, specification: dict[str, Any]) -> set[str]:
     return {name for name, option in specification.items() if not drawn & {name, *option.get("aliases", ())}}
 
 
-def differing(cases: list[Draw], directory: Path) -> dict[str, list[str]]:
-    with web(directory) as servers:
-        judged = judge(Pair(directory, ORACLE or "", servers), cases)
+def differing(cases: list[Draw]) -> dict[str, list[str]]:
+    with tempfile.TemporaryDirectory() as top, web(Path(top)) as servers:  # other users cannot enter `tmp_path`
+        judged = judge(Pair(Path(top), ORACLE or "", servers), cases)
     return {str(case): lines for case, (_, lines) in zip(cases, judged, strict=True) if lines}
 
 
 @pytest.mark.parity
 @needs_oracle
-def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> None:
+def test_the_tables_have_every_option_and_a_sample_agrees() -> None:
     has_posix = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
     names = [name for name in modules("local", "lab") if is_random(name) and (has_posix or name not in POSIX)]
     documented = specifications(ORACLE or "", names, environment())
@@ -47,7 +46,7 @@ def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> Non
     cases = [draw(name, seed, documented[name]) for name in SAMPLE for seed in (1, 2)]
     by_label = {case.label: case for case in edges("lineinfile", documented["lineinfile"])}
     cases += [by_label[label] for label in EDGES]
-    assert differing(cases, tmp_path) == {}
+    assert differing(cases) == {}
 
 
 @pytest.mark.parity
@@ -55,8 +54,8 @@ def test_the_tables_have_every_option_and_a_sample_agrees(tmp_path: Path) -> Non
 @needs_oracle
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
 @pytest.mark.parametrize("module", WRITERS)
-def test_the_chosen_cases_of_a_module_that_writes_files_agree(module: str, tmp_path: Path) -> None:
-    assert differing(picked(module), tmp_path) == {}
+def test_the_chosen_cases_of_a_module_that_writes_files_agree(module: str) -> None:
+    assert differing(picked(module)) == {}
 
 
 def test_excused_differences_are_in_the_documentation() -> None:

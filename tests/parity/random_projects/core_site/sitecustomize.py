@@ -13,6 +13,8 @@ _compile = vars(zipimport)["_compile_source"]
 
 def _compile_once(name: str, source: bytes) -> CodeType:
     path = Path.home() / f"bytecode-{sys.hexversion}-{len(source)}-{zlib.crc32(source)}"
+    if not os.access(path.parent, os.W_OK):  # a task has set HOME, or has become another user
+        return _compile(name, source)
     if not path.exists():
         partial = path.with_suffix(f".{os.getpid()}")
         partial.write_bytes(marshal.dumps(_compile(name, source)))
