@@ -21,6 +21,7 @@ pytestmark = [
 ]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("module", MODULES, ids=lambda file: file.stem)
 def test_rendered_and_parsed(rack, tmp_path, module):
     rack.add("switch")
