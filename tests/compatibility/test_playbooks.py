@@ -69,6 +69,13 @@ def test_a_null_option_gets_one_warning(bench, tmp_path, task, written, warning)
     assert warning in said
 
 
+def test_a_plan_shows_the_warning_before_the_change_is_approved(pyplay):
+    task = "{lineinfile: {path: out, line: '{{ item }}', state: null}, loop: [a, b]}"
+    pyplay.write({"site.yml": f"[{{hosts: localhost, gather_facts: false, tasks: [{task}]}}]", "out": ""})
+    assert pyplay("plan", "site.yml").err.count("'state' is null") == 1
+    assert pyplay("apply", "site.yml", "--auto-approve").err.count("'state' is null") == 1
+
+
 @pytest.mark.parametrize(
     ("task", "message"),
     [

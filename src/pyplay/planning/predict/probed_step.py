@@ -100,7 +100,8 @@ def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptio
     if traits_of(draft.item.task.resolved_action).is_third_party:  # it may return any fact
         draft.mark_variables(NEW_FACTS)
     draft.set_unknown(fact_names_in(answer), unknown.derived())
-    return {PREDICTED_RESULT_KEY: unknown}
+    warnings = answer.get("warnings") if step.settled else None  # otherwise they may be about a state that will be gone
+    return {PREDICTED_RESULT_KEY: unknown} | ({"warnings": warnings} if warnings else {})
 
 
 def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:

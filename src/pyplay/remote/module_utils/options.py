@@ -312,7 +312,7 @@ def null_warning(name: str, option: dict) -> str:
         effect = "is empty, not %r" % (default,)
     else:
         return ""
-    return "option %r is null, so it %s: give it a value, or write `| default(omit, true)`" % (name, effect)
+    return "option %r is null, so it %s: give it a value, or leave it out with `omit`" % (name, effect)
 
 
 def _never(value: object) -> bool:  # noqa: ARG001  # the default for the parameter `dynamic` of `validate`
