@@ -66,9 +66,9 @@ def _mentions(path: Path, text: str) -> bool:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Carry out the markers, `--sample`, `--passed` and `--complete`."""
     if seed := config.getoption("sample"):
-        items[:] = selection.sampled(
-            items, seed, examples=config.getoption("examples"), whole=config.getoption("whole")
-        )
+        chosen = selection.sampled(items, seed, examples=config.getoption("examples"), whole=config.getoption("whole"))
+        config.hook.pytest_deselected(items=list(set(items).difference(chosen)))
+        items[:] = chosen
     path = config.getoption("passed")
     passed = set(path.read_text().splitlines() if path and path.exists() else ())
     if config.getoption("complete"):
