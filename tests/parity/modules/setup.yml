@@ -24,4 +24,5 @@ ignored:
   - LINES  # of a shell's own environment
   - COLUMNS
   - ANSIBLE_SSH_CONTROL_PATH_DIR
+  - PYTHONPATH  # `cheaper` sets it for ansible-core
 words: [broken, fails, text]  # what is wrong with local facts
