@@ -179,8 +179,8 @@ class _Selinux(Kind, names="selinux"):
 
 def _appended_groups(user: Resource, args: ModuleOptions) -> set[str]:
     """Return the groups that a call with `append` asks for, or none if they are secret or not given by name."""
-    groups = args.get("groups") or []
-    if not read_boolean(args.get("append")) or "groups" in user.secret:
+    groups = args.get("groups")
+    if not groups or not read_boolean(args.get("append")) or "groups" in user.secret:
         return set()
     names = {name.strip() for item in (groups if is_list(groups) else [groups]) for name in str(item).split(",")} - {""}
     return set() if any(name.isdigit() for name in names) else names
