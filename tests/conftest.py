@@ -6,6 +6,7 @@ import gc
 import os
 import shutil
 import signal
+import sys
 import tempfile
 from functools import cache
 from pathlib import Path
@@ -117,6 +118,14 @@ def _own_environment():
         patch.setenv("XDG_STATE_HOME", state)
         patch.delenv("PYTEST_ADDOPTS", raising=False)
         yield
+
+
+@pytest.fixture(autouse=True)
+def _own_recursion_limit():
+    """Take back what `max_nesting` has done to the limit. A later test with hypothesis would fail over it."""
+    limit = sys.getrecursionlimit()
+    yield
+    sys.setrecursionlimit(limit)
 
 
 def pytest_configure() -> None:
