@@ -137,6 +137,8 @@ _MAY_BE_NULL = _MAY_BE_EMPTY + (
     "set_dscp_mark", "set_dscp_mark_class",
 )  # fmt: skip
 """The options that do not decide which packets a rule matches."""
+_TARGETS = ("jump", "goto", "reject_with", "log_prefix", "log_level")
+"""Each of these gives a rule a target."""
 PROGRAMS = {"ipv4": ("iptables",), "ipv6": ("ip6tables",), "both": ("iptables", "ip6tables")}
 
 
@@ -338,13 +340,26 @@ def manage_rule(tables, arguments):
     return True
 
 
+def refused_nulls(module):
+    """Return the null options without which the task would act on more than was meant, or make a useless rule."""
+    args = module.args
+    if args["flush"]:
+        needed = ["chain"]
+    elif args["policy"] or args["state"] == "absent":  # a rule that was made without its condition can be removed
+        needed = []
+    else:
+        needed = [name for name in args if name not in _MAY_BE_NULL]
+        if all(args[name] is None for name in _TARGETS):
+            needed += _TARGETS
+    return [name for name in needed if module.raw_args.get(name, "") is None]
+
+
 def run(module):
     """Bring rule, chain or policy into the wanted state."""
     args = module.args
     empty = sorted(name for name, value in args.items() if value == "" and name not in _MAY_BE_EMPTY)
-    if args["state"] == "present":  # a rule that an older release has made without the condition can still be removed
-        empty += [name for name in args if module.raw_args.get(name, "") is None and name not in _MAY_BE_NULL]
-    if empty:  # without that condition, the rule would match more packets than was meant
+    empty += refused_nulls(module)
+    if empty:
         module.fail("%s cannot be empty: leave the option out, or pass omit" % ", ".join(empty))
     if (args["log_prefix"] is not None or args["log_level"] is not None) and args["jump"] not in (None, "LOG"):
         module.fail("log_prefix and log_level need jump=LOG, not jump=%s" % args["jump"])

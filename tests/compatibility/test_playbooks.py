@@ -69,6 +69,15 @@ def test_a_null_option_gets_one_warning(bench, tmp_path, task, written, warning)
     assert warning in said
 
 
+@pytest.mark.parametrize(("value", "written"), [("null", "new"), ("false", "old")])
+def test_the_manuals_advice_omits_only_null(bench, tmp_path, value, written):
+    (tmp_path / "out").write_text("old")
+    task = f"copy: {{dest: {tmp_path}/out, content: new, force: '{{{{ omit if flag is none else flag }}}}'}}"
+    done = bench.run(f"{task}\nvars: {{flag: {value}}}")
+    assert not done.result.get("warnings")
+    assert (tmp_path / "out").read_text() == written
+
+
 def test_a_plan_shows_the_warning_before_the_change_is_approved(pyplay):
     task = "{lineinfile: {path: out, line: '{{ item }}', state: null}, loop: [a, b]}"
     pyplay.write({"site.yml": f"[{{hosts: localhost, gather_facts: false, tasks: [{task}]}}]", "out": ""})
@@ -83,6 +92,8 @@ def test_a_plan_shows_the_warning_before_the_change_is_approved(pyplay):
         ("iptables: {chain: INPUT, jump: ACCEPT, ctstate: null}", "ctstate cannot be empty"),
         ("iptables: {chain: INPUT, jump: ACCEPT, syn: null}", "syn cannot be empty"),
         ("iptables: {chain: INPUT, jump: ACCEPT, limit_burst: null}", "limit_burst cannot be empty"),
+        ("iptables: {chain: null, flush: true}", "chain cannot be empty"),
+        ("iptables: {chain: INPUT, jump: null, source: 192.0.2.1}", "jump cannot be empty"),
         ("cron: {name: n, job: j, user: root, cron_file: OUT, minute: null, hour: 3}", "every minute"),
         ("cron: {name: n, job: j, user: root, cron_file: OUT, special_time: null}", "every minute"),
         ("find: {paths: OUT, patterns: null}", "it is null"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -29,3 +30,22 @@ def test_an_empty_condition_does_not_widen_a_rule(module: Any, option: str) -> N
     result = module("iptables", check=True, chain="INPUT", jump="ACCEPT", **{option: ""})
     assert result["failed"] is True
     assert f"{option} cannot be empty" in result["msg"]
+
+
+@pytest.mark.parametrize(("options", "refused"), [
+    ({"jump": "DROP", "source": None, "comment": None}, ["source"]),
+    ({"jump": "DROP", "source": None, "state": "absent"}, []),
+    ({"jump": None, "goto": None, "source": "a"}, ["jump", "goto"]),
+    ({"jump": None, "goto": "OTHER"}, []),
+    ({"jump": None, "reject_with": "tcp-reset"}, []),
+    ({"source": "a"}, []),
+    ({"policy": "DROP", "source": None, "jump": None}, []),
+    ({"flush": True, "source": None, "jump": None}, []),
+    ({"flush": True, "chain": None}, ["chain"]),
+    ({"flush": True, "chain": None, "state": "absent"}, ["chain"]),
+])  # fmt: skip
+def test_a_null_is_refused_only_where_it_matters(load, options, refused):
+    iptables = load("iptables")
+    given = {"chain": "INPUT", **options}
+    module = SimpleNamespace(raw_args=given, args=validate(iptables.OPTIONS, given).args)
+    assert iptables.refused_nulls(module) == refused
