@@ -56,6 +56,11 @@ def test_the_line_endings_of_a_template_without_tags(bench, tmp_path, compat, op
             "old\n",
             "'a' is null, so it is ignored",
         ),
+        (
+            "validate_argument_spec: {argument_spec: {a: {choices: [b], default: b}}, provided_arguments: {a: null}}",
+            "old\n",
+            "'a' is null, so it is ignored",
+        ),
         ("debug: {verbosity: null}", "old\n", "takes its default, 0"),
     ],
 )

@@ -65,8 +65,8 @@ async def run(call: ActionCall) -> Result:
     for name, option, value in _values_by_option(options, values):
         for secret in texts_in(value) if option.get("no_log") else ():
             call.templar.environment.secrets.add(secret)
-        if value is None and is_unset(value, option) and (warning := null_warning(name, option)):
-            warnings.append(warning)
+        if value is None and is_unset(value, option) and (warning := null_warning(name, {**option, "default": None})):
+            warnings.append(warning)  # it names no default, since the variable stays null
     if not checked.faults:
         passed: Result = {"msg": "The arg spec validation passed", "validate_args_context": context}
         return passed | ({"warnings": warnings} if warnings else {})
@@ -115,8 +115,8 @@ def options_of(spec: Any) -> dict[str, Any]:
         converted: dict[str, Any] = {str(key): value for key, value in option.items() if key != "suboptions"}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # checked by validate
         if "options" in option:
             converted["options"] = options_of(option["options"])
-        if converted.get("required") or converted.get("default") is not None:
-            # As in Ansible, an explicit null is then validated instead of counting as unset.
+        if converted.get("required") or (converted.get("default") is not None and not converted.get("choices")):
+            # As in Ansible, an explicit null is then validated. For optional choices it only gets a warning.
             converted["null_counts"] = True
         options[str(name)] = converted  # pyright: ignore[reportUnknownArgumentType]  # a name
     return options
