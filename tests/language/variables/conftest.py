@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -61,6 +62,12 @@ class World:
 
     def write(self, host: str, layer: str, **values: Any) -> None:
         self.store.apply(Delta(host, layer, values))
+
+    def write_file(self, place: str, text: str) -> str:
+        path = Path(self.basedir, place)
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text, encoding="utf-8")
+        return str(path)
 
     @property
     def manager(self) -> VariableManager:

@@ -19,18 +19,13 @@ if TYPE_CHECKING:
 
 
 def write_vars(world: Any, place: str, value: int) -> None:
-    path = Path(world.basedir) / place
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(f"v: {value}\n", encoding="utf-8")
+    world.write_file(place, f"v: {value}\n")
 
 
 def beside_inventory(world: Any, place: str, value: int) -> None:
-    root = Path(world.basedir) / "inventory"
-    path = root / place
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(f"v: {value}\n", encoding="utf-8")
+    write_vars(world, f"inventory/{place}", value)
     if not world.inventory.vars_files:
-        world.inventory.vars_files = [VarsFiles(str(root))]
+        world.inventory.vars_files = [VarsFiles(f"{world.basedir}/inventory")]
 
 
 def role_of(world: Any) -> Any:
