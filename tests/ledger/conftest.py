@@ -28,3 +28,10 @@ def ledger(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Ledger]:
     location = tmp_path / "state" / "ledger.db" if request.param == "sqlite" else request.getfixturevalue("postgres")
     with closing(ledger_at(location, os.urandom(6).hex())) as opened:
         yield opened
+
+
+@pytest.fixture
+def local(tmp_path: Path) -> Iterator[Ledger]:
+    """A ledger on SQLite alone, for rules that do not depend on the database."""
+    with closing(ledger_at(tmp_path / "ledger.db")) as opened:
+        yield opened

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -42,3 +43,8 @@ def report(
     claim = Claim(stack=stack, host=host or key.scope, address=task, machine=key.scope, **desired)
     resource = Resource(id=key.id, change=Change(change), before=before, after=after, **more)
     return Report(key=key, claim=claim, resource=resource)
+
+
+def with_claim(made: Report, **fields: Any) -> Report:
+    """Return `made` with other fields in its claim."""
+    return replace(made, claim=replace(made.claim, **fields))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.ledger.resources.cloud import ById
+from pyplay.ledger.resources.cloud import ById, texts_at
 from pyplay.ledger.resources.declarations import Declarations, declaration_of
 
 INSTANCE = Declarations.load([]).by_module["amazon.aws.ec2_instance"].by_id
@@ -39,3 +39,30 @@ def test_a_fixed_value_cannot_be_updated(args, expected):
 def test_an_invalid_table_is_refused(table):
     with pytest.raises(PlaybookError, match="invalid 'by_id'"):
         declaration_of("acme.cloud.server", {"kind": "server", "by_id": table})
+
+
+TABLE = ById(
+    scope="cloud", read="info", read_args={"filters": {"id": "{ids}"}, "all": True}, found="found", id="id",
+    connection=["region"], inert=["wait"], select={"id": "{id}"}, fields={"size|flavor": "size", "public": "access=open"},
+)  # fmt: skip
+
+
+def test_a_call_is_aimed_at_its_ids():
+    args = {"name": "web", "region": "r"}
+    assert TABLE.reading(args, ["1", "2"]) == {"region": "r", "filters": {"id": ["1", "2"]}, "all": True}
+    assert [TABLE.selecting(args, ids) for ids in ([], ["1"])] == [args, args | {"id": "1"}]
+
+
+@pytest.mark.parametrize(("args", "wanted", "actual", "is_predictable"), [
+    ({"flavor": 2, "wait": True, "other": None}, {"size": "2"}, {"size": None}, True),
+    ({"public": "no"}, {"public": False}, {"public": True}, True),
+    ({"other": 1}, {}, {}, False),
+])  # fmt: skip
+def test_options_and_descriptions_become_the_same_attributes(args, wanted, actual, is_predictable):
+    assert (TABLE.wanted(args), TABLE.actual({"access": "open"}, args)) == (wanted, actual)
+    assert TABLE.is_predictable(args) == is_predictable
+
+
+@pytest.mark.parametrize(("path", "texts"), [("a.b", ["1", "2", "3"]), ("none|c", ["4"]), ("c.d", []), ("a.none", [])])
+def test_a_path_leads_through_lists(path, texts):
+    assert texts_at({"a": [{"b": 1}, {"b": [2, 3]}, "text"], "c": 4}, path) == texts
