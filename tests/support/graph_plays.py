@@ -7,13 +7,16 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.config.settings import Settings
 from pyplay.base.source import limits
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.run.dependencies import analyses_of
 from pyplay.run.opening import open_project
 from pyplay.run.request import Caller, RunRequest
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
     from pathlib import Path
 
+    from pyplay.language.playbook.model import Task
     from pyplay.scheduler.graph.analysis import Analysis
 
 limits.install(Settings())  # it raises the recursion limit, which hypothesis forbids during a test
@@ -39,3 +42,11 @@ class GraphPlay:
     def analysis(self) -> Analysis:
         """Return the analysis of the roles and tasks, without the flushes around them."""
         return self.analyses.analysis(self.play, self.analyses.blocks(self.play)[1:-2])
+
+
+def tasks_by_text(
+    root: Path, texts: Sequence[str], head: str = "", hosts: str = "h"
+) -> tuple[GraphPlay, dict[str, Task]]:
+    """Load the tasks of a table as one play. Each text is the inside of a YAML mapping."""
+    play = GraphPlay(root, "".join(f"- {{{text}}}\n" for text in texts), head, hosts)
+    return play, dict(zip(texts, tasks_of(play.play.tasks), strict=True))

@@ -78,6 +78,20 @@ ROWS = {
     "loop over its own variable": ([SET, "debug: , loop: '{{ r }}', loop_control: {loop_var: r}"], "a<b:reference"),
     "test by its name": ([COPY, "debug: {msg: \"{{ ['/x'] | select('exists') }}\"}"], "a<b:barrier"),
     "role": (["import_role: name=web", OTHER, RUN + ", depends_on: 'role:web'"], "w<c:depends_on"),
+    "role that is included": (["include_role: name=web", RUN + ", depends_on: 'role:web'"], "a<b:depends_on"),
+    "by its id": ([COPY + ", vars: {pyplay_id: i}", OTHER, RUN + ", depends_on: 'id:i'"], "a<c:depends_on"),
+    "fact of a module": (["own: , depends_on: []", "debug: {var: f}", "debug: {var: top}"], "a<b:order"),
+    "no fact of a module": (["own: , depends_on: []", SET, "debug: {msg: '{{ r }}{{ item }}'}, loop: [1]"], "b<c:reference"),
+    "result of a skipped task": (["stat: path=/x, register: r", "stat: path=/x, register: r, when: x"], "a<b:order"),
+    "overwritten in a loop": ([SET, SET + ", loop: [1]"], "a<b:reference"),
+    "later variable that has a value": (["debug: {msg: '{{ top }}'}", "set_fact: {top: 1}"], "a<b:order"),
+    "later variable behind a fence": (["debug: {msg: '{{ r }}'}", "ping: , run_once: true", SET], "a<b:barrier b<c:barrier"),
+    "later variable that a file may set": (["include_vars: v.yml", "debug: {msg: '{{ r }}'}", SET], "a<b:barrier b<c:order"),
+    "later variable that a module may set": (["own: ", "debug: {msg: '{{ r }}'}", SET], "a<b:barrier b<c:order"),
+    "below a directory that surely exists": (["file: path=/srv/a/b state=directory", "file: path=/srv/a/c state=directory", COPY], "a<b:order a<c:order"),
+    "below a directory that may exist": (["file: path=/srv/a/b state=directory, when: x", "file: path=/srv/a/c state=directory", COPY], "a<b:order b<c:order"),
+    "link in a tree": ([COPY, "file: path=/t recurse=true", "file: path=/t/l src=/srv/a, tags: never"], "a<b:resource"),
+    "link in a directory": ([COPY, "file: path=/t", "file: path=/t/l src=/srv/a, tags: never"], ""),
     **{
         action: ([COPY, f"{action}: {{}}", OTHER], "a<b:barrier b<c:barrier")
         for action in ("service", "uri", "wait_for", "mount", "user", "apt_repository", "iptables", "assert", "shell")
@@ -88,6 +102,8 @@ ROWS = {
 def loaded(root: Path, tasks: list[str], hosts: str = "h") -> GraphPlay:
     (root / "outer.j2").write_text("{% include 'inner.j2' %}")
     (root / "inner.j2").write_text("{{ via }}")
+    (root / "library").mkdir()
+    (root / "library/own.py").touch()
     (root / "roles/web/tasks").mkdir(parents=True)
     (root / "roles/web/tasks/main.yml").write_text("- {name: w, debug: {}}")
     return GraphPlay(root, "".join(f"- {{name: {chr(97 + n)}, {task}}}\n" for n, task in enumerate(tasks)), HEAD, hosts)
@@ -120,6 +136,42 @@ def test_a_task_cannot_wait_for_a_later_section(tmp_path: Path) -> None:
         loaded(tmp_path, ["block: [{name: x, ping: , depends_on: y}], always: [{name: y, ping: }]"]).analysis()
 
 
+@pytest.mark.parametrize(("watched", "reference", "problem"), [
+    (COPY, "z", "is not a task in this play"),
+    (SHOW, "a", "manages no resource"),
+    (COPY, "c", "does not come before it"),
+    (COPY + ", run_once: true", "a", "runs on one host only"),
+    (COPY, "{task: a, item: 1}", "has no loop"),
+    (COPY + ", loop: [1], no_log: true", "{task: a, item: 1}", "hides its items with no_log"),
+    (COPY + ", loop: [2]", "{task: a, item: 1}", "has no such item"),
+    *((COPY + loop, "{task: a, item: 1}", "") for loop in (
+        ", loop: [1]", ", loop: '{{ x }}'", ", loop: ['{{ x }}']", ", with_items: [[1]]",
+        ", loop: [2], loop_control: {label: l}",
+    )),
+    (COPY + ", no_log: true", "a", ""),
+])  # fmt: skip
+def test_what_a_trigger_may_name(tmp_path: Path, watched: str, reference: str, problem: str) -> None:
+    play = loaded(tmp_path, [watched, f"{OTHER}, lifecycle: {{replace_triggered_by: [{reference}]}}", LINK])
+    problems = [fault.message.partition("which ")[2] for fault in play.analyses.check_dependencies()]
+    assert problems == [problem] * bool(problem)
+
+
+@pytest.mark.parametrize(("hosts", "task", "is_shared"), [
+    ("h", OTHER + ", delegate_to: d", False),
+    ("h\ng", OTHER, False),
+    ("h\ng", OTHER + ", connection: local", True),
+    ("h ansible_host=a\ng ansible_host=a", OTHER, True),
+    ("h ansible_host=a\ng ansible_host=a ansible_port=2", OTHER, False),
+    ("h ansible_host='{{ a }}'\ng ansible_host='{{ a }}'", OTHER, False),
+    ("h ansible_connection=local\nlocalhost", OTHER, True),
+])  # fmt: skip
+def test_hosts_wait_for_each_other_if_they_may_be_one_machine(
+    tmp_path: Path, hosts: str, task: str, *, is_shared: bool
+) -> None:
+    analysis = GraphPlay(tmp_path, f"- {COPY}\n- stat: path=/srv/a/f\n- {{{task}}}", hosts=hosts).analysis()
+    assert bool(analysis.across_hosts(list(analysis.groups()))) == is_shared
+
+
 def test_needs_are_distinguished_from_barriers(tmp_path: Path) -> None:
     dependencies = loaded(tmp_path, [SET, RUN, SHOW]).analysis().dependencies()
     assert [each.needs.name for each in dependencies if each.task.name == "c" and each.reason.is_need] == ["a"]
@@ -146,6 +198,12 @@ def test_a_reference_in_the_variables_of_one_host_counts(tmp_path: Path) -> None
     ([COPY, "get_url: url=http://localhost/f dest=/tmp/d"], ["a b the name f"]),
     (["get_url: url=http://x/f dest=/a/f", "get_url: url=http://x/f dest=/b/f"], []),
     ([COPY, "debug: {msg: \"{{ lookup('file', '/srv/a/f') }}\"}, depends_on: []"], ["a b /srv/a/f"]),
+    ([COPY, "debug: {msg: \"{{ query('file', '/srv/a/f') }}\"}, depends_on: []"], ["a b /srv/a/f"]),
+    ([COPY, "copy: {content: x, dest: /v, validate: 'cmp /srv/a/f %s'}, depends_on: []"], ["a b /srv/a/f"]),
+    ([COPY + ", no_log: true", "command: cat /srv/a/f, depends_on: []"], ["a b (hidden by no_log)"]),
+    ([COPY, "command: cat /srv/a/f, depends_on: [], no_log: true"], ["a b (hidden by no_log)"]),
+    (["command: cat /srv/a/f, depends_on: [], changed_when: false"] * 2, []),
+    (["command: cat /srv/a/f, depends_on: []"] * 2, ["a b /srv/a/f"]),
     ([SET, "debug: {msg: '{{ vars[x] }}'}, depends_on: []"], ["a b the variable r"]),
     (["include_tasks: more.yml", "command: cat /i, depends_on: []"], ["x y /i"]),
 ])  # fmt: skip
