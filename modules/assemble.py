@@ -74,9 +74,12 @@ def run(module):
         module.fail(text, lacks=None if exists else ("path", args["src"]))
     try:
         data = join_fragments(module, args["src"])
-        original = files.Original(args["dest"])
     except OSError as error:
         module.fail("cannot read %s: %s" % (error.filename or args["src"], error.strerror or error))
+    try:
+        original = files.Original(args["dest"])
+    except OSError as error:
+        module.fail("cannot read %s: %s" % (args["dest"], error.strerror or error))
     parent = os.path.dirname(os.path.realpath(args["dest"]))
     if not module.check_mode and not os.path.isdir(parent):  # in check mode, an earlier task might have created it
         module.fail("Destination directory %s does not exist" % parent)
