@@ -107,7 +107,7 @@ agreed:
 # COUNT small changes to the source, chosen by SEED, and those of them that no test notices. It needs .ci/setup.
 mutants: $(VENV)/.installed-all
 	. .venvs/environment && .ci/throwaway $(BIN)/python tests/mutants/run.py --seed $(or $(SEED),1) --count $(or $(COUNT),200) \
-		-- -m '$(HERE)' $(SAMPLED) $(TESTS)
+		$(if $(MINUTES),--minutes $(MINUTES)) -- -m '$(HERE)' $(SAMPLED) $(TESTS)
 
 coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage erase

@@ -12,6 +12,7 @@ import os
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "support"))
@@ -36,7 +37,7 @@ def choose(patterns, seed, count):
     return [mutant for mutant in chosen if mutant.name not in WITHOUT_EFFECT]
 
 
-def hunt(mutants, top, words):
+def hunt(mutants, top, words, minutes):
     """Return the mutants that no test notices."""
     for name in "alive", "caught":
         (top / name).mkdir()
@@ -46,10 +47,11 @@ def hunt(mutants, top, words):
         own = {number: mutant for number, mutant in enumerate(mutants) if mutant.path == path}
         Path(path).write_bytes(with_switches(Path(path).read_bytes(), own, top))
     command = [sys.executable, "-m", "pytest", "-q", "--tb=no", "-p", "mutant_hunt", *words]
+    variables = os.environ | {"MUTANTS": str(top), "MUTANTS_DEADLINE": str(time.time() + 60 * minutes)}
     with (top / "log").open("w") as log:
         streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
         processes = [
-            subprocess.Popen(["nice", f"-{core + 1}", *command], env=os.environ | {"MUTANTS": str(top)}, **streams)
+            subprocess.Popen(["nice", f"-{core + 1}", *command], env=variables, **streams)
             for core in range(os.cpu_count())
         ]
     for process in processes:
@@ -63,6 +65,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, required=True)
     parser.add_argument("--count", type=int, required=True)
+    parser.add_argument("--minutes", type=float, default="inf")
     parser.add_argument("words", nargs="*", help="for pytest")
     options = parser.parse_args()
     if not os.environ.get("THROWAWAY"):
@@ -72,9 +75,11 @@ def main():
     print(f"Trying {len(areas['all'])} changes of seed {options.seed}", flush=True)
     top = Path(tempfile.mkdtemp(prefix="mutants-"))
     top.chmod(0o755)
-    alive = hunt(areas["all"], top, options.words)
+    alive = hunt(areas["all"], top, options.words, options.minutes)
     if (top / "unusable").exists():
         print(f"\nThese tests fail here even without a change:\n{(top / 'unusable').read_text()}")
+    if left := (top / "not run").read_text().splitlines():
+        print(f"The time ran out before {len(left)} tests, which may catch more.")
     print("No test notices these. Add a test, or add the name to without_effect.txt:")
     for mutant in sorted(alive, key=lambda mutant: (mutant.path, mutant.line)):
         print(f"  line {mutant.line:4}  {mutant.name}")

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import itertools
+import math
 import os
 import shutil
 import time
@@ -19,6 +20,7 @@ from selection import COSTLY
 NEAREST = tuple(f"tests/{name}" for name in ("scheduler", "language/variables", "ledger", "modules", "planning"))
 TOP = Path(os.environ["MUTANTS"])
 """It has `alive/NUMBER`, `caught/NUMBER` and the switches of each process."""
+DEADLINE = float(os.environ["MUTANTS_DEADLINE"])
 PLACE = TOP / str(os.nice(0))
 _has_failed = pytest.StashKey[bool]()
 
@@ -55,33 +57,53 @@ def _halve(item, suspects, seconds):
             (TOP / "alive" / alive[0]).unlink(missing_ok=True)
 
 
-def _hunt(item, following):
+def _hunt(item, following, patience):
+    """Find the mutants that `item` notices. Give up and return False if one run of it takes over `patience` seconds."""
     if _passes(item, _numbers(TOP / "alive"), 120 if _is_costly(item) else 15, following):
-        return
+        return True
     (PLACE / "reached").mkdir()
     (PLACE / "reached").chmod(0o777)
     start = time.monotonic()
     is_usable = _passes(item, [], 120) or _passes(item, [], 120)  # the first may have had a spoilt fixture
-    reached = _numbers((PLACE / "reached").rename(PLACE / "ended"))
+    seconds, reached = time.monotonic() - start, _numbers((PLACE / "reached").rename(PLACE / "ended"))
     shutil.rmtree(PLACE / "ended")
+    if seconds > patience:
+        return False
     if is_usable:
-        _halve(item, reached, 3 + 3 * (time.monotonic() - start))
+        _halve(item, reached, 3 + 3 * seconds)
     else:
         with (TOP / "unusable").open("a") as file:
             print(item.nodeid, file=file)
+    return True
+
+
+def _hunt_file(items, patience):
+    """Return the tests from the first one that is too slow to be repeated, or at which the time is up."""
+    for index, (item, following) in enumerate(itertools.pairwise([*items, None])):
+        if time.time() > DEADLINE or not _hunt(item, following, patience):
+            return items[index:]
+    return []
+
+
+def _order(item):
+    return _is_costly(item), next((n for n, start in enumerate(NEAREST) if item.nodeid.startswith(start)), len(NEAREST))
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtestloop(session):
-    """Run the cheap and near tests first. The process that comes to a file first takes it."""
-    items = sorted(session.items, key=lambda item: (_is_costly(item), not item.nodeid.startswith(NEAREST)))
-    for key, group in itertools.groupby(items, lambda item: (item.path, _is_costly(item))):
+    """Run the cheap and near tests first. The process that comes to a file first takes it.
+
+    Halving repeats a test about ten times. So a slow one waits until the end, when its mutants may have been caught.
+    """
+    waiting = []
+    for key, group in itertools.groupby(sorted(session.items, key=_order), lambda item: (item.path, _is_costly(item))):
         try:
             (TOP / hashlib.sha256(repr(key).encode()).hexdigest()).mkdir()
         except FileExistsError:
             continue
-        for item, following in itertools.pairwise([*group, None]):
-            _hunt(item, following)
+        waiting.append(_hunt_file(list(group), patience=5))
+    with (TOP / "not run").open("a") as file:
+        file.writelines(f"{item.nodeid}\n" for items in waiting for item in _hunt_file(items, math.inf))
     (PLACE / "finished").mkdir(parents=True)
     return True
 
