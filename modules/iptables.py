@@ -349,7 +349,8 @@ def refused_nulls(module):
         needed = []
     else:
         needed = [name for name in args if name not in _MAY_BE_NULL]
-        if all(args[name] is None for name in _TARGETS):
+        makes_only_chain = args["chain_management"] and not any(name in module.raw_args for name in needed)
+        if not makes_only_chain and all(args[name] is None for name in _TARGETS):
             needed += _TARGETS
     return [name for name in needed if module.raw_args.get(name, "") is None]
 

@@ -102,6 +102,10 @@ def test_a_plan_shows_the_warning_before_the_change_is_approved(pyplay):
         ("cron: {name: n, job: j, user: root, cron_file: OUT, minute: null, hour: 3}", "every minute"),
         ("cron: {name: n, job: j, user: root, cron_file: OUT, special_time: null}", "every minute"),
         ("find: {paths: OUT, patterns: null}", "it is null"),
+        (
+            "validate_argument_spec: {argument_spec: {a: {type: int, choices: [1], default: 1}}, provided_arguments: {a: null}}",
+            "it is null",
+        ),
     ],
 )
 def test_a_null_never_widens_what_a_task_acts_on(bench, tmp_path, task, message):

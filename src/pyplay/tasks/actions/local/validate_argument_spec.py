@@ -115,8 +115,9 @@ def options_of(spec: Any) -> dict[str, Any]:
         converted: dict[str, Any] = {str(key): value for key, value in option.items() if key != "suboptions"}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # checked by validate
         if "options" in option:
             converted["options"] = options_of(option["options"])
-        if converted.get("required") or (converted.get("default") is not None and not converted.get("choices")):
-            # As in Ansible, an explicit null is then validated. For optional choices it only gets a warning.
+        is_choice_of_texts = converted.get("choices") and converted.get("type", "str") in ("str", "path", "raw")
+        if converted.get("required") or (converted.get("default") is not None and not is_choice_of_texts):
+            # As in Ansible, an explicit null is then validated. For an optional choice of texts it only gets a warning.
             converted["null_counts"] = True
         options[str(name)] = converted  # pyright: ignore[reportUnknownArgumentType]  # a name
     return options
