@@ -33,7 +33,7 @@ from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.protection import check_removals, check_tasks
 from pyplay.planning.remove.coverage import PlanCoverage
-from pyplay.planning.remove.destroy_command import in_reverse
+from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall
@@ -141,7 +141,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
     )
     removals = decide(entries.values(), view.ends, view.wanted, rules, with_data=False)
     keep_shared(removals, ["h", "alias"], ledger.entries, plan)
-    in_reverse(removals, [("a", "b"), ("b", "a")])
+    in_order(removals, [("a", "b"), ("b", "a")])
     list(check_removals(removals, entries, "prune"))
     outcome = RemovalAnswer(Status.LEFT, needed_by=("/other",))
     batch_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals], "2")

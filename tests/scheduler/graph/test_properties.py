@@ -13,7 +13,7 @@ from pyplay.base.diagnostics.model import Origin
 from pyplay.language.playbook.model import Task
 from pyplay.ledger import model as ledger
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.destroy_command import in_reverse
+from pyplay.planning.remove.order import Graph
 from pyplay.scheduler.graph.algorithms import cycles, essential_edges, sort
 from pyplay.scheduler.graph.build import Draft, Item, Orphan, build
 from pyplay.scheduler.graph.model import Dependency, Reason
@@ -139,8 +139,8 @@ def test_destroy_walks_the_reverse_also_through_tasks_without_resources(needs: N
     tasks = data.draw(st.lists(st.integers(0, len(needs) - 1)))
     edges = [(str(node), str(other)) for node, each in enumerate(needs) for other in each]
     removals = [removal(task, f"/{number}") for number, task in enumerate(tasks)]
-    order = [int(each.claim.address) for each in in_reverse(removals, edges)]
+    order = [int(each.claim.address) for each in Graph(removals, edges).sorted()]
     assert sorted(order) == sorted(tasks)
     assert all(above(needs, task).isdisjoint(order[:at]) for at, task in enumerate(order))
     nested = [removal(task, "/d" * (len(tasks) - number)) for number, task in enumerate(tasks)]
-    assert in_reverse(nested, edges) == nested, "no edge removes a directory before its contents"
+    assert Graph(nested, edges).sorted() == nested, "no edge removes a directory before its contents"

@@ -7,6 +7,7 @@ The host's side of a kind is its class in `remote.module_utils.resources`.
 # pyright: reportUnusedClass=false
 from __future__ import annotations
 
+from enum import IntEnum, auto
 from typing import TYPE_CHECKING, ClassVar
 
 from pyplay.base.source.booleans import read_boolean
@@ -22,12 +23,27 @@ KINDS: dict[str, Kind] = {}
 """The kinds that have a class, by name."""
 
 
+class Stage(IntEnum):
+    """The stages of the removals on one machine. Each ends before the next begins, unless a stronger rule objects."""
+
+    GROUPS_RETURN = auto()
+    USERS_RETURN = auto()
+    SERVICES_STOP = auto()
+    JOBS = auto()
+    FILES = auto()  # and all kinds that name no other stage
+    MOUNTS = auto()
+    PACKAGES = auto()
+    USERS = auto()
+    GROUPS = auto()
+    SERVICES_START = auto()
+
+
 class Kind:
     """A kind of resource. A subclass names the kinds that it describes: `class Queue(Kind, names="queue")`.
 
     Attributes:
-        rank: Its place in the order of removals, lowest first. A service needs its files and packages, and files
-            belong to users.
+        stage: When it is removed or restored. A service needs its files and packages, and files belong to users.
+        return_stage: When it comes back after a removal, if that matters.
         on_request: The attributes that a task manages only if it sets the option of the same name.
         secret: The attributes that the ledger always encrypts.
         facts: The facts that a change to it may alter.
@@ -43,7 +59,8 @@ class Kind:
         lost_by_removal: What is different when it has come back.
     """
 
-    rank = 0
+    stage = Stage.FILES
+    return_stage: ClassVar[Stage | None] = None
     on_request: ClassVar[tuple[str, ...]] = ()
     secret: ClassVar[tuple[str, ...]] = ()
     facts: ClassVar[tuple[str, ...]] = ()
@@ -109,7 +126,7 @@ class _Lines(Kind, names="authorized_key known_host yum_repository"):
 
 
 class _Cron(Kind, names="cron"):
-    rank, is_part = -1, True
+    stage, is_part = Stage.JOBS, True
 
 
 class _Sysctl(Kind, names="sysctl"):
@@ -117,7 +134,7 @@ class _Sysctl(Kind, names="sysctl"):
 
 
 class _Mount(Kind, names="mount"):
-    rank, is_part = 1, True
+    stage, is_part = Stage.MOUNTS, True
     facts = ("mounts",)
 
     def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
@@ -127,13 +144,13 @@ class _Mount(Kind, names="mount"):
 
 
 class _Service(Kind, names="service"):
-    rank = -2
+    stage, return_stage = Stage.SERVICES_STOP, Stage.SERVICES_START
     returns_with: ClassVar[ModuleOptions | None] = {}
     on_request = ("state", "enabled", "masked")
 
 
 class _Package(Kind, names="package"):
-    rank, is_software = 2, True
+    stage, is_software = Stage.PACKAGES, True
 
 
 class _Program(Kind, names="program unit"):
@@ -141,7 +158,7 @@ class _Program(Kind, names="program unit"):
 
 
 class _User(Kind, names="user"):
-    rank, number_option = 3, "uid"
+    stage, return_stage, number_option = Stage.USERS, Stage.USERS_RETURN, "uid"
     secret = ("password",)
     returns_with: ClassVar[ModuleOptions | None] = {"create_home": False, "createhome": None}  # a resource of its own
     facts = ("user_shell", "user_gecos")
@@ -160,7 +177,7 @@ class _User(Kind, names="user"):
 
 
 class _Group(Kind, names="group"):
-    rank, number_option = 4, "gid"
+    stage, return_stage, number_option = Stage.GROUPS, Stage.GROUPS_RETURN, "gid"
     on_request = ("gid",)
     returns_with: ClassVar[ModuleOptions | None] = {"name": "{name}"}
 

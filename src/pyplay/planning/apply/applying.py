@@ -24,13 +24,14 @@ from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.task_checks import OWN_WORK
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
+from pyplay.planning.model.removals import by_scope
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, stored_handlers
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
-from pyplay.planning.remove.remover import Remover, by_scope
+from pyplay.planning.remove.remover import Remover
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files

@@ -7,6 +7,7 @@ The package `remove` makes and carries out these values. They are defined here b
 
 from __future__ import annotations
 
+from collections import defaultdict
 from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
@@ -15,7 +16,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.ledger.resources.undo import UndoRule
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Iterable, Mapping
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.ledger.model import Claim, Key, LedgerEntry
@@ -151,6 +152,24 @@ class Removal:
     def is_spared(self) -> bool:
         """Whether a task of the resource has `destroy: false`."""
         return any(claim.lifecycle.get("destroy") is False for claim in self.claims)
+
+
+def _grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
+    """Group `removals` by `name_of`, keeping their order."""
+    groups: defaultdict[str, list[Removal]] = defaultdict(list)
+    for removal in removals:
+        groups[name_of(removal)].append(removal)
+    return groups
+
+
+def by_scope(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
+    """Group `removals` by the scope of their resources."""
+    return _grouped(removals, lambda removal: removal.key.scope)
+
+
+def by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
+    """Group `removals` by the machine that makes their calls."""
+    return _grouped(removals, lambda removal: removal.machine)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -33,7 +33,6 @@ from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.notifying import RemovalHandlers, naming_handlers, with_all_handlers
-from pyplay.planning.remove.order import waiting_for
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.remove.reverting import (
@@ -50,7 +49,6 @@ from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.remove.staying import PlannedResources, decide
 from pyplay.report.shown import join_names, printable
 from pyplay.run.dependencies import analyses_of
-from pyplay.scheduler.graph.algorithms import sort
 from pyplay.scheduler.graph.model import Reason
 from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
 
@@ -113,15 +111,22 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
     with_data, force = project.request.with_data, selection.named if project.request.force_removal else ()
     with lock_scopes(remover, scopes, claims_in, stack, "destroy", takes=locks and bool(scopes)) as covered:
         removals, errors = list[Removal](), list["Diagnostic"]()
-        task_dependencies = edges_of(project) if scopes else []
+        depends_on = edges_of(project) if scopes else []
         for entries in map(ledger.entries, covered):
             claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
             shared = {key for key, claim in claims if claim.stack != stack and claim.present}
             ends = partial(is_ending, shared)
             candidates = reopened(entries.values(), is_asked_for)
-            decided = decide(candidates, ends, PlannedResources(), remover.rule, with_data=with_data, force=force)
-            ordered = in_reverse(decided, task_dependencies) if task_dependencies else decided
-            removals += map(_explain_absent_resource, ordered)
+            decided = decide(
+                candidates,
+                ends,
+                PlannedResources(),
+                remover.rule,
+                with_data=with_data,
+                force=force,
+                depends_on=depends_on,
+            )
+            removals += map(_explain_absent_resource, decided)
             errors += check_removals(decided, entries, "destroy")
         refuse(errors)
         yield removals
@@ -298,43 +303,3 @@ def _edges(project: Project) -> Iterator[tuple[str, str]]:
             for task in expanded_play.with_included(dependency.task):
                 for needed in expanded_play.with_included(dependency.needs):
                     yield stable_address(task.address), stable_address(needed.address)
-
-
-def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) -> list[Removal]:
-    """Return `removals` sorted so that a task's resources are removed before the resources of its dependencies.
-
-    The ledger knows that a file needs its directory (see `order`). It does not know that the task "App" has
-    `depends_on: Database`. If the playbook is still there, the app's resources therefore go before the database's.
-
-    All `removals` must belong to one machine or API endpoint, and be in the order that `staying.decide` returns.
-    Each edge is a pair of task addresses: `(task, dependency)`.
-
-    Resources also depend on each other, as a file depends on its directory. If such a dependency conflicts with an
-    edge, the edge is ignored.
-    """
-    addresses = dict.fromkeys(address for task, needed in edges for address in (needed, task))
-    # The graph is in the order of creation, and its nodes are numbers. Each task has two nodes, its start and its end.
-    # The nodes of its resources are ordered between them.
-    starts = {address: 2 * number for number, address in enumerate(addresses)}
-    ends = {address: start + 1 for address, start in starts.items()}
-    task_node_count = len(starts) + len(ends)
-    removal_by_node = dict(enumerate(reversed(removals), task_node_count))
-    node_by_resource = {removal.key.id: node for node, removal in removal_by_node.items()}
-
-    nodes = range(task_node_count + len(removals))
-    needs = [set[int]() for _ in nodes]  # between resources
-    soft_needs = [set[int]() for _ in nodes]  # from tasks; `sort` ignores those that would form a cycle
-    for task, needed in edges:
-        soft_needs[starts[task]].add(ends[needed])
-        soft_needs[ends[task]].add(starts[task])
-    for node, removal in removal_by_node.items():
-        for need in waiting_for(removal, node_by_resource):
-            if node_by_resource[need] < node:  # only backwards, so there is no cycle
-                needs[node].add(node_by_resource[need])
-        task = stable_address(removal.claim.address)
-        if task in starts and not removal.claim.implied:
-            soft_needs[node].add(starts[task])
-            soft_needs[ends[task]].add(node)
-
-    creation_order = sort(needs, soft_needs)
-    return [removal_by_node[node] for node in reversed(creation_order) if node in removal_by_node]

@@ -24,7 +24,10 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.order import link_target, needs_of
+from pyplay.planning.remove.needs import (
+    link_target,
+    needs_of,
+)
 
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import ResourceId
@@ -128,6 +131,11 @@ def _reason_to_forget(removal: Removal) -> str:
 def describe(entry: LedgerEntry) -> str:
     """Return a resource's name for messages, such as `package nginx`."""
     return f"{entry.key.kind} {entry.shown.identity}"
+
+
+def waiting_for(cause: Removal) -> str:
+    """Return why a removal is not made that the failed removal `cause` holds up."""
+    return f"it waits for {describe(cause.entry)}"
 
 
 def hand_over(removal: Removal, dependent: ResourceId, stack: str, reason: str) -> Removal:

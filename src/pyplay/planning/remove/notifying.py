@@ -17,7 +17,6 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_map
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
-from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.direct_calls import follow_recorded_way
 from pyplay.planning.model.removals import Disposition, Removal
@@ -30,7 +29,7 @@ from pyplay.planning.record.pending_handlers import (
     stored_handlers,
 )
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
-from pyplay.planning.remove.order import needs_of, users_of
+from pyplay.planning.remove.order import Graph
 from pyplay.report.names import ReporterChoice
 from pyplay.run.console import Console
 from pyplay.run.resume.pending_handlers import name_digest, with_removed
@@ -44,7 +43,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.model import Claim
+    from pyplay.ledger.model import Claim, Key
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.planning.remove.remover import Remover
     from pyplay.run.project import Project
@@ -74,15 +73,11 @@ def _read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
     A handler such as postmap must find its file empty, or the removed lines stay in force.
     """
     notifying = {removal.claim.claimant[:3] for removal in removals if removal.handlers}  # without the loop item
-    going = {removal.key: removal for removal in removals if removal.disposition is Disposition.REMOVE}
-    found = [each for each in going.values() if _is_emptied(each, each.claim) and each.claim.claimant[:3] in notifying]
-    late: set[Key] = set()
-    while found:
-        removal = found.pop()
-        late.add(removal.key)
-        needs = (*needs_of(removal.key.id, removal.entry.needs), *users_of(removal.claim.route))
-        found += (going[key] for need in needs if (key := Key(removal.key.scope, *need)) in going and key not in late)
-    return late
+    emptied = [each for each in removals if _is_emptied(each, each.claim) and each.claim.claimant[:3] in notifying]
+    graph = Graph(removals if emptied else ())
+    for removal in emptied:
+        graph.hold_up(removal)
+    return {removal.key for removal in (*emptied, *filter(graph.waits_for, removals))} if emptied else set()
 
 
 def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:

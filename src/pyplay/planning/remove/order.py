@@ -1,7 +1,10 @@
-"""Order removals so that each resource is removed before its dependencies.
+"""The one graph that orders the steps of every prune, undo and destroy. A step is a `Removal`.
 
-A file goes before its directory, and before the user who owns it. The dependencies come from the ledger and from the
-paths themselves, so no playbook is needed. `destroy_command` adds those that only a playbook knows.
+Each rule of order is a kind of `Edge`. Where no edge says otherwise, the steps keep the order in which they are given:
+the reverse of the run for an undo, and otherwise `newest_first`. The same edges say which steps a failure holds up.
+
+The edges come from the ledger and from the paths themselves, so no playbook is needed. A rule that puts many steps
+before many others leads through a *hub*, a node without a step, so that the graph stays linear in size.
 """
 
 from __future__ import annotations
@@ -9,204 +12,235 @@ from __future__ import annotations
 import heapq
 import posixpath
 from bisect import bisect
-from collections import Counter
+from collections import Counter, defaultdict
+from enum import IntEnum, auto
 from typing import TYPE_CHECKING
 
-from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.resources.kinds import kind_of
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.resources.kinds import Stage, kind_of
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.model.removals import Disposition
+from pyplay.planning.remove.needs import (
+    is_unit_file,
+    is_within,
+    link_target,
+    may_need_server,
+    needs_of,
+    starts_service,
+    users_of,
+)
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
+    from collections.abc import Hashable, Iterable, Iterator
 
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.planning.model.removals import Removal
 
 
-_UNIT_FOLDERS = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
+class Edge(IntEnum):
+    """Why one step comes before another. Where edges contradict each other, those that are listed first give way."""
+
+    CAME_WITH = auto()  # a resource, before what came along with it
+    STAGE = auto()  # a step, before those of the later `Stage`s
+    DEPENDS_ON = auto()  # the resources of a task, before those of the tasks that it depends on
+    ENDPOINT = auto()  # a step at a server or in a cloud, before those on the machine that makes the call
+    LOCKOUT = auto()  # any step, before those that may end pyplay's own login
+    SERVER = auto()  # a database before its service stops or after that starts, and a service before packages go
+    NEEDS = auto()  # a resource goes before what it needs, and comes back after that
+    COVERS = auto()  # what was written onto a mount, or over a line, before that mount or line
 
 
-def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:
-    """Return all dependencies of `resource`.
-
-    These are the `stated` dependencies, plus each directory and repository checkout that contains one of them or
-    contains `resource` itself.
-    """
-    needs = set(stated)
-    paths = [candidate.identity for candidate in (resource, *needs) if kind_of(candidate.kind).is_container]
-    if resource.kind == "mount":
-        _fstab, _, mount_point = resource.identity.partition("#")
-        paths.append(mount_point)
-    elif resource.kind != "path":
-        paths.append(resource.file)
-    for path in paths:
-        ancestor = path
-        while ancestor.startswith("/"):
-            needs.update((ResourceId("path", ancestor), ResourceId("checkout", ancestor)))
-            ancestor = ancestor.rpartition("/")[0]
-    return needs - {resource, ResourceId("checkout", resource.identity)}
+_HOLDING = (Edge.CAME_WITH, Edge.SERVER, Edge.NEEDS, Edge.COVERS)
+"""The edges whose second step cannot be made without the first."""
 
 
-def link_target(entry: LedgerEntry) -> ResourceId | None:
-    """Return the path to which the link `entry` leads, or None if it is no link."""
-    target = (entry.attributes or {}).get("target")
-    if entry.key.kind != "path" or not isinstance(target, str):
-        return None
-    return ResourceId("path", posixpath.normpath(posixpath.join(entry.key.identity, "..", target)))
+class Graph:
+    """The order of `steps`. `depends_on` has pairs of stable task addresses, of which the first needs the second."""
 
+    def __init__(self, steps: Iterable[Removal], depends_on: Iterable[tuple[str, str]] = ()) -> None:
+        self._steps = list(steps)
+        self._numbers = {step.key: number for number, step in enumerate(self._steps)}
+        self._hubs: dict[Hashable, int] = {}  # their numbers are negative
+        self._edges: defaultdict[int, dict[int, Edge]] = defaultdict(dict)  # by the node that comes first
+        self._causes: dict[int, Removal] = {}  # the failed step that each node waits for
+        self._add_stages()
+        self._add_needs()
+        self._add_links_and_mounts()
+        self._add_servers()
+        self._add_access()
+        self._add_tasks(depends_on)
 
-def is_within(path: str, top: str) -> bool:
-    """Whether `path` is `top`, or lies below it."""
-    return f"{path}/".startswith(top.rstrip("/") + "/")
+    def sorted(self, weakest: Edge = Edge.CAME_WITH) -> list[Removal]:
+        """Return the steps in order, going by the edges from `weakest` up.
 
+        This is Kahn's topological sort. If every node has to wait, the first of those goes on whose edges are weakest.
+        """
+        waits: defaultdict[int, Counter[int]] = defaultdict(Counter)  # each node's open edges, by kind
+        for edges in self._edges.values():
+            for then, edge in edges.items():
+                waits[then][edge] += edge >= weakest
 
-def is_unit_of(service: Removal, resource: ResourceId) -> bool:
-    """Whether `resource` may be what defines `service`: a package, or a file of its name."""
-    name = posixpath.basename(resource.identity)
-    defines_it = resource.kind == "package" or service.key.identity in (name, f"{name}.service")
-    return service.key.kind == "service" and defines_it
+        def turn(node: int) -> tuple[int, bool, int, int]:
+            return max(+waits[node], default=0), node >= 0, abs(node), node
 
+        queue = sorted(map(turn, range(-len(self._hubs), len(self._steps))))
+        placed: dict[int, None] = {}  # an ordered set
+        while queue:
+            *_, node = heapq.heappop(queue)
+            if node not in placed:
+                placed[node] = None
+                for then, edge in self._edges[node].items():
+                    waits[then][edge] -= 1
+                    if not waits[then][edge]:
+                        heapq.heappush(queue, turn(then))
+        return [self._steps[node] for node in placed if node >= 0]
 
-def users_of(route: JsonObject) -> list[ResourceId]:
-    """Return the user accounts that a call runs as, given its connection and become variables."""
-    return [ResourceId("user", route[name]) for name in ("ansible_user", "ansible_become_user") if name in route]
+    def hold_up(self, step: Removal) -> None:
+        """Note that `step` is not made. The later steps that would remove what it needs then wait for it."""
+        start = self._numbers[step.key]
+        pending = [start]
+        while pending:
+            for then, edge in self._edges[pending.pop()].items():
+                can_wait = then < 0 or (then > start and self._steps[then].disposition is Disposition.REMOVE)
+                if can_wait and edge in _HOLDING and then not in self._causes:
+                    self._causes[then] = step
+                    pending.append(then)
 
+    def waits_for(self, step: Removal) -> Removal | None:
+        """Return the step that holds `step` up, if there is one."""
+        return self._causes.get(self._numbers[step.key]) if step.disposition is Disposition.REMOVE else None
 
-def may_need_server(removal: Removal) -> bool:
-    """Whether `removal` may work only while a service runs, as that of a database does."""
-    return not traits_of(removal.claim.module).name and not removal.key.identity.startswith("/")
+    def _hub(self, *name: Hashable) -> int:
+        return self._hubs.setdefault(name, -1 - len(self._hubs))
 
+    def _add(self, first: int | None, then: int | None, edge: Edge) -> None:
+        """Add an edge, unless one of its nodes is missing or the two already have an edge that is as strong."""
+        if first is None or then is None or first == then:
+            return
+        if edge > max(self._edges[first].get(then, 0), self._edges[then].get(first, 0)):
+            self._edges[then].pop(first, None)
+            self._edges[first][then] = edge
 
-def new_service_state(removal: Removal) -> str | None:
-    """Return `started` or `stopped` if `removal` does that to a service."""
-    if removal.key.kind != "service" or not removal.changes:
-        return None
-    if removal.disposition is Disposition.REMOVE:
-        return "stopped"
-    applied, former = ((attributes or {}).get("state") for attributes in (removal.entry.attributes, removal.former))
-    return former if applied not in (None, former) else None
+    def _beside(self, step: Removal, resources: Iterable[ResourceId]) -> Iterator[tuple[int, Removal]]:
+        """Yield the number and step of each of those `resources` that has one in the scope of `step`."""
+        for resource in resources:
+            if (
+                number := self._numbers.get(step.key._replace(kind=resource.kind, identity=resource.identity))
+            ) is not None:
+                yield number, self._steps[number]
 
+    def _add_stages(self) -> None:
+        begins = {stage: self._hub(stage) for stage in Stage}
+        for number, step in enumerate(self._steps):
+            stage = _stage_of(step)
+            self._add(begins[stage or Stage.SERVICES_STOP], number, Edge.STAGE)
+            for later in (each for each in Stage if each > (stage or Stage.GROUPS)):
+                self._add(number, begins[later], Edge.STAGE)
+            for source, _ in self._beside(step, step.claim.along):
+                self._add(source, number, Edge.CAME_WITH)
 
-def waiting_for(removal: Removal, resources: Collection[ResourceId]) -> list[ResourceId]:
-    """Return those of `resources` that must stay until `removal` is made."""
-    needs = needs_of(removal.key.id, removal.entry.needs)
-    target = link_target(removal.entry) if removal.disposition is Disposition.RESTORE else None
-    if target and not is_within(removal.key.identity, target.identity):  # a live release stays whole until then
-        needs.update(other for other in resources if is_within(other.file, target.identity))
-    return [need for need in needs if need in resources]
+    def _add_needs(self) -> None:
+        paths = (step for step in self._steps if step.key.kind == "path")
+        units = {posixpath.basename(step.key.identity): step.key.id for step in paths if is_unit_file(step.key)}
+        for number, step in enumerate(self._steps):
+            needs = sorted(needs_of(step.key.id, step.entry.needs))
+            if step.key.kind == "service":
+                needs += filter(None, map(units.get, (step.key.identity, step.key.identity.removesuffix(".service"))))
+            for other, needed in self._beside(step, needs):
+                if needed.returns:
+                    self._add(other, number, Edge.NEEDS)
+                elif other < number and _has_overwritten(needed, step):
+                    self._add(other, number, Edge.COVERS)
+                elif not (step.returns or starts_service(step)):
+                    self._add(number, other, Edge.NEEDS)
+        for number, step in enumerate(self._steps):
+            for other, user in self._beside(step, users_of(step.claim.route)):
+                if user.disposition is Disposition.REMOVE and (_stage_of(step) or Stage.USERS) < Stage.USERS:
+                    self._add(number, other, Edge.NEEDS)
 
+    def _add_links_and_mounts(self) -> None:
+        """A link goes before the tree that it leads to, so that a live release stays whole until then."""
+        going = [(number, step) for number, step in enumerate(self._steps) if not step.returns]
+        trees: dict[ResourceId, int] = {}
+        mounts: dict[ResourceId, int] = {}
+        for number, step in going:
+            if (target := link_target(step.entry)) and not is_within(step.key.identity, target.identity):
+                self._add(number, trees.setdefault(target, self._hub(target)), Edge.NEEDS)
+            elif step.key.kind == "mount":
+                mounts[ResourceId("path", step.key.identity.partition("#")[2])] = number
+        for number, step in going if trees or mounts else ():
+            for place in (step.key.id, *needs_of(step.key.id, ())):
+                self._add(trees.get(place), number, Edge.NEEDS)
+                is_on_it = place != step.key.id or step.disposition is Disposition.RESTORE
+                if place in mounts and is_on_it and step.claim.order > self._steps[mounts[place]].claim.order:
+                    self._add(number, mounts[place], Edge.COVERS)
 
-def in_order(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the removals of one machine in execution order. Unrelated resources are removed newest first.
-
-    This is a topological sort (Kahn's algorithm): a removal is ready once all that depend on it have been placed.
-    """
-    clients = sorted(removal.claim.order for removal in removals if may_need_server(removal))
-
-    def rank(removal: Removal) -> tuple[int, int, int, Key]:
-        """A service stops first, or else right after all that was applied later and may need it."""
-        if removal.key.kind == "service" and (later := bisect(clients, removal.claim.order)) < len(clients):
-            return 0, -clients[later], clients[later] - removal.claim.order, removal.key
-        return kind_of(removal.key.kind).rank, -removal.claim.order, 0, removal.key
-
-    ranked = sorted(removals, key=rank)
-    # From here on, a removal is its number in `ranked`. Of those that are ready, the lowest goes first.
-    numbers = {removal.key.id: number for number, removal in enumerate(ranked)}
-    needs = [[numbers[need] for need in waiting_for(removal, numbers)] for removal in ranked]
-    for mount in (removal for removal in ranked if removal.key.kind == "mount"):  # what was written to it goes first
-        own, point = numbers[mount.key.id], mount.key.identity.partition("#")[2]
-        for number, removal in enumerate(ranked):
-            is_on_it = removal.claim.order > mount.claim.order and is_within(removal.key.id.file, point)
-            if is_on_it and (removal.key.identity != point or removal.disposition is Disposition.RESTORE):
-                needs[own] = [need for need in needs[own] if need != number]
-                needs[number].append(own)
-    dependent_count = Counter(need for needed in needs for need in needed)
-    ready = [number for number in range(len(ranked)) if not dependent_count[number]]
-    placed: dict[int, None] = {}  # an ordered set
-    unplaced = (number for number in range(len(ranked)) if number not in placed)
-    while len(placed) < len(ranked):
-        number = heapq.heappop(ready) if ready else next(unplaced)  # needs come from hosts, and may form a cycle
-        placed[number] = None
-        for need in needs[number]:
-            dependent_count[need] -= 1
-            if not dependent_count[need] and need not in placed:
-                heapq.heappush(ready, need)
-    return with_services_last([ranked[number] for number in placed])
-
-
-def with_services_last(removals: Sequence[Removal]) -> list[Removal]:
-    """Return `removals` so that a service is restored once its files are back.
-
-    It keeps its place if it is stopped, or if something that was applied before it may need it.
-    """
-    clients = [removal for removal in removals if may_need_server(removal)]
-
-    def is_last(removal: Removal) -> bool:
-        if removal.key.kind != "service" or removal.disposition is not Disposition.RESTORE:
-            return False
-        if new_service_state(removal) != "started":
-            return any(is_unit_of(removal, other.key.id) for other in removals if other.returns)
-        return not any(client.returns or client.claim.order <= removal.claim.order for client in clients)
-
-    return sorted(removals, key=is_last)
-
-
-def with_lockouts_last(removals: Sequence[Removal]) -> list[Removal]:
-    """Return `removals` so that those which may lock pyplay out come last, followed by what has to wait for them.
-
-    A user keeps its place, since it has to leave a group before that goes.
-    """
-    postponed = Failures()
-    first, last, files = list["Removal"](), list["Removal"](), set[str]()
-    for removal in removals:
-        is_risky = removal.may_lock_out and removal.key.kind != "user"
-        if is_risky or removal.key.id.file in files:
-            postponed.add(removal)
-            files.add(removal.key.id.file)
-            last.append(removal)
-        else:
-            (last if postponed.holding_up(removal) else first).append(removal)
-    return first + last
-
-
-class Failures:
-    """The removals that have failed on one machine. Their resources stay, and so must all that those need."""
-
-    def __init__(self) -> None:
-        self._needed: dict[ResourceId, Removal] = {}
-        self._kinds: dict[str, Removal] = {}  # those that need unknown resources of a kind
-        self._trees: dict[ResourceId, Removal] = {}  # by the target of a link
-        self._failed: dict[ResourceId, Removal] = {}
-
-    def __bool__(self) -> bool:
-        return bool(self._failed)
-
-    def add(self, removal: Removal, cause: Removal | None = None) -> None:
-        """Note that `removal` was not made, through its own failure or that of `cause`."""
-        cause = self._failed[removal.key.id] = cause or removal
-        needs = needs_of(removal.key.id, (*removal.entry.needs, *users_of(removal.claim.route)))
-        if removal.key.kind == "service":
-            needs.update(ResourceId("path", f"{folder}/{removal.key.identity}") for folder in _UNIT_FOLDERS)
-            self._kinds["package"] = cause
-        if may_need_server(removal):
-            self._kinds.update(service=cause, package=cause)
-        if target := link_target(removal.entry):
-            self._trees[target] = cause
-        self._needed.update(dict.fromkeys(needs, cause))
-
-    def holding_up(self, removal: Removal) -> str:
-        """Return why `removal` has to wait, and then count it as failed. Return "" if it can be made."""
-        if not self._failed or removal.disposition is not Disposition.REMOVE:
-            return ""
-        causes = (
-            self._needed.get(removal.key.id),
-            self._kinds.get(removal.key.kind),
-            *map(self._failed.get, removal.claim.along),
-            *map(self._trees.get, needs_of(removal.key.id, ())),
+    def _add_servers(self) -> None:
+        """Nobody knows which service a database needs, or which package a service. So each may be the one."""
+        clients = sorted((step.claim.order, n) for n, step in enumerate(self._steps) if may_need_server(step))
+        going = [(order, number) for order, number in clients if not self._steps[number].returns]
+        packages_go, packages_are_back, servers_run = map(
+            self._hub, ("packages go", "packages are back", "servers run")
         )
-        if (cause := next(filter(None, causes), None)) is None:
-            return ""
-        self.add(removal, cause)
-        return f"it waits for {cause.key.kind} {cause.entry.shown.identity}"
+        for position, (_, number) in enumerate(going):
+            self._add(number, packages_go, Edge.SERVER)
+            self._add(number, self._hub("gone from", position), Edge.SERVER)
+            self._add(self._hub("gone from", position + 1), self._hub("gone from", position), Edge.SERVER)
+        last_started = max((step.claim.order for step in self._steps if starts_service(step)), default=-1)
+        for order, number in clients:
+            if self._steps[number].returns or order <= last_started:
+                self._add(servers_run, number, Edge.SERVER)
+        for number, step in enumerate(self._steps):
+            if step.key.kind == "package":
+                self._add(*((number, packages_are_back) if step.returns else (packages_go, number)), Edge.SERVER)
+            elif step.key.kind == "service":
+                self._add(packages_are_back, number, Edge.SERVER)
+                if starts_service(step):
+                    self._add(number, servers_run, Edge.SERVER)
+                elif not step.returns:
+                    self._add(
+                        self._hub("gone from", bisect(going, (step.claim.order, len(self._steps)))), number, Edge.SERVER
+                    )
+                    self._add(number, packages_go, Edge.SERVER)
+
+    def _add_access(self) -> None:
+        """A user is never put last, since it has to leave a group before that goes."""
+        risky_files: set[str] = set()  # the later steps in these files keep their place behind the risky ones
+        for number, step in enumerate(self._steps):
+            if step.may_lock_out and step.key.kind != "user":
+                risky_files.add(step.key.id.file)
+            is_local, is_risky = step.key.scope == step.machine, step.key.id.file in risky_files
+            for edge, is_late in (Edge.ENDPOINT, is_local), (Edge.LOCKOUT, is_risky):
+                hub = self._hub("access", edge)
+                self._add(*((hub, number) if is_late else (number, hub)), edge)
+
+    def _add_tasks(self, depends_on: Iterable[tuple[str, str]]) -> None:
+        """Each task has a hub before its steps and one after them, so an edge also leads through a task without any."""
+        for task, needed in depends_on:
+            self._add(self._hub("before", task), self._hub("after", task), Edge.DEPENDS_ON)
+            self._add(self._hub("after", task), self._hub("before", needed), Edge.DEPENDS_ON)
+        for number, step in enumerate(self._steps):
+            if not step.claim.implied:
+                task = stable_address(step.claim.address)
+                self._add(self._hubs.get(("before", task)), number, Edge.DEPENDS_ON)
+                self._add(number, self._hubs.get(("after", task)), Edge.DEPENDS_ON)
+
+
+def newest_first(removals: Iterable[Removal]) -> list[Removal]:
+    """Return `removals` in the reverse of the order in which their resources were first applied."""
+    return sorted(removals, key=lambda removal: (-removal.claim.order, removal.key))
+
+
+def in_order(removals: Iterable[Removal], depends_on: Iterable[tuple[str, str]] = ()) -> list[Removal]:
+    """Return the removals of a prune, a destroy or a replacement on one machine, in the order of their graph."""
+    return Graph(newest_first(removals), depends_on).sorted()
+
+
+def _stage_of(step: Removal) -> Stage | None:
+    kind = kind_of(step.key.kind)
+    return kind.return_stage if step.returns or starts_service(step) else kind.stage
+
+
+def _has_overwritten(file: Removal, part: Removal) -> bool:
+    """Whether `file` gives the file of `part` its former content back."""
+    former, applied = file.former or {}, file.entry.attributes or {}
+    return bool(former) and file.key.identity == part.key.id.file and former.get("content") != applied.get("content")

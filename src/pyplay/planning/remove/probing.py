@@ -5,20 +5,26 @@ The ledger can only propose a removal. The host knows whether the resource has b
 
 from __future__ import annotations
 
-from collections import defaultdict
 from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import is_original_lost
-from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
-from pyplay.planning.remove.order import Failures, link_target, may_need_server, needs_of, new_service_state
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
+from pyplay.planning.remove.dispositions import waiting_for
+from pyplay.planning.remove.needs import (
+    link_target,
+    may_need_server,
+    needs_of,
+    new_service_state,
+)
+from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -48,10 +54,10 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     # `destroy --only` will not reach a database whose server has gone.
     without_server = {each.machine for each in probed if each.changes and each.key.kind == "service"}
     without_server.update(scope for scope, _, _ in units)
-    probed = (
+    probed = [
         replace(each, removable_with=None) if each.machine in without_server and may_need_server(each) else each
         for each in probed
-    )
+    ]
     return tuple(_with_shown_diff(remover, removal) for removal in _with_their_directories([*_with_held_up(probed)]))
 
 
@@ -78,16 +84,16 @@ def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
         yield replace(removal, remains=False, reason="it goes with its directory") if goes else removal
 
 
-def _with_held_up(removals: Iterable[Removal]) -> Iterator[Removal]:
+def _with_held_up(removals: Sequence[Removal]) -> Iterator[Removal]:
     """Yield `removals`, of which those fail, too, that have to wait for a failed one."""
-    failures: defaultdict[str, Failures] = defaultdict(Failures)
+    failed = [removal for removal in removals if removal.disposition is Disposition.FAIL]
+    groups = by_machine(removals)
+    graphs = {machine: Graph(groups[machine]) for machine in by_machine(failed)}
+    for removal in failed:
+        graphs[removal.machine].hold_up(removal)
     for removal in removals:
-        if reason := failures[removal.machine].holding_up(removal):
-            yield replace(removal, disposition=Disposition.FAIL, reason=reason)
-            continue
-        if removal.disposition is Disposition.FAIL:
-            failures[removal.machine].add(removal)
-        yield removal
+        cause = graphs[removal.machine].waits_for(removal) if removal.machine in graphs else None
+        yield replace(removal, disposition=Disposition.FAIL, reason=waiting_for(cause)) if cause else removal
 
 
 def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopping: Collection[Key]) -> Removal:

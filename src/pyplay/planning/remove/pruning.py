@@ -19,17 +19,19 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.planning.record.last_wanted import LastWanted
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.memberships import is_still_revoked
+from pyplay.planning.remove.needs import (
+    needs_of,
+)
 from pyplay.planning.remove.notifying import RemovalHandlers, with_handlers
-from pyplay.planning.remove.order import needs_of
 from pyplay.planning.remove.orphan_search import search_ledger
 from pyplay.planning.remove.probing import probe
-from pyplay.planning.remove.remover import Remover, by_scope
+from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.selection import undo_command
 
 if TYPE_CHECKING:

@@ -32,9 +32,13 @@ from pyplay.planning.calls.examine import place_of
 from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.by_module import ModuleUndo, failure
-from pyplay.planning.remove.dispositions import describe
+from pyplay.planning.remove.dispositions import describe, waiting_for
 from pyplay.planning.remove.lockout import may_grant_sudo, with_lockouts
-from pyplay.planning.remove.order import Failures, is_unit_of, users_of
+from pyplay.planning.remove.needs import (
+    may_bring,
+    users_of,
+)
+from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.outcomes import batch_of, save_changes
 from pyplay.planning.remove.rules import bare_name
 from pyplay.planning.remove.undo_data import applied_and_former, undo_data_of
@@ -89,7 +93,8 @@ class RemovalCall:
         diff: bool = False,
         stops: bool = False,
     ) -> None:
-        self._stops, self._failures = stops, Failures()
+        self._stops = stops
+        self._graph: Graph | None = None  # it is needed only after a failure
         self._diff, self._run = diff, "" if check else run
         self._returning = {
             removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
@@ -120,11 +125,11 @@ class RemovalCall:
     async def _attempt(self, connect: DirectAccess, due: Sequence[Removal]) -> list[RemovalAnswer]:
         outcomes: list[RemovalAnswer] = []
         while rest := due[len(outcomes) :]:
-            if reason := self._failures.holding_up(rest[0]):
-                outcomes.append(RemovalAnswer(Status.FAILED, reason))
+            if self._graph and (cause := self._graph.waits_for(rest[0])):
+                outcomes.append(RemovalAnswer(Status.FAILED, waiting_for(cause)))
                 continue
             # After a failure, each removal has to be judged in its turn.
-            for removals, items in self._calls(rest[:1] if self._failures else rest):
+            for removals, items in self._calls(rest[:1] if self._graph else rest):
                 try:
                     answers = await self._remove_with_actions(connect, removals, items)
                 except HostUnreachable as error:
@@ -137,7 +142,8 @@ class RemovalCall:
                 if (failed and self._stops) or any(answer.halts for answer in answers):
                     return outcomes
                 for removal in failed:
-                    self._failures.add(removal)
+                    self._graph = self._graph or Graph(self._removals)
+                    self._graph.hold_up(removal)
                 if failed or len(answers) < len(removals):
                     break
         return outcomes
@@ -329,9 +335,7 @@ def _with_undecided(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) 
             is_undecided = outcome.obstacle is Obstacle.MISSING
             returned += [removal.key.id] if is_undecided or outcome.status is Status.DONE else []
         else:
-            is_undecided = outcome.status is Status.GONE and any(
-                each.identity == removal.key.id.file or is_unit_of(removal, each) for each in returned
-            )
+            is_undecided = outcome.status is Status.GONE and any(may_bring(each, removal.key.id) for each in returned)
         answers.append(RemovalAnswer(Status.DONE) if is_undecided else outcome)
     return answers
 

@@ -31,11 +31,11 @@ from pyplay.ledger.resources.declarations import Declarations
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
-from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine, by_scope
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import CONTROLLER, Plan
 from pyplay.planning.remove.dispositions import describe, keep_needed, other_claims
-from pyplay.planning.remove.order import with_lockouts_last
+from pyplay.planning.remove.order import Edge, Graph
 from pyplay.planning.remove.outcomes import batch_of, without_claims
 from pyplay.planning.remove.rules import rule_of
 from pyplay.planning.render.removals_document import shown_reason
@@ -65,24 +65,6 @@ def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
         return _LEFT
     has_gone_by_itself = outcome.status is Status.GONE and removal.disposition is Disposition.REMOVE
     return _VERBS.get(Disposition.FORGET if has_gone_by_itself else removal.disposition, "")
-
-
-def _grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
-    """Group `removals` by `name_of`, keeping their order."""
-    groups: defaultdict[str, list[Removal]] = defaultdict(list)
-    for removal in removals:
-        groups[name_of(removal)].append(removal)
-    return groups
-
-
-def by_scope(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
-    """Group `removals` by the scope of their resources."""
-    return _grouped(removals, lambda removal: removal.key.scope)
-
-
-def _by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
-    """Group `removals` by machine. Those at a server come first, since the machine may be about to stop it."""
-    return _grouped(sorted(removals, key=lambda each: each.key.scope == each.machine), lambda each: each.machine)
 
 
 class Remover:
@@ -196,8 +178,9 @@ class Remover:
         `on_outcomes` is called once per machine, with the machine's removals and their outcomes. If the machine stopped
         early, there are fewer outcomes than removals.
         """
-        changing = _by_machine(removal for removal in removals if removal.changes)
-        requested = {machine: with_lockouts_last(group) for machine, group in changing.items()}
+        changing = by_machine(removal for removal in removals if removal.changes)
+        # Only now are the scopes of a machine together, and the probe has told what may lock pyplay out.
+        requested = {machine: Graph(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
         from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
@@ -268,11 +251,11 @@ class Remover:
                 self.code = max(self.code, FAILED)
                 self._stopped.add(removal.machine)
                 self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it cannot be reverted")
-        by_machine = _by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
-        for group in by_machine.values():
+        groups = by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
+        for group in groups.values():
             if not any(removal.changes for removal in group):  # this machine needs no call
                 self.record(group)
-        self.call_machines(chain(*by_machine.values()), partial(self._record_outcomes, by_machine), check=False)
+        self.call_machines(chain(*groups.values()), partial(self._record_outcomes, groups), check=False)
 
     @property
     def totals(self) -> str:
@@ -282,7 +265,7 @@ class Remover:
 
     def _record_outcomes(
         self,
-        by_machine: Mapping[str, Sequence[Removal]],
+        due: Mapping[str, Sequence[Removal]],
         requested: Sequence[Removal],
         answers: Sequence[RemovalAnswer],
     ) -> None:
@@ -295,7 +278,7 @@ class Remover:
         failed = [each for each in requested if each.key not in completed and each.key not in missing]
         done = [removal for removal in requested if removal.key in completed]
         # Removals that change only the ledger are recorded only if the machine has completed all the others.
-        all_but_missing = (removal for removal in by_machine[machine] if removal.key not in missing)
+        all_but_missing = (removal for removal in due[machine] if removal.key not in missing)
         self.record(done if failed else all_but_missing, outcomes)
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         self._history.add_changes(changed)

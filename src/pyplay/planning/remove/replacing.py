@@ -21,7 +21,7 @@ from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.basis import planned_hosts
-from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.model.removals import Disposition, Removal, by_scope
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.planning.model.reports import claimant_of, key_of
 from pyplay.planning.model.steps import Step, Verdict
@@ -30,8 +30,9 @@ from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.record.protection import Protections, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.order import needs_of
-from pyplay.planning.remove.remover import Remover, by_scope
+from pyplay.planning.remove.needs import (
+    needs_of,
+)
 from pyplay.planning.remove.replacements.forced import ForcedReplacements, downgrade_to_reapply
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.replacements.successors import Successors
@@ -47,6 +48,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Key
     from pyplay.planning.model.replacements import Replacement
     from pyplay.planning.model.steps import Basis, Plan
+    from pyplay.planning.remove.remover import Remover
     from pyplay.run.project import Project
 
 

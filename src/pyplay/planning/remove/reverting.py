@@ -16,11 +16,11 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import scope_lock
 from pyplay.ledger.model import ACTION, CONTROLLER
-from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.planning.record.opening import locks_of, open_ledger
 from pyplay.planning.record.recovery import recover
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.remover import FAILED, Remover, by_scope
+from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.render.removals_document import orphans_document

@@ -33,7 +33,12 @@ from pyplay.planning.remove.dispositions import (
     other_claims,
     own_disposition,
 )
-from pyplay.planning.remove.order import in_order, needs_of, users_of
+from pyplay.planning.remove.needs import (
+    is_unit_file,
+    needs_of,
+    users_of,
+)
+from pyplay.planning.remove.order import in_order
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping
@@ -42,7 +47,6 @@ if TYPE_CHECKING:
 
 FUTURE_RUN = "~"  # sorts after the name of any run
 _PLANNED_STACK = ""  # stands for the stack that is being planned
-_UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -68,11 +72,12 @@ def decide(
     *,
     with_data: bool,
     force: Collection[Key] = (),
+    depends_on: Iterable[tuple[str, str]] = (),
 ) -> list[Removal]:
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
     `wanted` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
-    removed, too. Those in `force` are removed even if pyplay has not made them.
+    removed, too. Those in `force` are removed even if pyplay has not made them. `Graph` explains `depends_on`.
     """
     by_id = {entry.key.id: entry for entry in entries}
     ending = {name: tuple(claim for claim in entry.claims if ends(entry, claim)) for name, entry in by_id.items()}
@@ -91,7 +96,7 @@ def decide(
     scope.holders |= {removal.key.id: removal.claim.stack for removal in sealed}
     kept = [*sealed, *scope.keep_needed(orphans)]
     leaving = _spare_for_forgotten({name: removal for name, removal in orphans.items() if name not in scope.holders})
-    return [*releases, *kept, *in_order([scope.protect_neighbours(removal) for removal in leaving])]
+    return [*releases, *kept, *in_order(map(scope.protect_neighbours, leaving), depends_on)]
 
 
 def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
@@ -239,8 +244,8 @@ class _ScopeDecider:
 
     def protect_neighbours(self, removal: Removal) -> Removal:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
-        kind, identity = removal.key.id
-        may_provide_service = kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)
+        kind = removal.key.kind
+        may_provide_service = kind == "package" or is_unit_file(removal.key)
         if removal.disposition is Disposition.REMOVE and may_provide_service:
             removal = replace(removal, neighbours=self._services)
         if not kind_of(kind).is_part or not removal.changes:

@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import posixpath
 from collections import defaultdict
-from itertools import dropwhile, groupby
+from itertools import dropwhile
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -26,7 +26,12 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
 from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, holds_its_needs, keep_needed, own_disposition
-from pyplay.planning.remove.order import in_order, is_within, needs_of, new_service_state, with_services_last
+from pyplay.planning.remove.needs import (
+    is_within,
+    needs_of,
+    new_service_state,
+)
+from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.undo_data import undo_data_of
 
 if TYPE_CHECKING:
@@ -36,7 +41,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 _MAY_HAVE_ACTED = "whatever else it may have changed stays"
-_ACCOUNTS = {"group": -2, "user": -1}  # the order in which they come back
 
 
 class RunUndo:
@@ -127,37 +131,12 @@ class RunUndo:
                 removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
-        # What went last comes back first. Accounts lead, since whatever is restored may belong to them.
-        pruned = [key for key, records in self.scopes[scope].items() if key in removals and records[0].is_removal]
-        ordered = [removals.pop(key) for key in reversed(pruned)]
-        ordered = with_services_last([*ordered, *self._with_files_before_edits(scope, in_order([*removals.values()]))])
+        ordered = Graph(reversed(removals.values())).sorted()
         before_files = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), ordered[::-1])
         for early in before_files:
             if new_service_state(early) == "started":
                 self._add_restart(scope, early.claim)
-        ordered.sort(key=lambda removal: _ACCOUNTS.get(removal.key.kind, 0) if removal.returns else 0)
-        # A package brings its dependencies, which then do not count as installed explicitly.
-        spans = groupby(ordered, lambda removal: removal.returns and removal.key.kind == "package")
-        return [
-            each for are_packages, span in spans for each in sorted(span, key=lambda r: are_packages and r.is_implied)
-        ]
-
-    def _with_files_before_edits(self, scope: str, removals: Sequence[Removal]) -> list[Removal]:
-        """Return `removals` so that an edit is reverted after its file is back, if the run has then replaced that."""
-        changed_at = {key: number for number, key in enumerate(self.scopes[scope])}
-        replaced = {
-            each.key: place
-            for place, each in enumerate(removals)
-            if each.former and each.former.get("content") != (each.entry.attributes or {}).get("content")
-        }
-
-        def new_place(place: int) -> float:
-            key = removals[place].key
-            file = Key(scope, "path", key.id.file)
-            is_earlier_edit = file in replaced and changed_at.get(key, 0) < changed_at.get(file, 0)
-            return replaced[file] + 0.5 if is_earlier_edit else place
-
-        return [removals[place] for place in sorted(range(len(removals)), key=new_place)]
+        return ordered
 
     def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
         """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
