@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NOT_ASKED_FOR, TASK_IS_GONE
+from pyplay.planning.remove.evidence import Reason
 
 
 def copy(name, **keywords):
@@ -34,5 +34,5 @@ def check(found, expected):
     assert found.keys() == expected.keys(), found
     assert {name: text for name, text in found.items() if expected[name] not in text} == {}, found
     assert {name for name in found if found[name].startswith("remove")} == {
-        name for name in expected if expected[name] in (TASK_IS_GONE, NOT_ASKED_FOR, HOST_HAS_LEFT)
+        name for name in expected if expected[name] in (Reason.TASK_IS_GONE, Reason.NOT_ASKED_FOR, Reason.HOST_HAS_LEFT)
     }

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.state import state_directory
-from pyplay.ledger.documents import RUN
 from pyplay.ledger.model import ACTION
+from pyplay.ledger.runs import read_runs
 from pyplay.planning.record.opening import open_ledger
 from pyplay.run.history.queries import known_runs, later_changes
 from pyplay.run.history.sharing import synchronize
@@ -55,14 +55,14 @@ def _in_ledger(project: Project, stopped_in: Mapping[str, str]) -> Iterator[tupl
     first = min(stopped_in.values())
     known = known_runs(first)
     with closing(open_ledger(project)) as ledger:
-        for run in ledger.documents(RUN):
+        for run in read_runs(ledger):
             if run.name <= first or run.name in known:
                 continue
             entries = [record.entry for record in ledger.changes(run.name) if record.entry.key.kind != ACTION]
             changed = {name for entry in entries for name in (entry.key.scope, *(c.host for c in entry.claims))}
             # The ledger cannot tell what a command has changed, so any task that ran counts.
-            visited = {host for host, tasks in run.body.get("seen", {}).items() if tasks}
+            visited = {host for host, tasks in run.seen.items() if tasks}
             for host in (changed | visited) & stopped_in.keys():
                 if run.name > stopped_in[host]:
                     verb = "was" if host in changed else "may have been"
-                    yield host, f"{verb} changed by the later run {run.name} of {run.body['who']!r}"
+                    yield host, f"{verb} changed by the later run {run.name} of {run.who!r}"

@@ -20,12 +20,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 RUN = "run"
-"""One document per run, with `stack`, `operation`, `who` and `began`. It may name its `project` and `directory`.
-
-When the run ends, it also gets `ended` and the counts `seen` and `changed`. A complete undo adds `undone`.
-A prune or destroy that can be undone has `records_as`: the run that has its changes, which for a prune is its apply.
-It is `trimmed` once its change records have been dropped (see `store/trimming.py`).
-"""
+"""One document per run. See `pyplay.ledger.runs`."""
 
 APPLIED = "applied"
 """One document per saved plan that was applied, named by its fingerprint, with the `run`, `who` and `began`."""

@@ -8,19 +8,19 @@ import shutil
 import pytest
 from prunes import apply, check, copy, judged, write
 
-from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NO_RECORD, NOT_ASKED_FOR, TASK_IS_GONE, Evidence, judge
+from pyplay.planning.remove.evidence import Evidence, Reason, judge
 
 
 @pytest.mark.parametrize(
     ("evidence", "has_ended", "reason"),
     [
         (Evidence(), False, "its task was not reached"),
-        (Evidence(task_exists=False), True, TASK_IS_GONE),
-        (Evidence(is_evaluated=True), True, NOT_ASKED_FOR),
-        (Evidence(is_in_play=False, has_same_sources=True), True, HOST_HAS_LEFT),
+        (Evidence(task_exists=False), True, Reason.TASK_IS_GONE),
+        (Evidence(is_evaluated=True), True, Reason.NOT_ASKED_FOR),
+        (Evidence(is_in_play=False, has_same_sources=True), True, Reason.HOST_HAS_LEFT),
         (Evidence(is_in_play=False, is_evaluated=True), False, "it was recorded without its inventory sources"),
-        (Evidence(is_evaluated=True, has_record=False), False, NO_RECORD),
-        (Evidence(task_exists=False, has_record=False), True, TASK_IS_GONE),
+        (Evidence(is_evaluated=True, has_record=False), False, Reason.NO_RECORD),
+        (Evidence(task_exists=False, has_record=False), True, Reason.TASK_IS_GONE),
         (Evidence(gap="missing", task_exists=False), False, "missing"),
         (Evidence(gap="missing", is_evaluated=True), False, "missing"),
         (Evidence(gap="missing", is_in_play=False, has_same_sources=True), False, "missing"),
@@ -33,8 +33,8 @@ def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
 @pytest.mark.long
 def test_only_configuration_is_evidence(pyplay):
     conditions = {
-        "configured": ("on", NOT_ASKED_FOR),
-        "decided": (["probe.stat.exists", "on"], NOT_ASKED_FOR),
+        "configured": ("on", Reason.NOT_ASKED_FOR),
+        "decided": (["probe.stat.exists", "on"], Reason.NOT_ASKED_FOR),
         "result": ("on or not probe.stat.exists", "`probe` holds the host's state"),
         "derived": ("on or derived", "`derived` comes from 'set_fact'"),
         "fact": ("on or hidden", "the fact `packages` is the host's state"),
@@ -54,7 +54,7 @@ def test_only_configuration_is_evidence(pyplay):
     apply(pyplay, "-ia,", "-e", "{'on': true}")
     write(pyplay, {"tasks": tasks, "vars": variables})
     expected = {name: evidence for name, (_, evidence) in conditions.items()}
-    expected |= {"named": "`probe` holds", "unreached": "it was not reached", "deleted": TASK_IS_GONE}
+    expected |= {"named": "`probe` holds", "unreached": "it was not reached", "deleted": Reason.TASK_IS_GONE}
     check(judged(pyplay, "-ia,", "-e", "{'on': false}"), expected)
 
 
@@ -65,7 +65,7 @@ def test_the_kind_of_machine_selects_configuration(pyplay):
     write(pyplay, {"gather_facts": True, "gather_subset": "min", "tasks": tasks})
     apply(pyplay, "-ia,")
     pyplay.write({"Linux.yml": "names: [a]", "Darwin.yml": "names: [a]"})
-    check(judged(pyplay, "-ia,"), {"b": NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,"), {"b": Reason.NOT_ASKED_FOR})
 
 
 @pytest.mark.long
@@ -105,7 +105,7 @@ def test_a_host_leaves_a_play_only_in_the_same_complete_inventory(pyplay):
     check(judged(pyplay, *both), {"served": "lists no hosts in the group web"})
     pyplay.write({"groups.sh": """#!/bin/sh\necho '{"web": ["b"], "_meta": {"hostvars": {}}}'"""})
     write(pyplay, {"hosts": "web:!b", "name": "web", "tasks": [copy("served")]})
-    check(judged(pyplay, *both), {"served": HOST_HAS_LEFT})
+    check(judged(pyplay, *both), {"served": Reason.HOST_HAS_LEFT})
 
 
 @pytest.mark.long
@@ -120,7 +120,7 @@ def test_a_limit_retires_nothing(pyplay):
     tasks = [copy(f"{{{{ inventory_hostname }}}}{{{{ item }}}}.{name}", loop=loop) for name, loop in loops.items()]
     write(pyplay, grouping, {"tasks": tasks})
     apply(pyplay, "-ia,b,", "-e{'wanted': [a, b]}")
-    expected = {f"ab.{name}": "--limit leaves out" for name in loops} | {"ab.configured": NOT_ASKED_FOR}
+    expected = {f"ab.{name}": "--limit leaves out" for name in loops} | {"ab.configured": Reason.NOT_ASKED_FOR}
     check(judged(pyplay, "-ia,b,", "-e{'wanted': [a]}", "--limit=a"), expected)
 
 
@@ -130,7 +130,7 @@ def test_a_limit_that_leaves_the_play_whole_changes_nothing(pyplay):
     write(pyplay, {"name": "Web", "hosts": "a,b", "tasks": [task]})
     apply(pyplay, "-ia,b,c")
     write(pyplay, {"name": "Web", "hosts": "a", "tasks": [task]})
-    check(judged(pyplay, "-ia,b,c", "--limit=a"), {"ab": NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,b,c", "--limit=a"), {"ab": Reason.NOT_ASKED_FOR})
 
 
 @pytest.mark.long
@@ -160,7 +160,7 @@ def test_a_role_that_is_listed_twice_hides_no_orphan(pyplay):
     write(pyplay, {"roles": ["base", "base"], "tasks": [copy("deleted")]})
     apply(pyplay, "-ia,")
     write(pyplay, {"roles": ["base", "base"]})
-    check(judged(pyplay, "-ia,"), {"deleted": TASK_IS_GONE})
+    check(judged(pyplay, "-ia,"), {"deleted": Reason.TASK_IS_GONE})
 
 
 @pytest.mark.long
@@ -168,7 +168,7 @@ def test_an_include_that_is_switched_off_asks_for_nothing(pyplay):
     pyplay.write({"more.yml": json.dumps([copy("{{ inventory_hostname }}")])})
     write(pyplay, {"tasks": [{"include_tasks": "more.yml", "when": "inventory_hostname in wanted"}]})
     apply(pyplay, "-ia,b,", "-ewanted=ab")
-    check(judged(pyplay, "-ia,b,", "-ewanted=a"), {"b": NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,b,", "-ewanted=a"), {"b": Reason.NOT_ASKED_FOR})
 
 
 @pytest.mark.long
@@ -252,7 +252,7 @@ def test_hosts_that_run_and_skip_a_looped_include_are_judged_apart(pyplay):
     pyplay.write({"inner.yml": "[debug: ]", "group_vars/all.yml": "wanted: true"})
     apply(pyplay, "-iruns,skips")
     pyplay.write({"inner.yml": json.dumps([copy("{{ item }}")]), "group_vars/all.yml": "wanted: false"})
-    check(judged(pyplay, "-iruns,skips"), {"runs": "may manage it", "skips": NOT_ASKED_FOR})
+    check(judged(pyplay, "-iruns,skips"), {"runs": "may manage it", "skips": Reason.NOT_ASKED_FOR})
 
 
 @pytest.mark.long
@@ -269,7 +269,7 @@ def test_the_hint_of_an_error_that_is_not_shown_reads_nothing(pyplay):
     pyplay.write({"group_vars/all.yml": "{grants: [ann], app: {grants: [ann]}}", "grants.j2": "- {{ grants[0] }}"})
     apply(pyplay, "-ia,")
     pyplay.write({"group_vars/all.yml": "app: {}"})
-    check(judged(pyplay, "-ia,"), dict.fromkeys([*lists, "items", "text", "derived"], NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys([*lists, "items", "text", "derived"], Reason.NOT_ASKED_FOR))
 
 
 def keyed(name, key="item.name", **keywords):
@@ -309,7 +309,7 @@ def test_state_that_only_fills_an_item_keeps_no_other(pyplay, state):
 
     project("a", "b")
     apply(pyplay, "-ia,")
-    expected = {f"{task['name']}-b": NOT_ASKED_FOR for task in project("a")}
+    expected = {f"{task['name']}-b": Reason.NOT_ASKED_FOR for task in project("a")}
     check(judged(pyplay, "-ia,"), expected)
 
 

@@ -7,7 +7,7 @@ import re
 import pytest
 from prunes import apply, check, copy, judged, write
 
-from pyplay.planning.remove.evidence import NOT_ASKED_FOR
+from pyplay.planning.remove.evidence import Reason
 
 pytestmark = pytest.mark.long
 
@@ -35,7 +35,7 @@ def test_an_option_counts_until_all_runs_that_had_it_are_undone(pyplay):
     assert undo(pyplay, first) == 0
     check(judged(pyplay, "-ia,"), dict.fromkeys(["shop", "blog", "mail"], FORGOTTEN))
     assert undo(pyplay, second) == 0
-    check(judged(pyplay, "-ia,"), dict.fromkeys(["shop", "blog"], NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys(["shop", "blog"], Reason.NOT_ASKED_FOR))
 
 
 def test_an_option_still_counts_after_an_incomplete_undo(pyplay):

@@ -13,7 +13,7 @@ from contextlib import closing
 import pytest
 from prunes import apply, check, copy, judged, write
 
-from pyplay.planning.remove.evidence import HOST_HAS_LEFT, NO_RECORD, NOT_ASKED_FOR, TASK_IS_GONE
+from pyplay.planning.remove.evidence import Reason
 
 pytestmark = pytest.mark.long
 
@@ -67,7 +67,10 @@ def test_a_forgotten_option_is_followed_wherever_its_value_goes(pyplay):
     names = ["direct", "derived", "of_item", "named", "imported", "of_play"]
     apply(pyplay, "-ia,")  # this must not make the ledger forget the option
     check(judged(pyplay, "-ia,"), dict.fromkeys(names, "`-e wanted=…`, which is not given"))
-    expected = dict.fromkeys(names, NOT_ASKED_FOR) | {"imported": TASK_IS_GONE, "of_play": HOST_HAS_LEFT}
+    expected = dict.fromkeys(names, Reason.NOT_ASKED_FOR) | {
+        "imported": Reason.TASK_IS_GONE,
+        "of_play": Reason.HOST_HAS_LEFT,
+    }
     check(judged(pyplay, "-ia,", "-e{wanted: false}"), expected)
 
 
@@ -87,8 +90,8 @@ def test_only_the_sources_that_are_still_asked_for_keep_anything(pyplay):
     pyplay.environ |= {"EMPTY": "", "CHANGED": "no"}
     del pyplay.environ["UNSET"]
     expected = {
-        "UNSET": "UNSET is not set", "EMPTY": "or empty", "CHANGED": NOT_ASKED_FOR, "of_file": "-e @on.yml",
-        "edited": NOT_ASKED_FOR, "prompted": "-e prompted", "blank": "-e blank", "deleted": TASK_IS_GONE,
+        "UNSET": "UNSET is not set", "EMPTY": "or empty", "CHANGED": Reason.NOT_ASKED_FOR, "of_file": "-e @on.yml",
+        "edited": Reason.NOT_ASKED_FOR, "prompted": "-e prompted", "blank": "-e blank", "deleted": Reason.TASK_IS_GONE,
         "old_name": "-e @on.yml",
     }  # fmt: skip
     check(judged(pyplay, "-ia,", "-e@edited.yml", "-eblank="), expected)
@@ -100,7 +103,7 @@ def test_each_apply_refreshes_the_record(pyplay):
     pyplay.write({"group_vars/all.yml": "wanted: true"})
     apply(pyplay, "-ia,")
     pyplay.write({"group_vars/all.yml": "wanted: false"})
-    check(judged(pyplay, "-ia,"), {"file": NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,"), {"file": Reason.NOT_ASKED_FOR})
 
 
 def test_a_missing_file_counts_only_once_git_shows_it_deleted(pyplay):
@@ -125,7 +128,7 @@ def test_a_missing_file_counts_only_once_git_shows_it_deleted(pyplay):
         (pyplay.root / path).unlink()
     check(judged(pyplay, "-ia,"), sources | {"of_glob": "no file matches sites/*"})
     commit(pyplay)
-    check(judged(pyplay, "-ia,"), dict.fromkeys([*sources, "of_glob"], NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys([*sources, "of_glob"], Reason.NOT_ASKED_FOR))
 
 
 def test_a_group_that_has_vanished_is_not_empty(pyplay):
@@ -140,7 +143,7 @@ def test_a_group_that_has_vanished_is_not_empty(pyplay):
     pyplay.write({"inv": "[www]\na\n"})
     check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, "group web does not") | {"played": "'web' matches no"})
     pyplay.write({"inv": "a\n[web]\n"})
-    check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, NOT_ASKED_FOR) | {"played": HOST_HAS_LEFT})
+    check(judged(pyplay, "-iinv"), dict.fromkeys(conditions, Reason.NOT_ASKED_FOR) | {"played": Reason.HOST_HAS_LEFT})
 
 
 def test_a_group_that_a_task_makes_is_looked_for_when_its_play_begins(pyplay):
@@ -191,7 +194,7 @@ def test_a_plugin_that_names_the_resources_does_not_keep_a_dropped_item(pyplay):
     tasks = [copy(name + "-{{ item | site }}", loop="{{ sites }}", **keywords) for name, keywords in ways.items()]
     write(pyplay, {"tasks": tasks})
     apply(pyplay, "-ia,", "-e{sites: [a, b]}")
-    check(judged(pyplay, "-ia,", "-e{sites: [a, c]}"), {f"{name}-b": NOT_ASKED_FOR for name in ways})
+    check(judged(pyplay, "-ia,", "-e{sites: [a, c]}"), {f"{name}-b": Reason.NOT_ASKED_FOR for name in ways})
     pyplay.environ["ENDING"] = "2"
     expected = {f"{name}-{site}": "the filter `site`" for name in ways for site in "ab"}
     check(judged(pyplay, "-ia,", "-e{sites: [a, b]}"), expected)
@@ -245,7 +248,7 @@ def test_a_checkout_removes_nothing_that_a_later_commit_has_wanted(pyplay):
     git(pyplay, "checkout", "-")
     write(pyplay, {"tasks": [copy("old")]})
     commit(pyplay, "--amend")
-    check(judged(pyplay, "-ia,"), {"new": TASK_IS_GONE})
+    check(judged(pyplay, "-ia,"), {"new": Reason.TASK_IS_GONE})
 
 
 def test_a_shallow_clone_goes_by_the_dates(pyplay):
@@ -253,7 +256,7 @@ def test_a_shallow_clone_goes_by_the_dates(pyplay):
     commit(pyplay)
     apply(pyplay, "-ia,")
     write(pyplay, {"tasks": []})
-    for year, expected in ((2001, "which this checkout lacks"), (2099, TASK_IS_GONE)):
+    for year, expected in ((2001, "which this checkout lacks"), (2099, Reason.TASK_IS_GONE)):
         commit_in(pyplay, year)
         become_fresh_clone(pyplay, "--depth=1")
         check(judged(pyplay, "-ia,"), {"file": expected})
@@ -266,7 +269,7 @@ def test_without_a_record_only_a_deleted_task_prunes_and_the_user_decides_the_re
         database.execute("DELETE FROM pyplay_documents WHERE kind IN ('renewals', 'wanted')")
     write(pyplay, {"tasks": [copy("{{ item }}", loop=["c"])]})
     out = apply(pyplay, "-ia,", "--prune")
-    assert (out.count(NO_RECORD), files(pyplay)) == (2, ["a *", "a b", "c"])
+    assert (out.count(Reason.NO_RECORD), files(pyplay)) == (2, ["a *", "a b", "c"])
     words = next(
         shlex.split(line.partition("remove it with: pyplay")[2]) for line in out.splitlines() if "a *'" in line
     )
@@ -296,7 +299,7 @@ def test_a_plan_from_a_temporary_merge_commit_does_not_stop_later_prunes(pyplay,
     write(pyplay, {"tasks": [copy("{{ item }}", loop=["a"]), copy("c", when="wanted is defined")]})
     git(pyplay, "rm", "group_vars/all.yml")
     commit_in(pyplay, 2005)
-    check(judged(pyplay, "-ia,"), dict.fromkeys("bc", NOT_ASKED_FOR))
+    check(judged(pyplay, "-ia,"), dict.fromkeys("bc", Reason.NOT_ASKED_FOR))
 
 
 def test_a_revert_is_not_taken_for_the_older_commit_with_its_tree(pyplay):
@@ -318,7 +321,7 @@ def test_a_vars_file_with_a_mistyped_new_name_is_not_deleted(pyplay):
     check(judged(pyplay, "-ia,"), dict.fromkeys(["first", "b"], "renamed to group_vars/ungruped.yml"))
     git(pyplay, "mv", "group_vars/ungruped.yml", "group_vars/ungrouped.yml")
     pyplay.write({"group_vars/ungrouped.yml": "sites:\n- first\n"})
-    check(judged(pyplay, "-ia,"), {"b": NOT_ASKED_FOR})
+    check(judged(pyplay, "-ia,"), {"b": Reason.NOT_ASKED_FOR})
 
 
 def test_what_an_inventory_script_leaves_out_has_vanished(pyplay):
@@ -342,7 +345,9 @@ def test_what_an_inventory_script_leaves_out_has_vanished(pyplay):
     expected = dict.fromkeys([*conditions, "played", "flag", "shop", "blog"], "the inventory script")
     check(judged(pyplay, "-iinv"), expected)
     script(["b"], sites=["shop"], flag=False)
-    expected = dict.fromkeys(["member", "listed", "flag", "blog"], NOT_ASKED_FOR) | {"played": HOST_HAS_LEFT}
+    expected = dict.fromkeys(["member", "listed", "flag", "blog"], Reason.NOT_ASKED_FOR) | {
+        "played": Reason.HOST_HAS_LEFT
+    }
     check(judged(pyplay, "-iinv"), expected | {"inline": "`inline` no longer comes from"})
 
 
@@ -358,7 +363,7 @@ def test_an_item_that_a_script_drops_from_a_group_variable_is_pruned(pyplay):
     script()
     check(judged(pyplay, "-iinv.sh"), dict.fromkeys(["shop", "blog"], "no longer comes from the inventory script"))
     script(sites=["shop"])
-    check(judged(pyplay, "-iinv.sh"), {"blog": NOT_ASKED_FOR})
+    check(judged(pyplay, "-iinv.sh"), {"blog": Reason.NOT_ASKED_FOR})
     script()
     pyplay.write({"fallback.ini": "[web]\n[web:vars]\nsites=[]"})
     check(judged(pyplay, "-ifallback.ini", "-iinv.sh"), dict.fromkeys(["shop", "blog"], "the inventory script"))
@@ -407,9 +412,12 @@ def test_a_mistyped_variable_keeps_what_a_deleted_one_prunes(pyplay):
     apply(pyplay, "-iinv")
     project(sites="sties", users="user", mounts="monuts", ports="Ports", queues="queus", backup="other")
     apply(pyplay, "-iinv")  # this must not make the ledger accept the typos
-    check(judged(pyplay, "-iinv"), {name: f"may be a typo of `{name}`" for name in names} | {"backup": NOT_ASKED_FOR})
+    check(
+        judged(pyplay, "-iinv"),
+        {name: f"may be a typo of `{name}`" for name in names} | {"backup": Reason.NOT_ASKED_FOR},
+    )
     given = "-e{sites: 0, users: 0, monuts: 0, ports: 0, queues: 0}"
-    check(judged(pyplay, "-iinv", given), dict.fromkeys([*names, "backup"], NOT_ASKED_FOR))
+    check(judged(pyplay, "-iinv", given), dict.fromkeys([*names, "backup"], Reason.NOT_ASKED_FOR))
 
 
 def test_an_older_copy_outside_git_removes_nothing_that_a_newer_one_has_wanted(pyplay):
@@ -428,7 +436,7 @@ def test_an_older_copy_outside_git_removes_nothing_that_a_newer_one_has_wanted(p
     prune("new")
     assert ("the newer files of another copy" in prune("old"), files(pyplay)) == (True, ["blog", "shop"])
     (pyplay.root / "old/group_vars/all.yml").touch()
-    assert (NOT_ASKED_FOR in prune("old"), files(pyplay)) == (True, ["shop"])
+    assert (Reason.NOT_ASKED_FOR in prune("old"), files(pyplay)) == (True, ["shop"])
 
 
 def test_without_a_record_a_task_in_a_renamed_play_is_not_deleted(pyplay):
@@ -437,7 +445,7 @@ def test_without_a_record_a_task_in_a_renamed_play_is_not_deleted(pyplay):
     with closing(sqlite3.connect(pyplay.root / ".pyplay/ledger.db")) as database, database:
         database.execute("DELETE FROM pyplay_documents WHERE kind IN ('renewals', 'wanted')")
     write(pyplay, {"hosts": "a", "tasks": [copy("switched", when="wanted is defined"), copy("stays")]})
-    check(judged(pyplay, "-ia,"), {"switched": NO_RECORD, "deleted": TASK_IS_GONE})
+    check(judged(pyplay, "-ia,"), {"switched": Reason.NO_RECORD, "deleted": Reason.TASK_IS_GONE})
 
 
 def test_a_prune_names_the_modules_whose_work_it_cannot_remove(pyplay):

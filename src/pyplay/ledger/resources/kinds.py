@@ -14,8 +14,10 @@ from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_list
 
 if TYPE_CHECKING:
+    from collections.abc import Collection
+
     from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.ledger.resources.model import Resource
+    from pyplay.ledger.resources.model import Attributes, Resource
 
 MEMBERSHIP = "groups:"
 """`groups:adm` is watched instead of `groups` if a task only appends the group adm."""
@@ -57,6 +59,8 @@ class Kind:
         returns_with: The options that bring it back after a removal, together with its former attributes. None
             if its attributes do not describe it in full, so that the call which made it is repeated.
         lost_by_removal: What is different when it has come back.
+        saved: The attributes of which the entry has only a digest. An undo has their values in its undo data.
+        removal_options: The options of its task that also decide whether and how it is removed.
     """
 
     stage = Stage.FILES
@@ -64,6 +68,8 @@ class Kind:
     on_request: ClassVar[tuple[str, ...]] = ()
     secret: ClassVar[tuple[str, ...]] = ()
     facts: ClassVar[tuple[str, ...]] = ()
+    saved: ClassVar[tuple[str, ...]] = ()
+    removal_options: ClassVar[tuple[str, ...]] = ()
     number_option = lost_by_removal = ""
     returns_with: ClassVar[ModuleOptions | None] = None
     is_part = is_container = is_tree = is_software = needs_its_reads = affects_one_path = False
@@ -75,9 +81,17 @@ class Kind:
         """Return those of the attributes `names` of `resource` that a call of `module` with `args` manages."""
         return names.difference(name for name in self.on_request if args.get(name) is None)
 
-    def restoring(self, former: dict[str, object], undo_data: JsonObject) -> dict[str, object]:
-        """Return the options that set attributes back to their `former` values."""
-        return former
+    def restoring(self, options: dict[str, object], former: Attributes, undo_data: JsonObject) -> dict[str, object]:
+        """Return the options of a call that sets the attributes in `options` back. `former` has all known ones."""
+        return options
+
+    def returning(self, options: dict[str, object], lost: Collection[str], undo_data: JsonObject) -> dict[str, object]:
+        """Return the options of a call that makes it again with the attributes in `options`, but not those `lost`."""
+        return options
+
+    def refreshing(self, module: str) -> ModuleOptions | None:
+        """Return the options of a call of `module` that helps before a second try to bring it back, if there is one."""
+        return None
 
 
 _OTHER = Kind()
@@ -151,6 +165,11 @@ class _Service(Kind, names="service"):
 
 class _Package(Kind, names="package"):
     stage, is_software = Stage.PACKAGES, True
+    # These decide which packages dnf protects, and which it offers.
+    removal_options = ("conf_file", "releasever", "disable_excludes", "use_backend", "enablerepo")
+
+    def refreshing(self, module: str) -> ModuleOptions | None:
+        return {"update_cache": True} if module == "apt" else None  # its repository may be back by now
 
 
 class _Program(Kind, names="program unit"):
@@ -159,7 +178,7 @@ class _Program(Kind, names="program unit"):
 
 class _User(Kind, names="user"):
     stage, return_stage, number_option = Stage.USERS, Stage.USERS_RETURN, "uid"
-    secret = ("password",)
+    secret = saved = ("password",)
     returns_with: ClassVar[ModuleOptions | None] = {"create_home": False, "createhome": None}  # a resource of its own
     facts = ("user_shell", "user_gecos")
     on_request = (
@@ -172,8 +191,15 @@ class _User(Kind, names="user"):
         appended = _appended_groups(resource, args)
         return names - {"groups"} | {MEMBERSHIP + group for group in appended} if appended else names
 
-    def restoring(self, former: dict[str, object], undo_data: JsonObject) -> dict[str, object]:
-        return former | {"move_home": True} if "home" in former and undo_data.get("moved") else former
+    def restoring(self, options: dict[str, object], former: Attributes, undo_data: JsonObject) -> dict[str, object]:
+        if "password" in options and "password_lock" in former:  # an empty hash must not come back unlocked
+            options = options | {"password_lock": former["password_lock"]}
+        return options | {"move_home": True} if "home" in options and undo_data.get("moved") else options
+
+    def returning(self, options: dict[str, object], lost: Collection[str], undo_data: JsonObject) -> dict[str, object]:
+        if "password" in lost:  # it stays locked
+            options = {name: value for name, value in options.items() if name != "password_lock"}
+        return options | {"system": True} if "subordinate_ids" in undo_data else options  # others would get new ones
 
 
 class _Group(Kind, names="group"):

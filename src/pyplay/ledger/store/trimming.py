@@ -10,18 +10,17 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import INTENT, MOVES, RUN
+from pyplay.ledger.documents import INTENT, MOVES
 from pyplay.ledger.drift import text_blob
 from pyplay.ledger.locks import is_dead, is_this_process
 from pyplay.ledger.model import Transaction, Unreadable
 from pyplay.ledger.moves import Move, apply_moves
+from pyplay.ledger.runs import RunRecord, amended, read_runs
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
-    from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
 
 _NAME_LENGTH, _SHA1_LENGTH = 32, 40
@@ -48,27 +47,26 @@ def trim(ledger: Ledger, stack: str, keep: int) -> None:
         blobs = unused if is_current else search.unused_blobs({run.name for run in runs})
         rows = [(ledger.workspace, run.name) for run in runs]
         ledger.database.execute_many("DELETE FROM pyplay_changes WHERE workspace = ? AND run = ?", rows)
-        marked = (replace(run, body={**run.body, "trimmed": True}) for run in runs)
+        marked = (amended(ledger, run.name, trimmed=True) for run in runs)
         ledger.execute(Transaction(put=[*marked], removed_blobs=blobs))
 
     ledger.database.write(work)
 
 
-def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[Document]:
+def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[RunRecord]:
     with_changes = _distinct(ledger, "changes", "run")
     if len(with_changes) <= keep or _is_in_use(ledger, stack):
         return []
     renamings = ledger.documents(MOVES)
 
-    def stack_of(run: Document) -> str:
+    def stack_of(run: RunRecord) -> str:
         moves = (Move(*move) for later in renamings if later.name > run.name for move in later.body)
-        return apply_moves(run.body["stack"], "stack", moves)
+        return apply_moves(run.stack, "stack", moves)
 
-    runs = (ledger.document(RUN, name) for name in sorted(with_changes))
-    own = [run for run in runs if run.body and stack_of(run) == stack]
+    own = [run for run in read_runs(ledger) if run.name in with_changes and stack_of(run) == stack]
     # Runs that have only actions are counted apart, or a nightly command would displace all that can be undone.
-    changing = [run for run in own if run.body.get("changed", True)]
-    return changing[:-keep] + [run for run in own if not run.body.get("changed", True)][:-keep]
+    changing = [run for run in own if run.may_have_changed]
+    return changing[:-keep] + [run for run in own if not run.may_have_changed][:-keep]
 
 
 def _is_in_use(ledger: Ledger, stack: str) -> bool:

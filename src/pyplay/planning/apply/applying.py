@@ -15,10 +15,11 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.documents import RUN, update
+from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.resources.model import Change
+from pyplay.ledger.runs import amend
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.task_checks import OWN_WORK
@@ -284,7 +285,7 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
         )
     removed = (removal for each in replacing.started.values() if each.removes_first for removal in each.removals)
     if any(removal.changes and removal.loss for removal in (*removed, *due_removals)):
-        update(remover.ledger, partial(_mark_irreversible, remover.ledger, run))
+        amend(remover.ledger, run, replaced=True)  # an undo would remove the new resources, and lack the old ones
     if not due_removals:
         return code
     ordered = [removal for group in by_scope(due_removals).values() for removal in in_order(group)]
@@ -292,15 +293,6 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
         remover.carry_out(list(recheck_orphans(remover, ordered, run)))
     remover.print_line(f"Old resources: {remover.totals}.")
     return remover.code
-
-
-def _mark_irreversible(ledger: Ledger, run: str) -> Transaction:
-    """Return the ledger write that marks `run` as impossible to undo.
-
-    `undo` would remove the new resources, but could not fully bring back the old ones that they replaced.
-    """
-    document = ledger.document(RUN, run)
-    return Transaction(put=[replace(document, body={**document.body, "replaced": True})])
 
 
 def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:

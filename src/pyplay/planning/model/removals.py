@@ -13,6 +13,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.ledger.model import ACTION
 from pyplay.ledger.resources.undo import UndoRule
 
 if TYPE_CHECKING:
@@ -51,12 +52,11 @@ NO_NEIGHBOURS = Neighbours()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Removal:
-    """What happens to the resource of `entry`, now that `claims` have ended.
+class Decision:
+    """What is to happen to the resource of `entry`, now that `claims` have ended.
 
     Attributes:
         disposition: What happens to the resource. Plan files and JSON output call it `fate`.
-        reason: Why the resource has this disposition, or what remains of it.
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
         kept: The digests under which the ledger stores the undo data, oldest first.
@@ -64,59 +64,34 @@ class Removal:
         neighbours: The resources that must be preserved: other parts of the same file, or services that this
             resource may provide.
         with_data: Whether the resource is removed even if it holds data.
-        gone: Whether the host has nothing left to revert.
+        force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
         sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.
+        returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
+        remains: Whether a forgotten resource is still on its host, so that the ledger keeps it as *left*.
+        revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
-        diff: With `--diff`, how the text of its file changes, in the format of a result's `diff`.
-        contents: For a directory that goes with its data, what it held when the removal was shown.
-        evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
-        cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
         handlers: For each handler that the removal notifies: the host, the play's address if it is known, and
             the notification.
-        unnotified: The notifications of the resource's tasks that the removal does not send.
-        revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
-        command: For a resource that a prune keeps, the command with which the user can remove it.
-        remains: Whether a forgotten resource is still on its host, so that the ledger keeps it as *left*.
-        removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
-        force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
-        loss: What the removal destroys, so that no undo brings it back.
-        returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
-        is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
-        runs_on: Whether the resource defines a service that keeps running without it.
-        may_lock_out: Whether pyplay's own login or its sudo may need the resource as it is.
     """
 
     entry: LedgerEntry
     claims: tuple[Claim, ...]
     disposition: Disposition
-    reason: str = ""
     rule: UndoRule = field(default_factory=UndoRule)
     former: Attributes | None = None
     kept: tuple[str, ...] = ()
     heir: Claim | None = None
     neighbours: Neighbours = NO_NEIGHBOURS
     with_data: bool = False
-    gone: bool = False
+    force: bool = False
     sealed: bool = False
+    returns: bool = False
+    remains: bool = False
+    revoked: tuple[str, ...] = ()
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
-    diff: Mapping[str, Any] | None = None
-    contents: JsonObject | None = None
-    evidence: str = ""
-    cause: str = ""
     handlers: tuple[tuple[str, str, str], ...] = ()
-    unnotified: tuple[str, ...] = ()
-    revoked: tuple[str, ...] = ()
-    command: str = ""
-    remains: bool = False
-    removable_with: tuple[str, ...] | None = None
-    force: bool = False
-    loss: str = ""
-    returns: bool = False
-    is_refused: bool = False
-    runs_on: bool = False
-    may_lock_out: bool = False
 
     @property
     def key(self) -> Key:
@@ -152,6 +127,55 @@ class Removal:
     def is_spared(self) -> bool:
         """Whether a task of the resource has `destroy: false`."""
         return any(claim.lifecycle.get("destroy") is False for claim in self.claims)
+
+    @property
+    def is_action(self) -> bool:
+        """Whether it stands for a task that no undo can take back, and not for a resource."""
+        return self.key.kind == ACTION
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ProbedDecision(Decision):
+    """A decision with what its host has shown in check mode.
+
+    Attributes:
+        gone: Whether the host has nothing left to revert.
+        diff: With `--diff`, how the text of its file changes, in the format of a result's `diff`.
+        contents: For a directory that goes with its data, what it held.
+        loss: What the removal destroys, so that no undo brings it back.
+        is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
+        runs_on: Whether the resource defines a service that keeps running without it.
+        may_lock_out: Whether pyplay's own login or its sudo may need the resource as it is.
+    """
+
+    gone: bool = False
+    diff: Mapping[str, Any] | None = None
+    contents: JsonObject | None = None
+    loss: str = ""
+    is_refused: bool = False
+    runs_on: bool = False
+    may_lock_out: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Removal(ProbedDecision):
+    """A decision with what is printed about it.
+
+    Attributes:
+        reason: Why the resource has this disposition, or what remains of it.
+        evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
+        cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
+        unnotified: The notifications of the resource's tasks that the removal does not send.
+        command: For a resource that a prune keeps, the command with which the user can remove it.
+        removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
+    """
+
+    reason: str = ""
+    evidence: str = ""
+    cause: str = ""
+    unnotified: tuple[str, ...] = ()
+    command: str = ""
+    removable_with: tuple[str, ...] | None = None
 
 
 def _grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:

@@ -12,13 +12,14 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Severity
-from pyplay.ledger.documents import RUN, new_run, update
+from pyplay.ledger.documents import new_run, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.old_secrets import adding_secrets
 from pyplay.ledger.projects import record_project
+from pyplay.ledger.runs import amended
 from pyplay.planning.git import git_of
 from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.hosts import review_machines, settle_intents
@@ -50,9 +51,6 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
     from pyplay.scheduler.context import Observer
     from pyplay.scheduler.run import LoadedPlaybook
-
-OPEN_ACTIONS = "open_actions"
-"""The key in a run's document for the tasks without an undo that may have run, although the ledger has no result."""
 
 
 class Recording:
@@ -96,7 +94,7 @@ class Recording:
     def begin(self, actions: Iterable[str] = ()) -> None:
         """Record that the run has begun. Its `actions`, by name, count as begun until it ends with all its results."""
         names = sorted(set(map(self._secrets.mask, actions)))
-        document = replace(self._document, body=self._document.body | ({OPEN_ACTIONS: names} if names else {}))
+        document = replace(self._document, body=self._document.body | ({"open_actions": names} if names else {}))
         update(self.ledger, lambda: Transaction(put=[document, *adding_secrets(self.ledger, self._secrets)]))
         record_sources(self.ledger, self._sources)
 
@@ -116,13 +114,11 @@ class Recording:
 
         With `wants_all`, the same write does what `want` does. A run without a plan knows its hosts only now.
         """
-        ending = {"ended": now(), "seen": self.recorder.seen, "changed": self.recorder.changed}
+        recorder = self.recorder
+        closed = {"open_actions": None} if recorder.has_all_results else {}
 
-        def build_batch() -> Transaction:
-            document = self.ledger.document(RUN, self.run)  # another controller may trim the run at any time
-            ended = replace(document, body={**(document.body or {}), **ending})
-            if self.recorder.has_all_results:
-                ended.body.pop(OPEN_ACTIONS, None)
+        def build_batch() -> Transaction:  # another controller may trim the run at any time
+            ended = amended(self.ledger, self.run, ended=now(), seen=recorder.seen, changed=recorder.changed, **closed)
             wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
             return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
 

@@ -67,7 +67,7 @@ class ModuleUndo:
     """
 
     def __init__(self, removal: Removal, arguments: ModuleOptions, undo_data: JsonObject) -> None:
-        self._removal, self._undo_data = removal, undo_data
+        self._removal, self._undo_data, self._kind = removal, undo_data, kind_of(removal.key.kind)
         self.resources: tuple[Resource, ...] = ()
         self._module = module_of(removal.entry, removal.claim)
         rule = removal.rule
@@ -100,45 +100,36 @@ class ModuleUndo:
         is_regrouping = removal.key.kind == "user" and "groups" in self._undo_options
         self._granted = _granted_groups(former, applied, altered) if is_regrouping else None
 
-    def _as_options(self, former: Attributes) -> dict[str, Any]:
-        """Return those of the `former` attributes whose values are known. That of `password` is only a digest."""
+    def _known(self, former: Attributes) -> dict[str, Any]:
+        """Return those of the `former` attributes whose values are known."""
         known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
-        if self._removal.key.kind == "user":
-            digest = known.pop("password", None)
-            if isinstance(saved := self._undo_data.get("password"), str) and text_digest(saved) == digest:
-                known["password"] = saved
+        for name in self._kind.saved:
+            digest = known.pop(name, None)
+            if isinstance(saved := self._undo_data.get(name), str) and text_digest(saved) == digest:
+                known[name] = saved
         return known
 
     def _returning_options(self, former: Attributes) -> dict[str, Any]:
         """Return the options that make the resource again, as it was."""
-        fixed, restorable = kind_of(self._removal.key.kind).returns_with, self._removal.rule.restore
+        fixed, restorable = self._kind.returns_with, self._removal.rule.restore
         if fixed is None or isinstance(restorable, bool):
             return dict(self._original_args)
-        options = {name: value for name, value in self._as_options(former).items() if name in restorable}
+        options = {name: value for name, value in self._known(former).items() if name in restorable}
         self._unrestorable = sorted(set(restorable).intersection(former).difference(options))
-        if "password" in self._unrestorable:  # it stays locked
-            options.pop("password_lock", None)
-        if "subordinate_ids" in self._undo_data:  # useradd would give any other user new ones
-            options["system"] = True
-        return self._fill_placeholders(fixed) | options
+        return self._fill_placeholders(fixed) | self._kind.returning(options, self._unrestorable, self._undo_data)
 
     def _restoring_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
         """Return the options that give the `altered` attributes their `former` values. Note those that have none."""
-        rule = self._removal.rule
+        rule, known = self._removal.rule, self._known(former)
         restorable = () if isinstance(rule.restore, bool) else rule.restore
-        readable = self._as_options(former)
         differing = [name for name in altered if former.get(name) != altered[name]]
-        options = {name: readable[name] for name in differing if name in restorable and name in readable}
+        options = {name: known[name] for name in differing if name in restorable and name in known}
         self._expected |= {name: altered[name] for name in options}
         undecryptable = [name for name in self._removal.claim.watched if isinstance(former.get(name), Unreadable)]
         self._unrestorable = sorted({*differing, *undecryptable} - options.keys() - _DERIVED_ATTRIBUTES)
-        if not options:
-            return {}
         # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
         unaltered = {name: value for name, value in self._expected.items() if name in restorable}
-        if "password" in options and "password_lock" in readable:  # an empty hash must not come back unlocked
-            unaltered["password_lock"] = readable["password_lock"]
-        return unaltered | kind_of(self._removal.key.kind).restoring(options, self._undo_data)
+        return unaltered | self._kind.restoring(options, known, self._undo_data) if options else {}
 
     def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
         """Replace placeholders such as `{name}` in `options` with the resource's name and former attributes."""
@@ -205,7 +196,7 @@ class ModuleUndo:
         removal = self._removal
         if removal.disposition is not Disposition.REMOVE:
             return ""
-        return lost_as_a_whole(removal, self._original_args) or kind_of(removal.key.kind).lost_by_removal
+        return lost_as_a_whole(removal, self._original_args) or self._kind.lost_by_removal
 
     def _change_among(self, resources: Collection[Resource]) -> Resource:
         """Return the change of the removal's own resource. A service that is only stopped counts as removed, too."""

@@ -18,7 +18,7 @@ from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
 from pyplay.planning.remove.doubts import CONSTANTS
-from pyplay.planning.remove.evidence import HOST_HAS_LEFT, TASK_IS_GONE
+from pyplay.planning.remove.evidence import Reason
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -64,9 +64,9 @@ class Causes:
     def _of_claim(self, entry: LedgerEntry, claim: Claim, view: ScopeView) -> str:
         ruling = view.ruling(entry, claim)  # there is none for a user who only leaves groups
         reason = ruling.reason if ruling else ""
-        if reason == HOST_HAS_LEFT:
+        if reason is Reason.HOST_HAS_LEFT:
             return "the host has left the play"
-        if reason == TASK_IS_GONE:
+        if reason is Reason.TASK_IS_GONE:
             if claim.secret:  # its address may hold the secret
                 return f"{_task_of(claim)} is gone"
             key = claim.address, claim.name

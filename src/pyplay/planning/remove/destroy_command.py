@@ -20,8 +20,8 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError, StaleError
+from pyplay.ledger.runs import read_runs
 from pyplay.ledger.store.trimming import trim
 from pyplay.planning.model.basis import stale_reasons
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
@@ -150,7 +150,7 @@ def _check_was_applied(project: Project, ledger: Ledger, stack: str) -> None:
     check_workspace(ledger)
     if ledger.scopes(stack):
         return
-    known = sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)})
+    known = sorted({run.stack for run in read_runs(ledger)})
     if stack in known:  # it has been destroyed already, or manages nothing
         return
     # Playbooks that are applied together share a stack, such as `db.yml+web.yml`.

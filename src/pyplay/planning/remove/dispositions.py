@@ -35,7 +35,6 @@ if TYPE_CHECKING:
 Rules: TypeAlias = Callable[[LedgerEntry, Claim], UndoRule]
 
 FORCE, WITH_DATA = "--force", "--with-data"
-MAY_HAVE_EXISTED = "cannot be undone: it may have existed before pyplay changed it"
 
 
 def other_claims(entry: LedgerEntry, claims: Iterable[Claim]) -> tuple[Claim, ...]:
@@ -47,24 +46,25 @@ def other_claims(entry: LedgerEntry, claims: Iterable[Claim]) -> tuple[Claim, ..
 
 
 def own_disposition(
-    entry: LedgerEntry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, may_roll_back: bool = False
+    entry: LedgerEntry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, undone: LedgerEntry | None = None
 ) -> Removal:
     """Return the removal for a resource, assuming that nothing else needs it.
 
-    If `may_roll_back` is true, as for `pyplay undo`, the resource may be rolled back to an earlier version.
+    For `pyplay undo`, `entry` has only the changes of one run, and `undone` is the ledger's own entry. The resource may
+    then be rolled back to an earlier version.
     """
     # The first claim says how the resource is removed. It is the oldest of those that want the resource to exist.
     ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
     rule = rules(entry, ordered[0])
-    if not may_roll_back:
+    if undone is None:
         rule = replace(rule, roll_back={})
     removal = Removal(entry=entry, claims=ordered, disposition=Disposition.FORGET, rule=rule, with_data=with_data)
     if not entry.is_readable:
         return replace(removal, disposition=Disposition.KEEP, reason="it is encrypted with another key", sealed=True)
     is_absent = not removal.claim.present or entry.attributes is None  # as after `state: absent`
-    if is_absent and not may_roll_back:
+    if is_absent and undone is None:
         return replace(removal, disposition=Disposition.RELEASE)
-    if reason := _reason_to_forget(removal):
+    if reason := _reason_to_forget(removal, is_own=undone is not None and undone.ownership is Ownership.OWNED):
         return left_in_place(removal, reason, _options_to_remove(removal))
     undo_data_digests = (entry.kept,) if entry.kept else ()
     removal = replace(removal, kept=undo_data_digests)
@@ -112,17 +112,19 @@ def forced(removal: Removal) -> Removal:
     )
 
 
-def _reason_to_forget(removal: Removal) -> str:
-    """Return why the resource must be left on the host, or ""."""
+def _reason_to_forget(removal: Removal, *, is_own: bool) -> str:
+    """Return why the resource must be left on the host, or "". `is_own` says that some run has created it."""
     entry, rule, claim = removal.entry, removal.rule, removal.claim
     owned = entry.ownership is Ownership.OWNED
     can_restore = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
+    is_restorable = can_restore and entry.original is not None
     reasons = {
         "its task has `destroy: false`": removal.is_spared,
         "pyplay found it like this": entry.ownership is Ownership.OBSERVED,
         "no task named it": all(ended.implied and not ended.along for ended in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
-        MAY_HAVE_EXISTED: not owned and (not can_restore or entry.original is None),
+        "cannot be undone: it may have existed before pyplay changed it": not (owned or is_own or is_restorable),
+        f"cannot be undone: {claim.module} has no way to revert a change": not (owned or is_restorable),
         "it may contain data (use --with-data to remove it)": owned and rule.data and not removal.with_data,
     }
     return next((reason for reason, applies in reasons.items() if applies), "")

@@ -12,13 +12,18 @@ one of three reasons:
 
 from __future__ import annotations
 
+from enum import StrEnum
 from typing import NamedTuple
 
-TASK_IS_GONE = "its task is no longer in the project"
-NOT_ASKED_FOR = "its task no longer asks for it"
-HOST_HAS_LEFT = "the inventory lists its host, but no longer in the play"
-UNDECIDED = "it is undecided until the apply"
-NO_RECORD = "no apply has recorded what its task read"
+
+class Reason(StrEnum):
+    """The reasons for a ruling that other decisions depend on. Each value is what the user reads."""
+
+    TASK_IS_GONE = "its task is no longer in the project"
+    NOT_ASKED_FOR = "its task no longer asks for it"
+    HOST_HAS_LEFT = "the inventory lists its host, but no longer in the play"
+    UNDECIDED = "it is undecided until the apply"
+    NO_RECORD = "no apply has recorded what its task read"
 
 
 class Evidence(NamedTuple):
@@ -53,12 +58,12 @@ def judge(evidence: Evidence) -> Ruling:
     if evidence.gap:
         return Ruling(has_ended=False, reason=evidence.gap)
     if not evidence.task_exists:
-        return Ruling(has_ended=True, reason=TASK_IS_GONE)
+        return Ruling(has_ended=True, reason=Reason.TASK_IS_GONE)
     if not evidence.has_record:
-        return Ruling(has_ended=False, reason=NO_RECORD)
+        return Ruling(has_ended=False, reason=Reason.NO_RECORD)
     if evidence.is_in_play and evidence.is_evaluated:
-        return Ruling(has_ended=True, reason=NOT_ASKED_FOR)
+        return Ruling(has_ended=True, reason=Reason.NOT_ASKED_FOR)
     if not evidence.is_in_play and evidence.has_same_sources:
-        return Ruling(has_ended=True, reason=HOST_HAS_LEFT)
+        return Ruling(has_ended=True, reason=Reason.HOST_HAS_LEFT)
     missing = "its task was not reached" if evidence.is_in_play else "it was recorded without its inventory sources"
     return Ruling(has_ended=False, reason=missing)

@@ -19,7 +19,7 @@ from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Ownership
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.reports import reports_of
-from pyplay.planning.remove.evidence import NOT_ASKED_FOR
+from pyplay.planning.remove.evidence import Reason
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -74,7 +74,7 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
         disposition=Disposition.RESTORE,
         rule=rule,
         former={**entry.attributes, "groups": sorted(groups_of(entry.attributes) - granted)},
-        evidence=f"leaves {', '.join(sorted(granted))}; {ruling.reason if ruling else NOT_ASKED_FOR}",
+        evidence=f"leaves {', '.join(sorted(granted))}; {ruling.reason if ruling else Reason.NOT_ASKED_FOR}",
         revoked=tuple(sorted(granted)),
     )
 

@@ -26,7 +26,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
 from pyplay.planning.remove.doubts import Doubts
-from pyplay.planning.remove.evidence import UNDECIDED
+from pyplay.planning.remove.evidence import Reason
 from pyplay.planning.remove.loaded_tasks import INCLUDES, IncludeReader, LoadedTasks
 from pyplay.planning.remove.trace import entered_by
 from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 _UNFINISHED = {
     Verdict.FAILURE: "it failed, and that was ignored or rescued",
-    Verdict.UNDECIDED: UNDECIDED,
+    Verdict.UNDECIDED: Reason.UNDECIDED,
     Verdict.CONTINGENT: "it runs only after a failure",
 }
 _ONLY_IF_NOTIFIED = "it runs only when it is notified"

@@ -135,7 +135,7 @@ def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:
     if removal.disposition is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
         removal = replace(removal, command=removal_command(project.request, [removal.entry]))
     ruling = view.ruling(removal.entry, removal.claim)
-    return replace(removal, evidence=ruling.reason if ruling else "")
+    return replace(removal, evidence=str(ruling.reason) if ruling else "")
 
 
 def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
@@ -146,7 +146,7 @@ def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Remov
         judged = ((claim, view.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
         for claim, ruling in judged:
             if ruling is not None and not ruling.has_ended:
-                yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=ruling.reason)
+                yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=str(ruling.reason))
                 break
 
 

@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
-from pyplay.planning.remove.evidence import UNDECIDED
+from pyplay.planning.remove.evidence import Reason
 from pyplay.planning.remove.staying import FUTURE_RUN
 
 if TYPE_CHECKING:
@@ -68,7 +68,7 @@ class PossibleOwners:
     def undecided_task(self, entry: LedgerEntry, claim: Claim) -> str | None:
         """Return the name of the open task that is most likely that of `claim`, if the plan leaves it undecided."""
         owner = self._likeliest(entry, claim)
-        return owner.name if owner is not None and owner.gap == UNDECIDED else None
+        return owner.name if owner is not None and owner.gap is Reason.UNDECIDED else None
 
     def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Owner | None:
         """Return a possible owner of the resource, if it has any. The task of `claim` is preferred."""

@@ -216,9 +216,8 @@ class RemovalCall:
         undo_data = undo_data_of(self._ledger, removal)
         item = item_for(removal, undo_data, untrusted_creator(removal, undo_data))
         item["diff"] = self._diff or (self._check and may_grant_sudo(removal))
-        if removal.key.kind == "package":  # these decide which packages dnf protects, and which it offers
+        if names := kind_of(removal.key.kind).removal_options:
             arguments = self._arguments(removal) or {}
-            names = ("conf_file", "releasever", "disable_excludes", "use_backend", "enablerepo")
             given = {name: arguments[name] for name in names if arguments.get(name)}
             item["options"] = {
                 name: ",".join(map(str, value if is_list(value) else [value])) for name, value in given.items()
@@ -275,8 +274,9 @@ class RemovalCall:
         if removal.key.id in self._reinstalled and self._reinstalled[removal.key.id] == removal.former:
             # It has come as a dependency. Asking for it by name marks it as installed explicitly.
             return RemovalAnswer(Status.DONE) if removal.is_implied or self._check else await call.repeat(remote)
-        if self._is_retrying and bare_name(removal.claim.module) == "apt" and not removal.is_implied:
-            await remote.module(removal.claim.module, {"update_cache": True})  # its repository may be back by now
+        refreshing = kind_of(removal.key.kind).refreshing(bare_name(removal.claim.module))
+        if refreshing and self._is_retrying and not removal.is_implied:
+            await remote.module(removal.claim.module, refreshing)
         outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
         if not outcome.is_complete:
             return outcome

@@ -21,15 +21,16 @@ from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.documents import RUN, new_run, update
+from pyplay.ledger.documents import new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases, known_machines
-from pyplay.ledger.model import ACTION, IDENTITY, Ownership, Transaction
+from pyplay.ledger.model import IDENTITY, Ownership, Transaction
 from pyplay.ledger.resources.declarations import Declarations
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.ledger.runs import amend
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine, by_scope
 from pyplay.planning.model.reports import key_of
@@ -230,13 +231,11 @@ class Remover:
             self.print_line("To finish it, repeat the command. A saved plan must be made again.")
             raise
         changed = self._counts["removed"] + self._counts["restored"]
-        body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
-        is_limited = project.options.limit or self.unknown_hosts
         kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
-        is_unfinished = any(each.key.kind != ACTION for each in kept)
-        if not (self.code or self.waiting_hosts or is_limited or is_unfinished):
-            body.pop("partly_undoes", None)
-        self.ledger.write(Transaction(put=[replace(self.ledger.document(RUN, run.name), body=body)]))
+        is_limited = project.options.limit or self.unknown_hosts
+        is_unfinished = self.code or self.waiting_hosts or is_limited or any(not each.is_action for each in kept)
+        left = undoes if undoes and is_unfinished else None
+        amend(self.ledger, run.name, ended=now(), seen={}, changed=changed, partly_undoes=left)
 
     def carry_out(self, removals: Sequence[Removal]) -> None:
         """Carry out and record `removals`, within `as_run`. Raises AuthorError.

@@ -15,12 +15,13 @@ from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import scope_lock
-from pyplay.ledger.model import ACTION, CONTROLLER
-from pyplay.planning.model.removals import Disposition, Orphans, Removal, by_scope
+from pyplay.ledger.model import CONTROLLER
+from pyplay.planning.model.removals import Orphans, Removal, by_scope
 from pyplay.planning.record.opening import locks_of, open_ledger
 from pyplay.planning.record.recovery import recover
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.remover import FAILED, Remover
+from pyplay.planning.remove.undoing import has_reported_change, not_undone
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.render.removals_document import orphans_document
@@ -128,7 +129,7 @@ def confirm(
 def conclude(remover: Remover, removals: Sequence[Removal], operation: str) -> int:
     """Print the totals of `removals`, which have been carried out, and return the exit code."""
     left = not_undone(removals) if operation == "undo" else ()
-    quiet = [removal for removal in removals if removal.key.kind == ACTION and not _is_named_change(removal)]
+    quiet = [removal for removal in removals if removal.is_action and not has_reported_change(removal)]
     for heading, named in ("Not undone", left), ("Perhaps not undone", quiet):
         hosts: defaultdict[str, list[str]] = defaultdict(list)
         for scope, group in by_scope(named).items():
@@ -146,25 +147,7 @@ def _has_undecryptable(removals: Sequence[Removal]) -> bool:
 
 
 def _name_of(removal: Removal) -> str:
-    return f"the task '{removal.claim.shown_name}'" if removal.key.kind == ACTION else describe(removal.entry)
-
-
-def not_undone(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the changes that an undo does not take back, or only in part.
-
-    By-products, such as a package's dependency, and unreported changes do not by themselves make it incomplete.
-    """
-    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
-    partial = [each for each in removals if each.reason and (each.disposition is Disposition.RESTORE or each.runs_on)]
-    if not partial and not any(map(_is_named_change, kept)):
-        return []
-    return [each for each in kept if each.key.kind != ACTION or _is_named_change(each)] + partial
-
-
-def _is_named_change(kept: Removal) -> bool:
-    if kept.key.kind == ACTION:
-        return bool((kept.entry.attributes or {}).get("reported"))
-    return kept.returns or not (kept.is_implied and any(claim.along for claim in kept.claims))
+    return f"the task '{removal.claim.shown_name}'" if removal.is_action else describe(removal.entry)
 
 
 def settle_applies(project: Project, ledger: Ledger, stack: str, *, waits: bool) -> None:

@@ -10,8 +10,8 @@ import shlex
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.documents import RUN
 from pyplay.ledger.location import is_other_project, root_of
+from pyplay.ledger.runs import read_runs
 from pyplay.planning.edit.editing import matching_entries
 from pyplay.planning.model.removals import Disposition
 from pyplay.planning.remove.dispositions import other_claims
@@ -56,14 +56,14 @@ def _without_playbook(project: Project, ledger: Ledger, stack: str) -> Iterator[
     """Yield the project's other stacks that have resources, and are named after a playbook that does not exist."""
     settings, request = project.settings, project.request
     root = root_of(settings, request)
-    last_runs = {str(run.body.get("stack")): run.body for run in ledger.documents(RUN)}
+    last_runs = {run.stack: run for run in read_runs(ledger)}
     for name, run in sorted(last_runs.items()):
         # Playbooks that are applied together share a stack, such as `db.yml+web.yml`.
         paths = [root / path for path in name.split("+") if path.endswith((".yml", ".yaml"))]
         if (
             name != stack
             and not all(path.exists() for path in paths)
-            and not is_other_project(settings, request, run.get("project", ""), run.get("directory"))
+            and not is_other_project(settings, request, run.project or "", run.directory)
             and any(entry.claims for entry in matching_entries(ledger, (), name))
         ):
             yield name

@@ -25,7 +25,7 @@ from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
-from pyplay.planning.remove.dispositions import MAY_HAVE_EXISTED, Rules, holds_its_needs, keep_needed, own_disposition
+from pyplay.planning.remove.dispositions import Rules, holds_its_needs, keep_needed, own_disposition
 from pyplay.planning.remove.needs import (
     is_within,
     needs_of,
@@ -39,8 +39,6 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.model import Claim
     from pyplay.ledger.store.sql import Ledger
-
-_MAY_HAVE_ACTED = "whatever else it may have changed stays"
 
 
 class RunUndo:
@@ -76,10 +74,11 @@ class RunUndo:
         A task that reports no change may be a mere test of a file. So it counts only for a directory of this run.
         """
         removal, tasks = _left_action(action), self._actions[action.key.scope]
-        if removal.reason != _MAY_HAVE_ACTED or removal.claim.claimant not in tasks:
+        is_reported = has_reported_change(removal)
+        if is_reported or removal.claim.claimant not in tasks:
             tasks[removal.claim.claimant] = removal
         named = set(action.needs)
-        if removal.reason == _MAY_HAVE_ACTED:
+        if not is_reported:
             made = (key.id for key, records in earlier.items() if _has_made_directory(records[0]))
             named = (
                 named.intersection(made)
@@ -174,17 +173,13 @@ class RunUndo:
         # Decide as if this run were the only one that had ever touched the resource.
         ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
         entry = replace(current, ownership=ownership, original=first.before, attributes=self._state_after(last))
-        removal = own_disposition(
-            entry, (*first.entry.claims, *current.claims), rules, with_data=with_data, may_roll_back=True
-        )
+        claims = (*first.entry.claims, *current.claims)
+        removal = own_disposition(entry, claims, rules, with_data=with_data, undone=current)
         undo_data_digests = tuple(record.kept for record in records if record.kept)
         returns = not was_created and (last.is_removal or entry.attributes is None)
         removal = replace(removal, kept=undo_data_digests, returns=returns, remains=False)
         if not removal.sealed:
             removal = self._with_saved_data(removal, was_pruned=last.is_removal)
-        if current.ownership is Ownership.OWNED and removal.reason == MAY_HAVE_EXISTED:
-            # That reason would be untrue, since an earlier run has created the resource.
-            removal = replace(removal, reason=f"cannot be undone: {removal.claim.module} has no way to revert a change")
         if current.run != self._run:
             reason = f"run {current.run} changed it later; undo that run first"
             return replace(removal, disposition=Disposition.KEEP, reason=reason)
@@ -208,17 +203,17 @@ class RunUndo:
 
     def _with_saved_data(self, removal: Removal, *, was_pruned: bool) -> Removal:
         """Return `removal` with the ways to revert it that only an undo takes, since it has the data of one run."""
-        rule, kind, former = removal.rule, removal.key.kind, removal.entry.original
+        rule, kind, former = removal.rule, kind_of(removal.key.kind), removal.entry.original
         undo_data = undo_data_of(self._ledger, removal)
-        if kind == "user" and not isinstance(rule.restore, bool):
-            removal = replace(removal, rule=replace(rule, restore=(*rule.restore, "password")))
+        if kind.saved and not isinstance(rule.restore, bool):
+            removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
         if "file" in undo_data and not removal.is_spared:  # the edits of a third-party module
             removal = replace(removal, rule=UndoRule(remove=True, restore=True))
         elif not removal.returns:
             return removal
         elif removal.entry.attributes is None and rule.restore is not True and not rule.roll_back:
             lost = lost_as_a_whole(removal, self._ledger.arguments(removal.claim.arguments) or {})
-            has_attributes = rule.restore and kind_of(kind).returns_with is not None
+            has_attributes = rule.restore and kind.returns_with is not None
             if not (lost or was_pruned or has_attributes):
                 lost = f"{removal.claim.module} has no way to bring it back"
             if lost:
@@ -226,8 +221,12 @@ class RunUndo:
         disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
         return replace(removal, disposition=disposition, former=former, reason="")
 
-    def as_shown(self, removal: Removal) -> Removal:
-        """Return a probed `removal` as it is shown and carried out."""
+    def completed(self, probed: Iterable[Removal]) -> list[Removal]:
+        """Return the `probed` removals as they are shown and carried out."""
+        removals = list(map(self._as_shown, probed))
+        return self._keeping_last_copies(removals, not_undone(removals))
+
+    def _as_shown(self, removal: Removal) -> Removal:
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
         if removal.returns and removal.gone:
             return replace(removal, disposition=Disposition.RELEASE)
@@ -239,7 +238,7 @@ class RunUndo:
             return replace(removal, disposition=Disposition.KEEP)
         return removal
 
-    def keeping_last_copies(self, probed: Sequence[Removal], left: Iterable[Removal]) -> list[Removal]:
+    def _keeping_last_copies(self, probed: Sequence[Removal], left: Iterable[Removal]) -> list[Removal]:
         """Return `probed` without the removals that count on an original which does not come back.
 
         Such a removal would delete the backup of a lost file. `left` are the changes that are not undone.
@@ -291,16 +290,15 @@ class RunUndo:
 
 def _left_action(action: LedgerEntry) -> Removal:
     """Return the removal that names `action`, and says why it is not undone."""
-    attributes, claim = action.attributes or {}, action.claims[0]
-    if not attributes.get("reported"):
-        return Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP, reason=_MAY_HAVE_ACTED)
-    if attributes.get("restarts"):
+    removal = Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP)
+    if not has_reported_change(removal):
+        return replace(removal, reason="whatever else it may have changed stays")
+    if (action.attributes or {}).get("restarts"):
         reason = "it still runs with what is now reverted; restart it"
     else:
         reason = "cannot be undone, since pyplay does not know what it has changed"
-    if claim.notify:
-        reason += f"; it has notified {', '.join(claim.notify)}"
-    return Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP, reason=reason)
+    notified = f"; it has notified {', '.join(removal.claim.notify)}" if removal.claim.notify else ""
+    return replace(removal, reason=reason + notified)
 
 
 def _has_started_again(records: Sequence[ChangeRecord]) -> bool:
@@ -325,3 +323,23 @@ def _version_of(entry: LedgerEntry) -> tuple[object, ...]:
 def _claim_of(change: ChangeRecord) -> Claim:
     """Return the claim of the task that made `change`. It is the only one that the record holds."""
     return change.entry.claims[0]
+
+
+def has_reported_change(action: Removal) -> bool:
+    """Whether the task of `action` has said that it has changed something."""
+    return bool((action.entry.attributes or {}).get("reported"))
+
+
+def not_undone(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the changes that an undo does not take back, or only in part.
+
+    By-products, such as a package's dependency, and unreported changes do not by themselves make it incomplete.
+    """
+    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
+    kept = [each for each in kept if not each.is_action or has_reported_change(each)]
+    partial = [each for each in removals if each.runs_on or (each.reason and each.disposition is Disposition.RESTORE)]
+    return kept + partial if partial or any(each.returns or not _is_by_product(each) for each in kept) else []
+
+
+def _is_by_product(removal: Removal) -> bool:
+    return removal.is_implied and any(claim.along for claim in removal.claims)

@@ -120,6 +120,8 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         document["remains"] = True
     if removal.loss and removal.changes:
         document["loss"] = hide(removal.loss)
+    if removal.contents and removal.changes:
+        document["with_contents"] = True
     if removal.may_lock_out and removal.changes:
         document["may_lock_out"] = True
     if is_absent:

@@ -168,7 +168,7 @@ def _entry_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
     details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
     yield from (detail(text) for text in details if text)
-    if "loss" in removal and not removal["reason"].endswith("cannot be undone"):
+    if "loss" in removal and not removal.get("with_contents"):  # the reason of a directory with data says it
         yield Line(f"{INDENT}cannot be undone: {removal['loss']}", colour="warn", exact=True)
     if "may_lock_out" in removal:
         yield Line(f"{INDENT}your login or its sudo may need it", colour="warn")

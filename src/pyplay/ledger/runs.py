@@ -1,0 +1,105 @@
+"""The ledger's record of a run, which is stored as a document of the kind `RUN`."""
+
+from __future__ import annotations
+
+from dataclasses import field
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.ledger.documents import MOVES, RUN, update
+from pyplay.ledger.model import Transaction
+from pyplay.ledger.moves import Move
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.ledger.model import Document
+    from pyplay.ledger.store.sql import Ledger
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunRecord:
+    """One run. The names of runs sort by time.
+
+    Attributes:
+        operation: `run`, `apply`, `prune`, `destroy`, `undo` or the like.
+        project, directory: Its `origin_of_run`. None if the release has not recorded that.
+        ended: When it has ended, or "" if it has not.
+        seen: By host, the number of tasks that have run.
+        changed: The number of resources that it has changed. None until it ends.
+        open_actions: The tasks without an undo that may have run, although the ledger has no result of them.
+        records_as: For a prune or destroy that can be undone, the run that has its changes. For a prune, its apply.
+        partly_undoes: For an undo, the run of which it has left something to do.
+        undone: Whether an undo has taken back all that it can.
+        trimmed: Whether its change records have been dropped (see `store/trimming.py`).
+        replaced: Whether it has replaced a resource that cannot come back.
+    """
+
+    name: str
+    stack: str
+    operation: str
+    who: str = ""
+    began: str = ""
+    project: str | None = None
+    directory: str | None = None
+    ended: str = ""
+    seen: Mapping[str, int] = field(default_factory=dict[str, int])
+    changed: int | None = None
+    open_actions: Sequence[str] = ()
+    records_as: str | None = None
+    partly_undoes: str | None = None
+    undone: bool = False
+    trimmed: bool = False
+    replaced: bool = False
+
+    @property
+    def reverts(self) -> bool:
+        """Whether it is a prune, a destroy or an undo."""
+        return self.operation in ("prune", "destroy", "undo")
+
+    @property
+    def has_records(self) -> bool:
+        """Whether its changes were recorded. Those of an undo are not, nor removals before release 0.5."""
+        return not self.reverts or self.records_as is not None
+
+    @property
+    def may_have_changed(self) -> bool:
+        """Whether it has changed a resource, or has not said."""
+        return self.changed != 0
+
+    @property
+    def stands_for(self) -> str:
+        """The name of the run that has its changes."""
+        return self.name if self.records_as is None else self.records_as
+
+
+def _record_of(document: Document) -> RunRecord:
+    known = {name: value for name, value in document.body.items() if name in RunRecord.__annotations__}
+    return RunRecord(name=document.name, **known)
+
+
+def read_runs(ledger: Ledger) -> list[RunRecord]:
+    """Return all runs, oldest first."""
+    return list(map(_record_of, ledger.documents(RUN)))
+
+
+def read_run(ledger: Ledger, name: str) -> RunRecord:
+    """Return the run `name`, which must exist."""
+    return _record_of(ledger.document(RUN, name))
+
+
+def amended(ledger: Ledger, name: str, **fields: Any) -> Document:
+    """Return the document of the run `name` with these `fields` of `RunRecord`. One that is None is left out."""
+    document = ledger.document(RUN, name)
+    body = {**(document.body or {}), **fields}
+    return replace(document, body={key: value for key, value in body.items() if value is not None})
+
+
+def amend(ledger: Ledger, name: str, **fields: Any) -> None:
+    """Write the `amended` document. Raises LedgerError."""
+    update(ledger, lambda: Transaction(put=[amended(ledger, name, **fields)]))
+
+
+def moves_since(ledger: Ledger, name: str) -> list[Move]:
+    """Return what has been renamed since the run `name`."""
+    return [Move(*move) for later in ledger.documents(MOVES) if later.name > name for move in later.body]
