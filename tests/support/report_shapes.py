@@ -32,12 +32,12 @@ from pyplay.planning.model.reports import reports_of
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.protection import check_removals, check_tasks
+from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.removal_calls import RemovalCall
-from pyplay.planning.remove.remover import keep_shared
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.replacing import choose_replacements
 from pyplay.planning.remove.staying import PlannedResources, decide

@@ -9,5 +9,5 @@
 Each opens the project, loads the playbooks, and chooses which parts of `planning` and `run.resume` take part.
 It imports them only when it needs them, so a plain run does not pay for plans or the ledger.
 
-`pyplay destroy` and `pyplay undo` work from the ledger instead of a playbook's tasks: see `planning.remove.reverting`.
+`pyplay destroy` and `pyplay undo` work from the ledger instead of a playbook's tasks: see `commands.reverting`.
 """

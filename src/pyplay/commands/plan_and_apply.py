@@ -100,7 +100,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObjec
 
 def _make(project: Project, console: Console, early_locks: EarlyLocks | None = None, *, destroy: bool) -> Plan:
     if destroy:
-        from pyplay.planning.remove.destroy_command import plan_destroy  # noqa: PLC0415
+        from pyplay.commands.destroy import plan_destroy  # noqa: PLC0415
 
         return plan_destroy(project, console)
     from pyplay.planning.predict import making  # noqa: PLC0415
@@ -240,7 +240,7 @@ def carry_out(
     ):
         watch(project, console)
         if proposal.plan.destroys and proposal.plan.ledger is not None:
-            from pyplay.planning.remove.destroy_command import apply_destroy  # noqa: PLC0415
+            from pyplay.commands.destroy import apply_destroy  # noqa: PLC0415
 
             return apply_destroy(project, console, proposal.plan, proposal.plan.ledger)
         return apply_plan(

@@ -13,7 +13,7 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step
 from pyplay.planning.record.protection import check_removals, check_tasks
-from pyplay.planning.remove.remover import keep_shared
+from pyplay.planning.remove.aliases import keep_shared
 from pyplay.planning.remove.staying import PlannedResources, decide
 
 

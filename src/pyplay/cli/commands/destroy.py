@@ -37,7 +37,7 @@ def command(**params: Any) -> int:
 
     The resources are read from the ledger. PLAYBOOK only selects their stack, so the file may have been deleted.
     """
-    from pyplay.planning.remove.destroy_command import destroy  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands.destroy import destroy  # noqa: PLC0415  # --help needs none of it
 
     return destroy(request_of(params), o.caller(params), auto_approve=params["auto_approve"])
 

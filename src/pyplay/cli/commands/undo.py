@@ -21,7 +21,7 @@ def command(**params: Any) -> int:
     RUN is the name that the apply printed, a prefix of it, or `last` for the newest run. What it has pruned or
     destroyed comes back. PLAYBOOK has the handlers; by default, it is the one that names the run's stack.
     """
-    from pyplay.planning.remove.undo_command import undo  # noqa: PLC0415  # --help needs none of it
+    from pyplay.commands.undo import undo  # noqa: PLC0415  # --help needs none of it
 
     return undo(
         params["run"],

@@ -11,11 +11,11 @@ A removal's *machine* is where its module runs.
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from contextlib import contextmanager, nullcontext
 from functools import partial
 from itertools import chain
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
@@ -26,26 +26,22 @@ from pyplay.ledger.errors import StaleError
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases, known_machines
-from pyplay.ledger.model import IDENTITY, Ownership, Transaction
+from pyplay.ledger.model import Ownership, Transaction
 from pyplay.ledger.resources.declarations import Declarations
-from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.ledger.runs import amend
-from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine, by_scope
-from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import CONTROLLER, Plan
-from pyplay.planning.remove.dispositions import describe, keep_needed, other_claims
+from pyplay.planning.remove.aliases import keep_shared
+from pyplay.planning.remove.dispositions import describe
+from pyplay.planning.remove.history_steps import HistorySteps
 from pyplay.planning.remove.order import Edge, Graph
 from pyplay.planning.remove.outcomes import batch_of, without_claims
 from pyplay.planning.remove.rules import rule_of
 from pyplay.planning.render.removals_document import shown_reason
 from pyplay.report.shown import one_line
-from pyplay.run.history.attempts import REVERTED
-from pyplay.run.stack_names import playbooks_of_command
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.undo import UndoRule
@@ -327,154 +323,3 @@ class Remover:
     def print_line(self, text: str) -> None:
         """Print a line that may contain untrusted text from a host."""
         self.console.write_note(one_line(self.project.secrets.mask(text)) + "\n")
-
-
-class HistorySteps:
-    """Writes to the history of `console`, if it has one. `machines` are the names of the ledger's machines.
-
-    Removals become steps that are named after the tasks which they revert.
-    """
-
-    def __init__(self, console: Console, machines: Collection[str]) -> None:
-        self._console, self._machines = console, machines
-
-    @contextmanager
-    def reverting(
-        self, project: Project, stack: str, removals: Sequence[Removal], completed: Collection[Key], undoes: str
-    ) -> Generator[None]:
-        """Record the hosts of a destroy or undo before the block, and then those whose `removals` are `completed`."""
-        if self._console.history is None:
-            yield
-            return
-        history = self._console.history()
-        if undoes:
-            history.journal.add("undoes", undoes)
-        due = [removal for removal in removals if removal.disposition is not Disposition.KEEP]
-        hosts = self._hosts_of(removals)
-        playbooks = history.reverting(playbooks_of_command(project, stack), hosts)
-        try:
-            yield
-        finally:
-            unfinished = self._hosts_of(removal for removal in due if removal.key not in completed)
-            for playbook in playbooks:
-                history.attempts.move(playbook, hosts - unfinished, REVERTED)
-
-    def _hosts_of(self, removals: Iterable[Removal]) -> set[str]:
-        return {claim.host for removal in removals for claim in (removal.claim, *removal.claims)}
-
-    def add_changes(self, removals: Iterable[Removal]) -> None:
-        """Add `removals`, which have changed one machine. Those of the same host and task make one step."""
-        steps: defaultdict[tuple[str, str], list[Removal]] = defaultdict(list)
-        for removal in removals:
-            steps[removal.claim.host, _step_name(removal)].append(removal)
-        for group in steps.values():
-            self._add_step(group[0], [resource for removal in group for resource in _resources(removal)])
-
-    def add_failure(self, removal: Removal, reason: str) -> None:
-        """Add `removal` as a step that has failed."""
-        self._add_step(removal, (), reason)
-
-    def _host_of(self, removal: Removal) -> str:
-        is_other_name_of_controller = removal.machine == CONTROLLER and removal.claim.host not in self._machines
-        return removal.claim.host if is_other_name_of_controller else removal.machine
-
-    def _add_step(self, removal: Removal, resources: Sequence[tuple[str, str]], failure: str = "") -> None:
-        if self._console.history is None:
-            return
-        host, claim = self._host_of(removal), removal.claim
-        changes = [(name, *resource) for name in dict.fromkeys((host, removal.machine)) for resource in resources]
-        if failure:
-            failure = f"{describe(removal.entry)}: {failure}"
-        self._console.history().reverted(host, _step_name(removal), claim.action, changes, failure)
-
-
-def _step_name(removal: Removal) -> str:
-    """Return the name under which the history lists `removal`. It has the name of the task that is reverted."""
-    verb = {Disposition.REMOVE: "Remove", Disposition.RESTORE: "Restore"}.get(removal.disposition, "Revert")
-    claim = removal.claim
-    return verb if claim.secret else f"{verb}: {claim.title or claim.name or claim.action}"
-
-
-def _resources(removal: Removal) -> list[tuple[str, str]]:
-    """Return the kinds and names that the history has for `removal`. A part of a file goes by the file's path."""
-    if IDENTITY in removal.entry.secret:
-        return [("", "")]
-    kind, identity = removal.key.kind, removal.entry.shown.identity
-    belongs_to_file = kind_of(kind).is_part or kind == "acl"
-    if not belongs_to_file or not identity.startswith("/"):  # a user's crontab has no path
-        return [(kind, identity)]
-    path, _, selector = identity.partition("#")
-    file = ("path", path.replace("//23", "#"))  # an identity escapes a `#` in the path
-    return [file, (kind, selector)] if kind in ("mount", "sysctl") else [file]
-
-
-class _Demand(NamedTuple):
-    """A resource that is still managed, and its dependencies. `manager` says by whom, in words for the user."""
-
-    key: Key
-    needs: Sequence[ResourceId]
-    manager: str
-
-
-def keep_shared(
-    removals: Sequence[Removal],
-    names: Collection[str],
-    entries: Callable[[str], Mapping[Key, LedgerEntry]],
-    plan: Plan | None,
-) -> Sequence[Removal]:
-    """Return `removals`, changed so that resources which are still managed under another name are kept.
-
-    The ledger keeps separate entries for each name. A resource must not be removed under one name while a task still
-    manages it under another.
-
-    Say that `web1` and `db1` are one machine, and the plays of both install `rsync`. Dropping it from the first play
-    makes it an orphan of `web1`, but the package must stay.
-
-    `names` are the names of one machine. `entries(name)` returns the ledger's entries for a name.
-    """
-    changing = [removal for removal in removals if removal.changes and removal.key.scope in names]
-    if not changing:
-        return removals
-    by_key = {removal.key: removal for removal in removals}
-    recorded = (entry for name in sorted(names) for entry in entries(name).values())
-    managers = _managers_by_resource([*_planned_demands(plan, names), *_recorded_demands(recorded, by_key)])
-    spared: list[LedgerEntry] = []
-    for removal in changing:
-        manager_by_name = managers.get(removal.key.id, {})
-        if other_name := next((name for name in manager_by_name if name != removal.key.scope), None):
-            reason = f"{manager_by_name[other_name]} manages it on {other_name}, which is the same machine"
-            by_key[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason)
-            spared.append(removal.entry)
-    keep_needed(by_key, spared)
-    return list(by_key.values())
-
-
-def _managers_by_resource(demands: Iterable[_Demand]) -> dict[ResourceId, dict[str, str]]:
-    """Return who manages or needs each resource, by the inventory name under which they do."""
-    managers: defaultdict[ResourceId, dict[str, str]] = defaultdict(dict)
-    for key, needs, manager in demands:
-        # Parent directories need no protection, because the host refuses to remove a directory that is not empty.
-        other_needs = [need for need in needs if not key.identity.startswith(need.identity + "/")]
-        for resource in (key.id, *other_needs):
-            managers[resource][key.scope] = manager
-    return managers
-
-
-def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Demand]:
-    """Yield what the tasks of `plan` manage under one of `names`. Destroy and undo have no plan."""
-    if plan is None:
-        return
-    for host, host_plan in planned_hosts(plan):
-        for step in host_plan.steps:
-            for resource in step.resources:
-                if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope in names:
-                    yield _Demand(key, resource.needs, "a task")
-
-
-def _recorded_demands(entries: Iterable[LedgerEntry], removals: Mapping[Key, Removal]) -> Iterator[_Demand]:
-    """Yield the resources that still have a claim after `removals`."""
-    for entry in entries:
-        ending = removals[entry.key].claims if entry.key in removals else ()
-        stacks = [claim.stack for claim in other_claims(entry, ending) if claim.present and not claim.implied]
-        if stacks:
-            yield _Demand(entry.key, entry.needs, f"the stack {stacks[-1]}")

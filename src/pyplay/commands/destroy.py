@@ -19,6 +19,15 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.commands.reverting import (
+    conclude,
+    confirm,
+    end_command,
+    lock_scopes,
+    open_command,
+    report_unsettled,
+    settle_applies,
+)
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.errors import LedgerError, StaleError
 from pyplay.ledger.runs import read_runs
@@ -35,15 +44,6 @@ from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.notifying import RemovalHandlers, naming_handlers, with_all_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import FAILED, Remover
-from pyplay.planning.remove.reverting import (
-    conclude,
-    confirm,
-    end_command,
-    lock_scopes,
-    open_command,
-    report_unsettled,
-    settle_applies,
-)
 from pyplay.planning.remove.selection import Selection, count_left, left_note, reopened, with_commands
 from pyplay.planning.remove.stack_notes import stack_notes
 from pyplay.planning.remove.staying import PlannedResources, decide

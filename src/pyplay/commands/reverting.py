@@ -1,4 +1,4 @@
-"""The steps that `pyplay destroy` and `pyplay undo` share (see `destroy_command` and `undo_command`).
+"""The steps that `pyplay destroy` and `pyplay undo` share.
 
 Both work from the ledger, in the same steps: lock the hosts, choose the removals, try them in check mode, show them,
 get approval, and carry them out. The locks are held throughout, so no apply comes between the preview and the removal.

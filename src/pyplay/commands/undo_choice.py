@@ -1,0 +1,103 @@
+"""Find the run that `pyplay undo` is to take back, and refuse one that it cannot."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.ledger.location import is_other_project
+from pyplay.ledger.model import ACTION
+from pyplay.ledger.moves import apply_moves
+from pyplay.ledger.projects import other_projects
+from pyplay.ledger.runs import RunRecord, moves_since, read_run, read_runs
+from pyplay.planning.record.opening import project_of, stack_of
+from pyplay.planning.remove.undoing import changes_among
+from pyplay.report.shown import join_names
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.run.project import Project
+
+
+_LIST_HINT = "give the run's name; `pyplay ledger runs` lists them"
+
+
+def find_run(ledger: Ledger, name: str) -> tuple[RunRecord, str]:
+    """Return the run that `name` selects, and what its stack is called now. Raises OptionsError unless there is one."""
+    runs = read_runs(ledger)
+    if name == "last" and runs:  # repeating the command finishes an undo that was cut short
+        name = runs[-1].partly_undoes or name
+    matching = _last_run(runs) if name == "last" else [run for run in runs if run.name.startswith(name)]
+    if len(names := {run.stands_for for run in matching}) == 1:  # a prune stands for its apply
+        run = read_run(ledger, names.pop())
+        return run, apply_moves(run.stack, "stack", moves_since(ledger, run.name))
+    if newest := ", ".join(run.name for run in reversed((matching or _with_changes(runs))[-5:])):
+        hint = f"the most recent runs are {newest}"
+    else:
+        hint = "only `pyplay apply` records runs by default; check --workspace"
+    message = f"the ledger has {'several runs' if matching else 'no run'} '{name}'"
+    raise OptionsError.of("unknown-run", message, help=hint)
+
+
+def _last_run(runs: Sequence[RunRecord]) -> Sequence[RunRecord]:
+    """Return the run that `last` stands for, if any. Before 0.5, the prune of a replacement did not name its apply."""
+    return runs[-2:-1] if len(runs) > 1 and runs[-2].replaced and runs[-1].operation == "prune" else runs[-1:]
+
+
+def _with_changes(runs: Sequence[RunRecord]) -> list[RunRecord]:
+    """Return the runs that are worth suggesting: they may have changed something, and have a record of it."""
+    names = {run.stands_for for run in runs if run.has_records and run.may_have_changed}
+    return [run for run in runs if run.name in names]
+
+
+def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
+    """Yield a note if `run` has followed an interrupted prune or destroy, whose removals it does not bring back."""
+    earlier = [each for each in read_runs(ledger) if each.name < run.name and each.stack == run.stack]
+    if earlier and not earlier[-1].ended and (name := earlier[-1].records_as):
+        yield f"The run before it was interrupted. To bring back what that has removed, then undo {name} too."
+
+
+def check_own_run(project: Project, ledger: Ledger, run: RunRecord, stack: str) -> None:
+    """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project or playbook."""
+    settings = project.settings
+    if run.project is None:  # go by who else uses the stack in a shared ledger
+        others = other_projects(ledger, stack, project_of(project)) if settings.ledger_url else ()
+    else:
+        others = [run.project] if is_other_project(settings, project.request, run.project, run.directory) else []
+    if others:
+        where = "" if settings.ledger_url else f" (in {run.directory})"
+        message = f"the last run belongs to another project, {others[-1]}{where}"
+        raise OptionsError.of("other-project", message, help=_LIST_HINT)
+    named = stack_of(project) if project.request.playbooks else stack
+    if set(named.split("+")).isdisjoint(stack.split("+")) and ledger.scopes(named):
+        raise OptionsError.of("other-project", f"the last run is one of {stack}, not of {named}", help=_LIST_HINT)
+
+
+def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecord:
+    """Return the run `name`. Raises OptionsError if it cannot be undone, or `is_last` and has changed nothing.
+
+    If the last run cannot be undone, that is an error. Taking an earlier one would revert what the user did not mean.
+    """
+    run = read_run(ledger, name)
+    if not run.has_records:
+        message = f"the {run.operation} of run {name} cannot be undone"
+        hint = "apply a playbook that declares those resources, or name an earlier run; `pyplay ledger runs` lists them"
+    elif run.trimmed:
+        message = f"run {name} cannot be undone: its records have been trimmed"
+        hint = "apply the previous version of the playbook; `undo_runs` sets how many runs keep theirs"
+    elif run.replaced:
+        message = f"run {name} cannot be undone: the resources that it replaced are gone"
+        hint = "apply the previous version of the playbook"
+    elif is_last and not run.may_have_changed and not changes_among(records := list(ledger.changes(name))):
+        message, hint = f"the last run, {name}, changed no resource; commands and handlers cannot be undone", ""
+        if tasks := [each.entry.claims[0].shown_name for each in records if each.entry.key.kind == ACTION]:
+            message += f": {join_names([*dict.fromkeys(tasks)])}"
+    else:
+        return run
+    earlier = [other for other in _with_changes(read_runs(ledger)) if other.name < name]
+    if is_last and earlier and (run.operation == "prune" or run.has_records):
+        advice = f"to undo an earlier run, name it: the one before with changes is {earlier[-1].name}"
+        hint = f"{hint}; {advice}" if hint else advice
+    raise OptionsError.of("unknown-run", message, help=hint or _LIST_HINT)
