@@ -90,7 +90,7 @@ class VariableManager:
         self._vault, self._on_warning = vault, on_warning
         self._vars_files: dict[str, VarsFiles] = {}
         self._by_file: dict[tuple[int, int, int, str, tuple[str, ...], bool], _HostIndependent] = {}
-        self._by_task: dict[tuple[int, int, bool], _HostIndependent] = {}
+        self._by_task: dict[tuple[int, int, bool], tuple[Task | None, _HostIndependent]] = {}
         self._role_layers_by_play: dict[int, tuple[int, tuple[RoleLayers, ...]]] = {}
         self._host_layers: dict[tuple[str, tuple[str, ...]], tuple[Values, ...]] = {}
         self._host_templars: dict[tuple[str, str], Templar] = {}
@@ -196,9 +196,10 @@ class VariableManager:
         """Return the host-independent layers of `task` in `play`."""
         key = (play.id if play is not None else -1, task.id if task is not None else -1, with_host)
         role_count = len(play.roles) if play is not None else 0  # a public `include_role` adds a role
-        shared = self._by_task.get(key)
-        if shared is None or shared.role_count != role_count:
-            shared = self._by_task[key] = self._host_independent_for_file(play, task, role_count, with_host=with_host)
+        owner, shared = self._by_task.get(key, (None, None))
+        if shared is None or owner is not task or shared.role_count != role_count:  # a stand-in may have the same id
+            shared = self._host_independent_for_file(play, task, role_count, with_host=with_host)
+            self._by_task[key] = task, shared
         return shared
 
     def _host_independent_for_file(

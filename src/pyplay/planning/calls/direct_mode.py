@@ -166,6 +166,8 @@ class DirectAccess:
             collections=task.collections,
             vars=task.vars,
             block_vars=task.block_vars,
+            include_params=task.include_params,
+            search_dirs=task.search_dirs,
         )
 
     async def identify(self, route: JsonObject) -> Mapping[str, Any]:
