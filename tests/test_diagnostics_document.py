@@ -37,7 +37,7 @@ PAGES = (  # the first pattern that is found in `CODE FILE` names the page that 
     (r"^key |^plan-file ", "[Plan files](plan-format.md)"),
     (r"^bad-resource ", "[Resources](resources.md#third-party-modules)"),
     (r"ledger|planning/record|^unrecorded|two-stacks", "[Ledger](../guides/ledger.md)"),
-    (r"planning/remove|revert", "[Removing](../guides/removing.md)"),
+    (r"planning/remove|revert|commands/(undo|destroy)", "[Removing](../guides/removing.md)"),
     (r"planning/|^plan-|^no-approval ", "[Plans](../guides/plan.md)"),
     (r"graph|target", "[Graph](../guides/graph.md)"),
     (r"mirror", "[Mirrors](../guides/mirror.md)"),

@@ -37,7 +37,6 @@ from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
-from pyplay.planning.record.pending_handlers import stored_handlers
 from pyplay.planning.record.protection import RULE, check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
@@ -169,19 +168,15 @@ def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str
     """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
     if not removals:
         return 0
+    handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
     with remover.as_run(stack, "destroy", removals):
-        RemovalHandlers(remover, stack, playbooks=()).around(removals)
+        handlers.around(removals)
     trim(remover.ledger, stack, remover.project.settings.undo_runs)
     code = conclude(remover, removals, "destroy")
     if not code and not remover.project.request.only:
-        _drop_pending_handlers(remover, stack, {removal.claim.host for removal in removals})
+        handlers.drop_all(hosts)
+    handlers.report_debts(hosts)
     return code
-
-
-def _drop_pending_handlers(remover: Remover, stack: str, hosts: Collection[str]) -> None:
-    handlers = stored_handlers(remover.project, remover.console, remover.ledger, stack)
-    handlers.adopt({host: handlers.stored(host) for host in hosts})
-    handlers.save({host: {} for host in hosts})
 
 
 def _explain_absent_resource(removal: Removal) -> Removal:

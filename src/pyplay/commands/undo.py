@@ -28,17 +28,19 @@ from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import RunRecord, moves_since
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.record.debts import loaded_tasks
 from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.record.undone_runs import record_undone
 from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.notifying import RemovalHandlers, left_pending, with_all_handlers
+from pyplay.planning.remove.notifying import RemovalHandlers, with_all_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.undoing import RunUndo, not_undone
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest
+from pyplay.run.resume.pending_handlers import task_key
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -94,8 +96,12 @@ class _Undoing:
         remover.print_line(f"Run {run.name} of {stack}, by {run.who}.")
         probed = changes.completed(probe(remover, remover.spare_shared(removals), diff=request.diff))
         self._removals = with_actions(with_all_handlers(probed), undoing=True)
-        self._undone = changes.undone_before(removals)
-        self._pending = left_pending(remover, stack, self._undone)
+        self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.covers(claim)]
+        self._handlers = RemovalHandlers(remover, stack, playbooks)
+        self._handlers.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
+        if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
+            self._handlers.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
+        self._pending = self._handlers.take_over(self._claims)
         actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.covers(each.claim)]
         self._shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
 
@@ -113,7 +119,7 @@ class _Undoing:
         yield from self._cut_off_lines()
         if self._pending:
             when = "they run now" if self._playbooks else "--run-handlers or the next apply runs them"
-            yield f"An earlier undo has left handlers pending on {join_names(sorted(self._pending))}; {when}."
+            yield f"The run or an earlier undo has left handlers pending on {join_names(self._pending)}; {when}."
         elif ask and not self._playbooks and any(removal.handlers for removal in self._removals):
             yield "To run the handlers at once, give this command --run-handlers instead."
 
@@ -126,12 +132,11 @@ class _Undoing:
     def carry_out(self) -> int:
         """Revert the changes, run or store their handlers, and return the exit code."""
         remover, stack, changes = self._remover, self._stack, self._changes
-        waiting = [removal for removal in self._undone if removal.claim.host in self._pending]
-        with remover.as_run(stack, "undo", (*self._shown, *waiting), self._run.name):
-            handlers = RemovalHandlers(remover, stack, self._playbooks)
-            handlers.take_over(waiting, self._pending)
-            handlers_code = handlers.around(self._removals)
+        hosts = {claim.host for claim in self._claims}
+        with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=self._pending):
+            handlers_code = self._handlers.around(self._removals)
             remover.report_left(not_undone(self._shown))
+            self._handlers.report_debts(hosts)
         for line in self._cut_off_lines():
             remover.print_line(line)
         code = conclude(remover, self._shown, "undo")

@@ -25,6 +25,11 @@ if TYPE_CHECKING:
 
 _SHOW_DIFFS = frozenset({"default", "yaml", "debug", "skippy", "actionable", "stderr", "minimal", "json", "jsonl"})
 _SHOW_FAILURES = _SHOW_DIFFS | {"default_without_diff", "oneline"}
+_REFUSALS = frozenset({
+    "prune-option", "plan-option", "no-approval", "no-entry", "max-prune", "prevent-destroy", "stale-plan",
+    "ledger-locked",
+})  # fmt: skip
+"""The codes of the errors with which pyplay declines a command. They say nothing about the hosts or the project."""
 _START_SECONDS = 0.6
 _MEGABYTE = 1024 * 1024
 _MAX_OUTPUT_BYTES = 32 * _MEGABYTE
@@ -249,7 +254,9 @@ class _WatchedRun:
         elif error is not None and outcome == "error":
             message = str(error) if isinstance(error, PyplayError) else f"{type(error).__name__}: {error}"
         if self._is_real:
-            self.recorder.intend()  # a run that was refused has not started
+            self.recorder.intend()  # a run that has met an error may not have started
+            if isinstance(error, AuthorError) and error.diagnostics[0].code in _REFUSALS and not self._has_begun():
+                self.recorder.withdraw()
             summary = summary or ("An inventory source could not be read." if self._unread_sources() else "")
             for finding in self._last_findings(outcome, error):
                 self.recorder.add_finding(finding)
@@ -270,6 +277,13 @@ class _WatchedRun:
             if settings.history_url:
                 self._share()
         return True
+
+    def _has_begun(self) -> bool:
+        """Whether the command has come to a host, other than to plan."""
+        from pyplay.run.history.attempts import INTENDED, WITHDRAWN  # noqa: PLC0415  # not before the zygote is forked
+
+        stages = {stage for hosts in self.recorder.attempts.stages.values() for stage in hosts.values()}
+        return not stages <= {INTENDED, WITHDRAWN}
 
     def _unread_sources(self) -> list[str]:
         """Return the inventory sources that could not be read. As in Ansible, a run only warns of them."""

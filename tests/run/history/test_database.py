@@ -119,9 +119,9 @@ def test_a_killed_run_shows_the_loops_that_it_was_in(state, runs) -> None:
 def test_a_newer_schema_is_left_alone(state, runs) -> None:
     record(state, "first", OK)
     with closing(sqlite3.connect(state / "history.db")) as database:
-        database.execute("PRAGMA user_version = 6")
+        database.execute("PRAGMA user_version = 7")
     before = (state / "history.db").read_bytes()
-    with pytest.raises(AuthorError, match="has schema 6"):
+    with pytest.raises(AuthorError, match="has schema 7"):
         record(state, "second", OK)
     done = runs("list")
     assert (done.code, "upgrade pyplay" in done.err) == (1, True)

@@ -84,7 +84,12 @@ class AppliedItem:
         parts = ItemParts(
             around_attempts=(self._compare_result,),
             action_options=self._recorder.note_options,
-            around_action=(self._mark_renewed if self._rules else self._note_effect, self._act, self._device.act),
+            around_action=(
+                self._mark_owed,
+                self._mark_renewed if self._rules else self._note_effect,
+                self._act,
+                self._device.act,
+            ),
             around_call=(self._device.call, self._calls.call),
             find_unchanged=find_unchanged,
         )
@@ -176,6 +181,9 @@ class AppliedItem:
         versions = {fact.key: fact for fact in facts}
         host = self._item.facts_owner
         self._item.loop_state.store.merge({"facts": {host: values}, VERSIONS: {host: versions}})
+
+    async def _mark_owed(self, proceed: RunAction, call: ActionCall) -> Result:
+        return self._recorder.with_owed_change(await proceed(call))
 
     async def _mark_renewed(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action. If it replaces its resource, it counts as changed whatever the module says."""

@@ -22,12 +22,14 @@ from pyplay.ledger.resources.model import Change
 from pyplay.ledger.runs import amend
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
+from pyplay.planning.apply.debts import ApplyDebts
 from pyplay.planning.apply.task_checks import OWN_WORK
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.removals import by_scope
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
+from pyplay.planning.record.debts import loads_among
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, stored_handlers
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
@@ -44,7 +46,7 @@ from pyplay.run.stack_names import playbook_name
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Iterator, Sequence
+    from collections.abc import Collection, Generator, Iterable, Iterator, Sequence
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.locks import Locks
@@ -58,8 +60,10 @@ if TYPE_CHECKING:
     from pyplay.run.resume.pending_handlers import ByHost
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import Observer, RunContext
+    from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.contract.messages import TaskResult
+    from pyplay.tasks.contract.executor import StoppedTask
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 
 CONTRADICTED = 6
@@ -101,6 +105,7 @@ def apply_plan(
             # An *intent* announces a change in the ledger. After a crash, an open one also stands for its task's
             # handlers, so those must be saved before it is closed.
             recording.recorder.before_closing = progress.write
+            recording.recorder.ledger_view.loads = loads_among(plan.debts)
             recording.recorder.is_partial = bool(restricting_option(project))
             # If a loop stops early, the recorder must know which items have not started, since they may have intents.
             recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
@@ -124,6 +129,7 @@ def apply_plan(
             _write_summary(project, console, applier, error.exit_code)
             raise
         except (AuthorError, KeyboardInterrupt):  # such as a wrong vault password, or Ctrl-C while the workers start
+            progress.end(finished=())
             if recording is not None and not applier.may_have_acted:
                 recording.release_plan()
             elif recording is not None:
@@ -142,7 +148,7 @@ def apply_plan(
         # A handler that includes tasks is pending until they have all run, which is certain only after a success.
         progress.end_includes(finished=() if code else plan.hosts)
         is_partial_run = code or restricting_option(project)  # it has failed, or has an option such as `--tags`
-        progress.write(finished=() if is_partial_run else plan.hosts)
+        progress.end(finished=() if is_partial_run else plan.hosts)
         are_removals_due = code == 0
         if recording is not None:
             code = _run_removals(project, console, playbooks, recording, applier, code=code)
@@ -350,6 +356,31 @@ class ApplyProgress(PendingNotifications):
         ledger, stack = (recording.ledger, recording.stack) if recording else (None, "")
         self._stored = stored_handlers(self._project, self._console, ledger, stack)
         self._stored.adopt(self._plan.owed)
+        self._debts = ApplyDebts(self._project, self._plan, recording, self._stored) if recording else None
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Save what the hosts are owed before `task` is sent."""
+        if self._debts is not None:
+            self._debts.sending(task, (host for work in rounds for host in work.hosts))
+        return super().rounds(iterator, task, rounds)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Update what the host is owed."""
+        super().result_received(iterator, task, result)
+        if self._debts is not None:
+            self._debts.result_received(task, result)
+
+    def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
+        """Note the tasks whose outcome is known all the same."""
+        super().interrupted(stopped)
+        if self._debts is not None:
+            self._debts.interrupted(stopped)
+
+    def end(self, finished: Collection[str]) -> None:
+        """Save what the hosts are still owed. Those that are `finished` have come through the whole playbook."""
+        if self._debts is not None:
+            self._debts.end([host for host in finished if host not in self.passed_by])
+        self.write(finished)
 
     def removals_ended(self) -> None:
         """Record that the hosts with removals are through, unless one of those has failed."""

@@ -30,6 +30,7 @@ from pyplay.planning.model.steps import (
     Verdict,
     Versions,
 )
+from pyplay.run.history.owed import Debt, Owing
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -62,6 +63,8 @@ RECORDS: Mapping[str, type] = {
     "change": Change,
     "checkout": Checkout,
     "claim": Claim,
+    "debt": Debt,
+    "debt-kind": Owing,
     "disposition": Disposition,
     "entry": LedgerEntry,
     "entry-key": Key,

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.checkout import Checkout
     from pyplay.planning.model.replacements import Replacement
+    from pyplay.run.history.owed import Debt
 
 
 WHOLE_TASK = -1
@@ -306,6 +307,7 @@ class Plan:
         ledger: The state of the ledger that the plan is based on, if there is a ledger.
         orphans: What happens to the recorded resources that no task manages any more.
         owed: By host, the handlers that an earlier apply notified but did not run.
+        debts: By host, what else it is owed.
         undecided_plays: For each play whose hosts are not known, its address and the reason.
         unknown_variables: By the address of a `set_fact`, the variables whose values the plan did not know on some
             host. None in a plan file that does not record them.
@@ -318,6 +320,7 @@ class Plan:
     ledger: Basis | None = None
     orphans: Orphans = field(default_factory=Orphans)
     owed: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, Any])
+    debts: Mapping[str, tuple[Debt, ...]] = field(default_factory=dict[str, Any])
     undecided_plays: Mapping[str, str] = field(default_factory=dict[str, str])
     unknown_variables: Mapping[str, tuple[str, ...]] | None = None
     locations: Mapping[str, str] = field(default_factory=dict[str, str])

@@ -37,11 +37,12 @@ from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.lookups import planned_in_scheduler
 from pyplay.planning.predict.planner import Planner
+from pyplay.planning.record.debts import ended_units, loads_among
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of, uses_ledger
-from pyplay.planning.record.pending_handlers import PendingNotifications, all_pending
+from pyplay.planning.record.pending_handlers import PendingNotifications, all_owed
 from pyplay.planning.record.protection import check_tasks, refuse
 from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.pruning import check_options, with_removals
@@ -76,7 +77,7 @@ def make_plan(project: Project, console: Console, playbooks: Sequence[LoadedPlay
     asks_for_ledger = request.prune or request.no_refresh or request.stack or request.workspace or request.replace
     if uses_ledger(project) or asks_for_ledger:
         return _plan_with_ledger(project, console, playbooks)
-    owed = all_pending(project)  # the handlers that earlier runs have notified, but not run
+    owed, _ = all_owed(project)  # the handlers that earlier runs have notified, but not run
     plan = replace(_run_planning(project, console, playbooks, None, owed), owed=owed)
     return with_secret_diffs_marked(plan, project.secret_files, None)
 
@@ -150,10 +151,14 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
             note = f"The workspace {ledger.workspace} does not exist yet; an apply creates it."
             console.write_note(one_line(note) + "\n")
 
-        owed = all_pending(project, ledger, stack)
+        owed, debts = all_owed(project, ledger, stack)
+        tracker.ledger_view.loads = loads_among(debts)
         trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
         has_entries = bool(ledger.scopes(stack))
         plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if has_entries else None)
+        debts = {host: debts[host] for host in plan.hosts if host in debts}
+        ended = ended_units(project, ledger, debts)
+        plan = replace(plan, debts={host: tuple(each for each in debts[host] if each not in ended) for host in debts})
 
         # A host name may lead to another machine than it did when its entries were recorded.
         contacted, recorded = tracker.machines, known_machines(ledger)

@@ -298,7 +298,7 @@ class PlannedItem:
             call.task, args, answer, resources, forecast, read_only=probe.is_read_only_run, unsure=probe.unsure
         )
         answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `judge` needs that
-        answer = self._conclude(args, answer, judgement)
+        answer = self._conclude(args, self._recorder.with_owed_change(answer), judgement)
         # Drop the stored answer, so that the apply runs the task again. A stored answer would not set the variables of
         # an action plugin.
         if call.store and self._draft.step is not None:

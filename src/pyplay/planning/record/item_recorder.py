@@ -159,7 +159,19 @@ class ItemRecorder:
             return None
         if any(resource.changes for resource in self.resources):
             return Verdict.CHANGE
-        return Verdict.ACTION if result.get("changed") else Verdict.NONE
+        return Verdict.ACTION if result.get("changed") and not self._only_owes_change() else Verdict.NONE
+
+    def _only_owes_change(self) -> bool:
+        """Whether the item has changed nothing, but is to report a change that other tasks have yet to load."""
+        item, view = self.item, self.ledger_view
+        if view is None or not view.loads or not item.task.register or any(each.changes for each in self.resources):
+            return False
+        return view.owes_change(item.host, item.task.address, self.claimant.key())
+
+    def with_owed_change(self, answer: Result) -> Result:
+        """Return the `answer` of the item's action, as a change if one is owed."""
+        has_succeeded = not (answer.get("failed") or answer.get("skipped") or answer.get("unreachable"))
+        return {**answer, "changed": True} if has_succeeded and self._only_owes_change() else answer
 
     def steps(self) -> tuple[Step, ...]:
         """Return the step of the finished item, if it has one."""
@@ -177,7 +189,7 @@ class ItemRecorder:
         if self.only_shown:
             fields["secret"] = True  # the safe value, which saves the search for secrets
         elif self.ledger_view is not None:
-            has_run = self.ledger_view.records and not self.is_check_mode
+            has_run = self.ledger_view.records and not (self.is_check_mode or self._only_owes_change())
             fields |= step_fields(item, key, self.claimant.route, fields["calls"], has_run=has_run)
         return Step(
             arguments=to_stored(item.arguments),

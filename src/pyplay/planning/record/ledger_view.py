@@ -10,6 +10,7 @@ other questions, each with its own cache and in a module of its own.
 
 from __future__ import annotations
 
+from operator import methodcaller
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
@@ -59,6 +60,7 @@ class LedgerView:
         self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
         self.run, self.sources = run, sources
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
+        self.loads: Mapping[str, set[str]] = {}  # by host, the subjects of the debts of the kind `Owing.LOAD`
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
         self.machines = SeenMachines(ledger, records=records)  # who has answered this worker
         self._claims = KnownClaims(ledger, stack, self.machines)
@@ -90,6 +92,16 @@ class LedgerView:
     def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
         """For `--no-refresh`, return the resources that the task `claimant` has applied with `args`, if still valid."""
         return self._recorded_answers.resources_of(machine, claimant, args)
+
+    def owes_change(self, host: str, address: str, item: str | None = None) -> bool:
+        """Whether the task at `address` is to report a change that is yet to be loaded: in `item`, or in any."""
+        if not (subjects := self.loads.get(host)):
+            return False
+        from pyplay.run.resume.pending_handlers import name_digest, task_key  # noqa: PLC0415  # only with such a debt
+
+        if item is not None:
+            return task_key(address) + name_digest(item) in subjects
+        return any(map(methodcaller("startswith", task_key(address)), subjects))
 
     async def protections(self, scope: str) -> Protections:
         """Return the resources on the machine or service `scope` that `prevent_destroy` protects."""

@@ -13,12 +13,11 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
-from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import steps_of
-from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_digest
+from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_digest, task_key
 from pyplay.run.resume.pending_store import NOTIFY, StoredHandlers
 from pyplay.run.stack_names import declared_moves, playbooks_of_command
 from pyplay.tasks.contract.messages import TaskResult
@@ -32,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.console import Console
+    from pyplay.run.history.owed import Debt
     from pyplay.run.project import Project
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
@@ -40,7 +40,7 @@ PENDING = "owed"
 """The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.
 
 It maps each handler's key, a newline and its marks (see `HostIdentities.owes`) to the digest of the notifying task's
-address. Before schema 5, there was no mark.
+address. Before schema 5, there was no mark. Since schema 7, it also maps the key of each `Debt` to its name.
 """
 
 
@@ -94,8 +94,7 @@ def handler_labels(batch: Batch) -> dict[str, str]:
 
 def notifications(names: Iterable[str], address: str) -> dict[str, str]:
     """Return the pending handlers for the `names` that the task at `address` has notified."""
-    notifier = name_digest(stable_address(address))
-    return {NOTIFY + name: notifier for name in names}
+    return {NOTIFY + name: task_key(address) for name in names}
 
 
 class LedgerHandlers:
@@ -177,12 +176,15 @@ def stored_handlers(project: Project, console: Console | None, ledger: Ledger | 
     return StoredHandlers(project, playbooks_of_command(project, stack), store, history, writes_ledger=True)
 
 
-def all_pending(project: Project, ledger: Ledger | None = None, stack: str = "") -> dict[str, dict[str, str]]:
-    """Return by host what earlier commands have left pending for the project's playbooks."""
-    handlers = stored_handlers(project, None, ledger, stack)
+def all_owed(
+    project: Project, ledger: Ledger | None = None, stack: str = ""
+) -> tuple[dict[str, dict[str, str]], dict[str, tuple[Debt, ...]]]:
+    """Return by host the handlers and the debts that earlier commands have left for the project's playbooks."""
+    record = stored_handlers(project, None, ledger, stack)
     added = () if ledger is None else in_ledger(project, ledger, stack).hosts()  # such as those of `add_host`
-    hosts = map(str, (*project.inventory.hosts, "localhost", *added))
-    return {host: stored for host in hosts if (stored := handlers.stored(host))}
+    hosts = list(map(str, (*project.inventory.hosts, "localhost", *added)))
+    handlers = {host: stored for host in hosts if (stored := record.stored(host))}
+    return handlers, {host: tuple(debts) for host in hosts if (debts := record.debts(host))}
 
 
 def move_pending(ledger: Ledger, moves: Sequence[Move]) -> None:

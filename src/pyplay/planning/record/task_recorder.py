@@ -63,6 +63,9 @@ class TaskRecorder:
     async def run_items(self, hooks: TaskHooks, *, sends_steps: bool = True) -> TaskResult:
         """Run the task's items, and return its result with the updates for the ledger and the steps attached."""
         finished = await self._run.run_items(hooks)
+        run, view = self._run, self._ledger_view
+        if view is not None and finished.looped and finished.register and view.owes_change(run.host, run.task.address):
+            finished = replace(finished, result={**finished.result, "changed": True})  # the item itself may be gone
         steps = tuple(step for ended in self._run.outcomes for step in steps_of(ended))
         if not steps:
             return finished

@@ -33,7 +33,14 @@ class HistorySteps:
 
     @contextmanager
     def reverting(
-        self, project: Project, stack: str, removals: Sequence[Removal], completed: Collection[Key], undoes: str
+        self,
+        project: Project,
+        stack: str,
+        removals: Sequence[Removal],
+        completed: Collection[Key],
+        undoes: str,
+        *,
+        more_hosts: Iterable[str],
     ) -> Generator[None]:
         """Record the hosts of a destroy or undo before the block, and then those whose `removals` are `completed`."""
         if self._console.history is None:
@@ -43,7 +50,7 @@ class HistorySteps:
         if undoes:
             history.journal.add("undoes", undoes)
         due = [removal for removal in removals if removal.disposition is not Disposition.KEEP]
-        hosts = self._hosts_of(removals)
+        hosts = self._hosts_of(removals).union(more_hosts)
         playbooks = history.reverting(playbooks_of_command(project, stack), hosts)
         try:
             yield

@@ -7,6 +7,7 @@ or leaves them pending. So does `destroy --only`. A whole destroy only names the
 
 from __future__ import annotations
 
+import posixpath
 from collections import defaultdict
 from contextlib import nullcontext
 from copy import copy
@@ -22,6 +23,7 @@ from pyplay.planning.calls.direct_calls import follow_recorded_way
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.modes import plain_mode
+from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units
 from pyplay.planning.record.pending_handlers import (
     PendingNotifications,
     handler_labels,
@@ -30,15 +32,18 @@ from pyplay.planning.record.pending_handlers import (
 )
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
 from pyplay.planning.remove.order import Graph
+from pyplay.planning.render.removals_document import owed_document
+from pyplay.planning.render.removals_text import owed_lines
 from pyplay.report.names import ReporterChoice
 from pyplay.run.console import Console
-from pyplay.run.resume.pending_handlers import name_digest, with_removed
+from pyplay.run.history.owed import Debt, Owing
+from pyplay.run.resume.pending_handlers import handler_key, task_key, with_removed
 from pyplay.run.runs import run_playbooks
 from pyplay.run.stack_names import playbook_name
 from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
     from contextlib import AbstractContextManager
 
     from pyplay.base.diagnostics.model import Diagnostic
@@ -127,19 +132,8 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     ]
 
 
-def left_pending(remover: Remover, stack: str, undone: Iterable[Removal]) -> dict[str, dict[str, str]]:
-    """Return by host the handlers that are still pending for the changes which an earlier command has `undone`."""
-    stored = stored_handlers(remover.project, None, remover.ledger, stack)
-    pending: dict[str, dict[str, str]] = {}
-    for host, address in {(each.claim.host, each.claim.address) for each in undone if remover.covers(each.claim)}:
-        for key, notifier in stored.stored(host).items():
-            if notifier.startswith(name_digest(stable_address(address))):
-                pending.setdefault(host, {})[key] = notifier
-    return pending
-
-
 class RemovalHandlers(Observer):
-    """Runs the handlers of removals in `playbooks`. Without those, the handlers only become pending.
+    """Records what removals leave a host owed, and runs their handlers in `playbooks`, if there are any.
 
     A prune has the `recording` of its apply, and the `answers` that this has got for `vars_prompt`, by the play's
     address and the variable.
@@ -157,37 +151,93 @@ class RemovalHandlers(Observer):
         self._history = remover.console.history() if remover.console.history else None
         self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
         self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
-        self._undone: Sequence[Removal] = ()
+        self._undone: Collection[Claim] = ()
+        self._is_giving_up = False  # whether the result that comes next is that of a handler which is given up
+        self._failures: list[bool] = []  # for each failure in the latest flush, whether its handler was given up
+        self.loaded = loaded_tasks(remover.ledger, stack)  # the tasks whose changes other tasks wait for
         self._earlier: ByHost = {}
 
-    def take_over(self, undone: Sequence[Removal], pending: ByHost) -> None:
-        """Also run the handlers that are `pending` for the changes which an earlier command has `undone`."""
-        self._undone, self._earlier = undone, pending
-        self._stored.adopt(pending)
+    def take_over(self, undone: Collection[Claim]) -> list[str]:
+        """Also run the handlers that are pending for the tasks of the `undone` claims. Return their hosts."""
+        notifiers = {(claim.host, task_key(claim.address)) for claim in undone}
+        stored = {host: self._stored.stored(host).items() for host, _ in notifiers}
+        own = {
+            host: {key: by for key, by in stored[host] if (host, by.partition(" ")[0]) in notifiers} for host in stored
+        }
+        self._undone, self._earlier = undone, {host: handlers for host, handlers in own.items() if handlers}
+        self._stored.adopt(self._earlier)
+        return sorted(self._earlier)
 
     def around(self, removals: Sequence[Removal]) -> int:
         """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError."""
         remover, planned = self._remover, _pending_for(removals, self._earlier)
+        debts = {(host, debt) for host, debt in self._debts_of(removals) if debt not in self._stored.debts(host)}
+        for host, debt in debts:
+            self._stored.owe(host, debt)
         self._stored.save(planned)  # first, so that a crash cannot lose them
         late = _read_by_handlers(removals) if self._playbook_of else set["Key"]()
         remover.carry_out([removal for removal in removals if removal.key not in late])
         changed_machines = {removal.machine for removal in remover.done}
         waiting = [removal for removal in removals if removal.key in late]
         notifying = [*remover.done, *(removal for removal in waiting if removal.machine in changed_machines)]
+        for host, debt in debts.difference(self._debts_of(notifying)):  # those of failed removals are dropped
+            self._stored.settle(host, debt, is_told=False)
         due = _pending_for(notifying, self._earlier)
-        self._stored.save({host: due.get(host, {}) for host in planned})  # drops those of failed removals
-        pending = PendingNotifications(self, due, self._stored.save, warn=self._warn_if_given_up)
-        code = self._flush(notifying, pending, sorted(due)) if due and self._playbook_of else 0
-        remover.waiting_hosts = waiting_hosts = sorted(host for host in due if pending.of(host))
-        if waiting_hosts:
-            apply = "the next apply" if code or not self._playbook_of else "the next apply, if its playbook has them,"
-            names = ", ".join(sorted({self._stored.label(key) for host in waiting_hosts for key in pending.of(host)}))
-            remover.print_line(f"Handlers are still pending on {', '.join(waiting_hosts)}; {apply} runs them: {names}.")
-        remover.carry_out([removal for removal in waiting if not (code and removal.claim.host in waiting_hosts)])
+        self._stored.save({host: due.get(host, {}) for host in planned})
+        code = self._run_handlers(notifying, due)
+        remover.carry_out([each for each in waiting if not (code and each.claim.host in remover.waiting_hosts)])
         return code
 
-    def _warn_if_given_up(self, warning: Diagnostic) -> None:
+    def report_debts(self, hosts: Collection[str]) -> None:
+        """Print what `hosts` are owed besides handlers, and tell the status."""
+        settle_units(self._remover.project, self._remover.ledger, self._stored, hosts)
+        self._stored.save({})
+        self._stored.tell_debts(hosts)
+        for line in owed_lines(owed_document({host: self._stored.debts(host) for host in sorted(hosts)})):
+            self._remover.print_line(line)
+
+    def drop_all(self, hosts: Collection[str]) -> None:
+        """End all that `hosts` are owed for the sake of their tasks, whose resources are gone."""
+        for host in hosts:
+            for key in self._stored.stored(host):
+                self._stored.remove_earlier(host, key)
+            for debt in self._stored.debts(host):
+                if debt.kind is not Owing.UNIT:
+                    self._stored.settle(host, debt)
+
+    def _debts_of(self, removals: Iterable[Removal]) -> Iterator[tuple[str, Debt]]:
+        for removal in (removal for removal in removals if removal.changes):
+            for claim in removal.claims:
+                if self.loaded and task_key(claim.address) in self.loaded:
+                    yield claim.host, load_debt(claim.address, claim.item, claim.shown_name)
+            if removal.runs_on and not removal.entry.is_hidden:
+                unit = posixpath.basename(removal.key.identity)
+                yield removal.claim.host, Debt(Owing.UNIT, f"{removal.machine} {unit}", unit)
+
+    def _run_handlers(self, removals: Sequence[Removal], due: ByHost) -> int:
+        """Run the handlers that are `due`, and return the exit code. An undo goes on after one that it gives up."""
+        code = 0
+        while due and self._playbook_of:
+            self._failures = []
+            pending = PendingNotifications(self, due, self._stored.save, on_run=self._has_run, warn=self._warn)
+            code = self._flush(removals, pending, sorted(due))
+            due = {host: dict(handlers) for host in due if (handlers := pending.of(host))}
+            if self._recording or not self._failures or not all(self._failures):
+                break
+            code = 0
+        self._remover.waiting_hosts = hosts = sorted(due)
+        if hosts:
+            apply = "the next apply" if code or not self._playbook_of else "the next apply, if its playbook has them,"
+            names = ", ".join(sorted({self._stored.label(key) for host in hosts for key in due[host]}))
+            self._remover.print_line(f"Handlers are still pending on {', '.join(hosts)}; {apply} runs them: {names}.")
+        return code
+
+    def _has_run(self, host: str, handler: Task) -> None:
+        self._stored.has_run(host, handler_key(handler))
+
+    def _warn(self, warning: Diagnostic) -> None:
         if warning.code == "handler-given-up":  # `result_received` reports all else
+            self._is_giving_up = True
             self._remover.project.warn(warning)
 
     def _flush(self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str]) -> int:
@@ -249,7 +299,7 @@ class RemovalHandlers(Observer):
         """Return the host and the `register` variable of each task that has a resource among the removals."""
         tasks = self._remover.project.loader.tasks.values()
         names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
-        claims = (claim for removal in (*self._undone, *self._remover.done) for claim in removal.claims)
+        claims = (*self._undone, *(claim for removal in self._remover.done for claim in removal.claims))
         return {(claim.host, name) for claim in claims if (name := names.get(stable_address(claim.address)))}
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
@@ -260,14 +310,17 @@ class RemovalHandlers(Observer):
         """Report the result of a handler. A failure that is neither ignored nor rescued fails its host's status."""
         name = task.titled(result.name or task.action)
         is_handler = iterator.state(result.host).in_handlers
+        is_given_up, self._is_giving_up = self._is_giving_up, False
         if not is_handler and (result.ignored or not (result.failed or result.unreachable)):
             return
         if result.failed or result.unreachable:
             detail = "" if result.private else f": {str(result.result.get('msg'))[:MAX_REASON_LENGTH]}"
             failure = f"The {'handler' if is_handler else 'task'} {name} failed on {result.host}{detail}"
             self._remover.print_line(failure)
-            if self._history is not None and not result.ignored and not iterator.state(result.host).guarded:
-                self._history.reverted(result.host, name, task.action, (), failure)
+            if not result.ignored and not iterator.state(result.host).guarded:
+                self._failures.append(is_given_up)
+                if self._history is not None and (self._recording or not is_given_up):
+                    self._history.reverted(result.host, name, task.action, (), failure)
         elif result.skipped and "false_condition" in result.result:
             self._remover.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
         elif not result.includes:
@@ -278,6 +331,17 @@ def _no_task(_task: Task) -> bool:
     return False
 
 
+def _may_be_named(removal: Removal) -> bool:
+    """Whether a handler that fails with the name of the resource of `removal` is about that resource.
+
+    A dependency may be called `file`, so it counts only if its name begins that of its package, as in `nginx-light`.
+    """
+    stem = removal.key.identity.partition(":")[0] + "-"
+    is_named = not removal.is_implied or any(each.identity.startswith(stem) for each in removal.claim.along)
+    is_software = removal.key.kind in ("package", "service") and is_named
+    return (is_software or removal.key.kind == "path") and not removal.entry.is_hidden
+
+
 def _pending_for(removals: Iterable[Removal], earlier: ByHost) -> dict[str, dict[str, str]]:
     """Return the `earlier` notifications and those of `removals` by host, as the ledger stores pending ones."""
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
@@ -286,8 +350,7 @@ def _pending_for(removals: Iterable[Removal], earlier: ByHost) -> dict[str, dict
         for host, _play, name in removal.handlers:
             notifier = next(claim for claim in removal.claims if claim.host == host and name in claim.notify)
             pending[host] |= notifications((name,), notifier.address)
-        kinds = ("path",) if removal.is_implied else ("path", "package", "service")  # a dependency may be called `file`
-        if removal.disposition is Disposition.REMOVE and removal.key.kind in kinds and not removal.entry.is_hidden:
+        if removal.disposition is Disposition.REMOVE and _may_be_named(removal):
             removed[removal.claim.host].append(removal.key.identity.partition(":")[0].removesuffix(".service"))
     for host, handlers in earlier.items():
         pending[host] |= handlers

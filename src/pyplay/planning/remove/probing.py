@@ -103,7 +103,7 @@ def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopp
     if not running:
         return removal
     return replace(
-        removal, runs_on=True, reason=f"its service runs on without it; end that with `systemctl stop {running}`"
+        removal, runs_on=True, reason=f"its service keeps running without it; end that with `systemctl stop {running}`"
     )
 
 

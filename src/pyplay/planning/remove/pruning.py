@@ -189,7 +189,9 @@ def prune(
     due = [removal for removal in orphans.removals if removal.key.scope not in unfinished_by_scope]
     removals = list(recheck_orphans(remover, due, recording.run))
     with remover.as_run(recording.stack, "prune", removals):
-        code = RemovalHandlers(remover, recording.stack, playbooks, recording, answers).around(removals)
+        handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, answers)
+        code = handlers.around(removals)
+        handlers.report_debts({claim.host for removal in remover.done for claim in removal.claims})
     remover.print_line(f"Pruned: {remover.totals}.")
     if remover.done:
         remover.print_line(f"To take it back: {undo_command(project.request, recording.run)}")

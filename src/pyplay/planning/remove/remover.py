@@ -208,10 +208,19 @@ class Remover:
         return batch_of(self.ledger.entries(scope), completed, self._run, self._settle)
 
     @contextmanager
-    def as_run(self, stack: str, operation: str, removals: Sequence[Removal], undoes: str = "") -> Generator[None]:
+    def as_run(
+        self,
+        stack: str,
+        operation: str,
+        removals: Sequence[Removal],
+        undoes: str = "",
+        *,
+        more_hosts: Iterable[str] = (),
+    ) -> Generator[None]:
         """Record the block, which carries out `removals`, as a run. Raises LedgerError.
 
         `undoes` names the run that `undo` reverts. While some of that is left to do, the ledger notes it.
+        `more_hosts` take part even without a removal.
         """
         project = self.project
         self._run = "" if undoes else project.run_id
@@ -220,7 +229,10 @@ class Remover:
         run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
         self.ledger.write(Transaction(put=[run]))
         try:
-            with self._history.reverting(project, stack, removals, self._completed, undoes) if name else nullcontext():
+            in_history = self._history.reverting(
+                project, stack, removals, self._completed, undoes, more_hosts=more_hosts
+            )
+            with in_history if name else nullcontext():
                 yield
         except KeyboardInterrupt:
             self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")

@@ -100,15 +100,9 @@ class RunUndo:
         """Return the actions of a scope, as removals that keep everything as it is."""
         return list(self._actions[scope].values())
 
-    def undone_before(self, due: Iterable[Removal]) -> list[Removal]:
-        """Return the changes that are no longer `due`, as removals that keep everything as it is."""
-        keys = {removal.key for removal in due}
-        return [
-            Removal(entry=record.entry, claims=record.entry.claims, disposition=Disposition.KEEP, gone=True)
-            for scope in self.scopes.values()
-            for key in scope.keys() - keys
-            for record in changes_among(scope[key])
-        ]
+    def claims_before_commands(self) -> list[Claim]:
+        """Return the claims of the changes that a command has followed."""
+        return [_claim_of(change) for key in self._before_command for change in self.scopes[key.scope][key]]
 
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
         """Return the removals of a scope, in order. Changes that were already undone are skipped."""

@@ -24,7 +24,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.planning.render.arguments import ShownArguments
-from pyplay.planning.render.removals_document import orphans_document, removal_document
+from pyplay.planning.render.removals_document import orphans_document, owed_document, removal_document
 from pyplay.planning.render.secret_diffs import file_names
 from pyplay.report.old_text import Writer
 from pyplay.report.unified import line_changes
@@ -56,7 +56,7 @@ def document_of(
         "has_work": plan.has_work,
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
-        **_if_set(unreached=hide(list(plan.unreached))),
+        **_if_set(unreached=hide(list(plan.unreached)), owed=hide(owed_document(plan.debts))),
         "orphans": orphans_document(plan.orphans, hide, diff_text),
         "groups": groups,
     }

@@ -30,7 +30,7 @@ from pyplay.planning.render.quiet_steps import (
     shown_totals,
     step_totals,
 )
-from pyplay.planning.render.removals_text import cause_lines, removal_lines, totals_text, write_removals
+from pyplay.planning.render.removals_text import cause_lines, owed_lines, removal_lines, totals_text, write_removals
 from pyplay.planning.render.sections import Sections
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
@@ -101,7 +101,7 @@ class PlanText:
         for line in _advice_lines(document):
             self._output.line(line)
         table = _role_table(document) if sections.is_long else []
-        causes = cause_lines(self._output, orphans)
+        causes = [*owed_lines(document.get("owed", ())), *cause_lines(self._output, orphans)]
         return [*table, *sections.odd_host_lines(), *causes, *_irreversible_lines(document), summary(document)]
 
     def _write_hosts(self, sections: Sections, groups: Sequence[JsonObject]) -> None:

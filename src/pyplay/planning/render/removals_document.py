@@ -17,7 +17,9 @@ from pyplay.ledger.model import Unreadable
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from pyplay.run.history.owed import Debt
 
 _SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"
@@ -67,6 +69,15 @@ def orphans_document(
         "groups": list(groups.values()),
         "notes": hide(notes),
     }
+
+
+def owed_document(debts: Mapping[str, Sequence[Debt]]) -> list[dict[str, Any]]:
+    """Return the document of `debts`, which are by host. Hosts that are owed the same are named together."""
+    hosts: defaultdict[tuple[str, str], dict[str, None]] = defaultdict(dict)
+    for host, owed in debts.items():
+        for debt in owed:
+            hosts[debt.kind.value, debt.text][str(host)] = None
+    return [{"kind": kind, "text": text, "hosts": list(names)} for (kind, text), names in hosts.items()]
 
 
 def _commands(orphans: Orphans, removal: Removal, scopes: Iterable[str]) -> dict[str, str]:

@@ -86,6 +86,11 @@ def write_removals(output: Output, document: JsonObject, heading: str = "", *, i
         output.line(one_line(note))
 
 
+def owed_lines(owed: Sequence[JsonObject]) -> list[str]:
+    """Return a line for each entry of an `owed_document`."""
+    return [one_line(f"On {join_names(each['hosts'])}, {each['text']}.") for each in owed]
+
+
 def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     styles = _STYLES if is_probed else _UNPROBED_STYLES

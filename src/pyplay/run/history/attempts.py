@@ -22,24 +22,30 @@ class Attempts:
     Attributes:
         stages: By playbook and host.
         held: The hosts that are not finished before `release`, because removals follow their plays.
+        left_early: The playbooks and hosts for which `end_host` or the like has ended a play.
+        worked: The playbooks and hosts for which a task has run that can change something.
     """
 
     def __init__(self, log: Callable[[str, str, str], None]) -> None:
         self._log = log
         self.stages: defaultdict[str, dict[str, str]] = defaultdict(dict)
         self.held: set[str] = set()
+        self.left_early: set[tuple[str, str]] = set()
+        self.worked: set[tuple[str, str]] = set()
         self._waiting: set[tuple[str, str]] = set()  # the playbooks that held hosts are through
 
     def move(self, playbook: str, hosts: Iterable[str], stage: str) -> None:
-        """Bring `hosts` to `stage`."""
+        """Bring `hosts` to `stage`. One that has left early without any work is not finished, but was passed by."""
         stages = self.stages[playbook]
         for host in hosts:
             self._waiting.discard((playbook, host))
+            is_passed_by = (playbook, host) in self.left_early and (playbook, host) not in self.worked
+            new = WITHDRAWN if stage == FINISHED and is_passed_by else stage
             if stage == FINISHED and host in self.held:
                 self._waiting.add((playbook, host))
-            elif stages.get(host) != stage:
-                stages[host] = stage
-                self._log(playbook, host, stage)
+            elif stages.get(host) != new:
+                stages[host] = new
+                self._log(playbook, host, new)
 
     def release(self) -> None:
         """Record that the removals have ended."""

@@ -6,6 +6,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.report.shown import one_line
+from pyplay.run.history.findings import FAILURE
 from pyplay.run.history.outputs import Outputs
 
 if TYPE_CHECKING:
@@ -16,6 +17,10 @@ _FAILURES = """
     SELECT host, name, sealed FROM runs JOIN results USING (run) JOIN tasks USING (run, task)
     LEFT JOIN outputs USING (run, result)
     WHERE id = ? AND status IN ('failed', 'unreachable', 'interrupted') ORDER BY result"""
+_EARLIER = """
+    SELECT host, playbook, address, aspect, result, number, id, began, ended, revision, user, job
+    FROM runs JOIN findings USING (run) WHERE aspect = ? AND host = ? AND playbook = ? AND address = ? AND began < ?
+    ORDER BY began DESC LIMIT 1"""
 _ENDING = "SELECT summary, sealed FROM runs LEFT JOIN outputs ON outputs.run = runs.run AND result = 0 WHERE id = ?"
 
 
@@ -35,6 +40,11 @@ class Causes:
             return {"host": failed_host, "task": task, "message": self._first_line(run_id, sealed or error)}
         message = self._first_line(run_id, error) or summary
         return {"host": None, "task": None, "message": message} if message else None
+
+    def failure_before(self, failure: sqlite3.Row) -> sqlite3.Row | None:
+        """Return the finding of the failure that the same host and playbook have had before `failure`, if any."""
+        place = failure["host"], failure["playbook"], failure["address"]
+        return self._database.execute(_EARLIER, (FAILURE, *place, failure["began"])).fetchone()
 
     def _read_failures(self, run_id: str) -> dict[str, sqlite3.Row]:
         failures: dict[str, sqlite3.Row] = {}

@@ -6,7 +6,7 @@ follow from the host's results, and from the stage that its attempt has reached 
 - `START`: a run that has not reported its end is meant for the host;
 - `RUN`: the result of a real run, and the number of tasks that changed something;
 - `SUCCESS`, `FAILURE`: the same, if the host has completed the whole playbook, or now needs to;
-- `UNDO`: an undo has reverted one apply, which mends no failure;
+- `UNDO`: an undo has reverted one apply, which mends no failure of another run;
 - `UNDOING` and that apply's run: how the undo has ended. It counts as a failure until the undo is finished;
 - `ERROR`: the run has ended before it reached the host;
 - `CHECK`: the number of tasks that would change something, according to a plan or check mode.
@@ -17,7 +17,7 @@ The log states the others as they are, in its `notes`:
 - `DRIFT`: the number of resources that have drifted;
 - `DRIFTED` and a task's address: 1 until a run has looked at the task's drifted resource. The result says if it loops;
 - `PROBE`: 1 if a check for drift could not reach the host;
-- `HANDLER` and a handler's key: its name as the result, and a count of 1 while it is pending;
+- `HANDLER` and the key of a handler or a `Debt`: its name as the result, and a count of 1 while it is owed;
 - `UPDATE`: 1 while a `pull` cannot update its checkout;
 - `IDLE`: a `pull` has found nothing new;
 - `RETIRED`: the row is hidden until the next run, and all earlier results are void;

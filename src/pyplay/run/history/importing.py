@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.run.history.findings import DRIFTED, RUN, SHARED, Finding, drift_looked_at, findings_of
+from pyplay.run.history.findings import DRIFTED, RUN, SHARED, SUCCESS, Finding, drift_looked_at, findings_of
 from pyplay.run.history.schema import COUNTS, UPDATE_LATEST, WIDTHS
 from pyplay.run.history.trimming import drop, drop_running
 
@@ -14,6 +14,15 @@ if TYPE_CHECKING:
     import sqlite3
 
     from pyplay.run.history.journal import Tables
+
+_OPEN_FAILURE = """
+    WITH newest AS (
+        SELECT id, host, aspect FROM latest JOIN playbooks USING (playbook)
+        WHERE project = ? AND path = ? AND host = ? AND address = ? AND aspect IN ('failure', 'success')
+        ORDER BY began DESC LIMIT 1
+    )
+    SELECT tasks.address FROM newest JOIN runs USING (id) JOIN results USING (run, host) JOIN tasks USING (run, task)
+    WHERE aspect = 'failure' AND status IN ('failed', 'unreachable', 'interrupted')"""
 
 
 def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool = False, is_own: bool = True) -> None:
@@ -55,6 +64,8 @@ def _add_findings(
     database: sqlite3.Connection, run: int, tables: Tables, outcome: str, *, is_shared: bool = False
 ) -> None:
     findings = [*findings_of(tables, outcome)]
+    if "left_early" in tables:
+        findings = _without_false_successes(database, tables, findings)
     runs = [finding for finding in findings if finding.aspect == RUN]
     query = "SELECT host, aspect, result FROM latest WHERE aspect GLOB ? AND number"
     open_drift = {(host, aspect): result for host, aspect, result in database.execute(query, (f"{DRIFTED}*",))}
@@ -70,6 +81,22 @@ def _add_findings(
     rows = ((run, numbers[finding[:2]], *finding[2:]) for finding in findings)
     database.executemany("INSERT OR REPLACE INTO findings VALUES (?, ?, ?, ?, ?, ?, ?)", rows)
     database.execute(UPDATE_LATEST.format(condition="run = ?"), (run,))
+
+
+def _without_false_successes(database: sqlite3.Connection, tables: Tables, findings: list[Finding]) -> list[Finding]:
+    """Return `findings`, in which a host that has left early before the task of its open failure is `partial`."""
+    addresses = {row[0]: row[3] for row in tables.get("tasks", ())}
+    reached = {(host, addresses[task]) for _, task, host, *_ in tables.get("results", ())}
+    early = {host for (host,) in tables["left_early"]}
+    unmended = {
+        each[:4]
+        for each in findings
+        if each.aspect == SUCCESS and each.host in early
+        for (address,) in database.execute(_OPEN_FAILURE, each[:4])
+        if address and (each.host, address) not in reached
+    }
+    kept = (each for each in findings if each[:4] not in unmended or each.aspect != SUCCESS)
+    return [each._replace(result="partial") if each[:4] in unmended and each.aspect == RUN else each for each in kept]
 
 
 def _add_end(tables: Tables, *, is_running: bool) -> None:

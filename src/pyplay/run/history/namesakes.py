@@ -54,8 +54,9 @@ def _settles(later: HostIdentity, earlier: HostIdentity, ours: HostIdentity) -> 
 def _newest(findings: Iterable[sqlite3.Row]) -> Aspects:
     """Return the last finding of each aspect. That of an unfinished undo is a `FAILURE`."""
     aspects = {finding["aspect"]: finding for finding in findings}
-    for undo in [aspects.pop(aspect) for aspect in [*aspects] if aspect.startswith(UNDOING)]:
-        if undo["result"] != "reverted" and undo["began"] > _time(aspects, FAILURE):
+    unfinished = [name for name, row in aspects.items() if name.startswith(UNDOING) and row["result"] != "reverted"]
+    for undo in map(aspects.pop, unfinished):
+        if undo["began"] > _time(aspects, FAILURE):
             aspects[FAILURE] = undo
     return aspects
 

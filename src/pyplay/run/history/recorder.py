@@ -30,7 +30,16 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ResultView
     from pyplay.run.history.outputs import Outputs
     from pyplay.run.history.rows import Playbook
-    from pyplay.tasks.contract.events import HostEnd, ItemEnd, PlayEnd, PlayStart, RunEnd, RunStart, TaskStart
+    from pyplay.tasks.contract.events import (
+        HostEnd,
+        ItemEnd,
+        MetaAction,
+        PlayEnd,
+        PlayStart,
+        RunEnd,
+        RunStart,
+        TaskStart,
+    )
     from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 _MAX_NAME = 1000
@@ -234,6 +243,14 @@ class HistoryRecorder(Reporter):
             failed = self.attempts.stages[playbook].keys() & (outcome.failed | outcome.unreachable)
             self.attempts.move(playbook, failed, BEGUN)
 
+    def meta_acted(self, event: MetaAction) -> None:
+        """Note the hosts whose play ends early."""
+        if self._batch is not None and event.action in ("end_host", "end_batch", "end_play"):
+            playbook, _, running = self._batch
+            for host in event.hosts or running:
+                self.attempts.left_early.add((playbook, host))
+                self.journal.add("left_early", self._name(host))
+
     def concluded(self, unfinished: Collection[str]) -> None:
         """Record that all hosts but the `unfinished` ones have come to the end of the run."""
         self.attempts.conclude(unfinished)
@@ -289,6 +306,9 @@ class HistoryRecorder(Reporter):
         """Record a result."""
         self._note_reach(event)
         result = event.result
+        traits = traits_of(event.action)
+        if self._playbook and (traits.may_manage or traits.runs_command) and not result.skipped:
+            self.attempts.worked.add((self._playbook, result.host))
         key = event.subject.play, result.task_id
         if key not in self._tasks:
             self._tasks[key] = self._add_task(result.name or event.action, (event.subject.address, event.action, ""))

@@ -21,8 +21,10 @@ from pyplay.run.history.findings import (
     START,
     SUCCESS,
     UNDO,
+    UNDOING,
     UPDATE,
 )
+from pyplay.run.history.owed import Debt, Owing, debt_of
 
 if TYPE_CHECKING:
     import sqlite3
@@ -61,9 +63,13 @@ def last_results_of(database: sqlite3.Connection, run_id: str) -> dict[str, floa
     return dict(database.execute(query, (run_id,)))
 
 
-def _open_failure(aspects: Aspects, last_results: Callable[[str], Mapping[str, float]]) -> sqlite3.Row | None:
-    """Return the newest failure, unless a complete success has mended it."""
+def _open_failure(
+    aspects: Aspects, last_results: Callable[[str], Mapping[str, float]], causes: Causes
+) -> sqlite3.Row | None:
+    """Return the newest failure of a run that is not undone, unless a complete success has mended it."""
     failure, success = _newest(aspects, FAILURE, START), aspects.get(SUCCESS)
+    while failure and UNDOING + failure["id"] in aspects:
+        failure = causes.failure_before(failure)
     if not failure or not success or failure["began"] > success["began"]:
         return failure
     if (failure["ended"] or 0) <= success["began"]:
@@ -90,11 +96,21 @@ def _confirmed_at(aspects: Aspects) -> float:
     return max(success["began"], idle["began"] if idle and idle["revision"] == success["revision"] else 0)
 
 
+def _pending(aspects: Aspects, succeeded: float) -> dict[str, Debt | None]:
+    """Return by aspect what the host is owed, with None for a handler. A complete success has met what was cut off."""
+    rows = {aspect: row for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"]}
+    debts = {aspect: debt_of(aspect.removeprefix(HANDLER), row["result"]) for aspect, row in rows.items()}
+    is_met = (
+        name for name, debt in debts.items() if debt and debt.kind is Owing.CUT_OFF and rows[name]["began"] < succeeded
+    )
+    return {aspect: debts[aspect] for aspect in debts.keys() - set(is_met)}
+
+
 def row_document(
     aspects: Aspects, last_results: Callable[[str], Mapping[str, float]], causes: Causes, stale_before: float | None
 ) -> Document:
     """Return a row of `status --json`, without its names."""
-    failure, retired = _open_failure(aspects, last_results), aspects.get(RETIRED)
+    failure, retired = _open_failure(aspects, last_results, causes), aspects.get(RETIRED)
     last, success = _newest(aspects, RUN, START), aspects.get(SUCCESS)
     if failure and last and success and last["id"] == success["id"]:
         last = failure
@@ -104,10 +120,12 @@ def row_document(
         finding if finding and finding["began"] > succeeded else None
         for finding in (aspects.get(CHECK), aspects.get(DRIFT), aspects.get(UNDO))
     )
+    if planned and undo and planned["began"] < undo["began"]:  # it was made for the host as it was before
+        planned = None
     unseen = {row["id"] for aspect, row in aspects.items() if aspect.startswith(DRIFTED) and row["number"]}
     if DRIFT in aspects and aspects[DRIFT]["id"] in unseen:
         drift = aspects[DRIFT]
-    pending = [aspect for aspect, row in aspects.items() if aspect.startswith(HANDLER) and row["number"]]
+    pending = _pending(aspects, succeeded)
     reported, probe = _newest(aspects, *pending), _newest(aspects, PROBE, RUN)
     unprobed = probe if probe and probe["aspect"] == PROBE and probe["number"] else None
     error, confirmed = _open_error(aspects), _confirmed_at(aspects)
@@ -133,7 +151,8 @@ def row_document(
         "confirmed": _timestamp(confirmed) if confirmed else None,
         "error": error and run_document(error),
         "cause": unmended and causes.of(unmended["id"], unmended["host"]),
-        "pending_handlers": sorted({aspects[aspect]["result"] for aspect in pending}),
+        "pending_handlers": sorted({aspects[aspect]["result"] for aspect, debt in pending.items() if debt is None}),
+        "owed": sorted({debt.text for debt in pending.values() if debt}),
         "pending": reported and run_document(reported),
         "unprobed": unprobed and run_document(unprobed),
         "retired": retired and run_document(retired),

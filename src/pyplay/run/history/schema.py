@@ -1,6 +1,6 @@
 """The tables of the history's SQLite database, and the statements that bring older ones up to date."""
 
-SCHEMA_VERSION = 5
+SCHEMA_VERSION = 6
 _SCHEMA_1 = (
     """CREATE TABLE runs (
         run INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, kind TEXT, command TEXT, playbooks TEXT, directory TEXT,
@@ -69,7 +69,10 @@ _TO_SCHEMA_4 = (
 _TO_SCHEMA_5 = ()
 """Findings name the tasks whose resources have drifted, and an older pyplay would never end those."""
 
-MIGRATIONS = (_SCHEMA_1, _TO_SCHEMA_2, _TO_SCHEMA_3, _TO_SCHEMA_4, _TO_SCHEMA_5)
+_TO_SCHEMA_6 = ()
+"""Findings include debts, which an older pyplay would take for pending handlers."""
+
+MIGRATIONS = (_SCHEMA_1, _TO_SCHEMA_2, _TO_SCHEMA_3, _TO_SCHEMA_4, _TO_SCHEMA_5, _TO_SCHEMA_6)
 """At each schema's number, the statements that lead to the next one. A new file has the number 0."""
 
 UPDATE_LATEST = """

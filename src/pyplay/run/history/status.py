@@ -125,7 +125,13 @@ def fleet_status(
         for playbook, row in choice.rows_of(host, latest[name], is_listed=host not in unlisted).items():
             if not wanted.states or not set(wanted.states).isdisjoint(row["states"]):
                 project, path = playbook
-                rows[name, playbook] = {"host": host, "project": project or None, "playbook": path or None, **row}
+                rows[name, playbook] = {
+                    "host": host,
+                    "project": project or None,
+                    "playbook": path or None,
+                    "state": row["states"][0],
+                    **row,
+                }
     is_shared = {playbook: row["number"] for playbook, row in findings.about_playbooks(SHARED)}
     if wanted.with_recent:
         _add_recent(database, rows, findings)

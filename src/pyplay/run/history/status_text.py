@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from pyplay.run.history.text import Paint
 
 _TITLES = ("STATE", "HOST", "PLAYBOOK", "LAST RUN", "RESULT", "CHANGED", "LAST SUCCESS", "REVISION", "WHO", "NOTES")
+_WITHOUT_NOTE = ("unreachable", "interrupted", "incomplete", "never", "stale")
 _EVENTS = {
     "unprobed": "not reached by a drift check",
     "retired": "retired by hand",
@@ -32,13 +33,14 @@ def table_lines(status: Document, paint: Paint) -> Iterator[str]:
     cells = [_cells(row, with_project=namesakes[row["playbook"]] > 1) for row in rows]
     lines = table([_TITLES, *cells])
     yield next(lines)
-    for line, row, (states, *_) in zip(lines, rows, cells, strict=True):
-        colour = "error" if row["states"][0] in PROBLEMS else "ok" if states == "ok" else "changed"
-        yield paint(states, colour) + line.removeprefix(states)
-    totals = ", ".join(f"{count} {state}" for state, count in status["totals"].items() if count)
-    overlap = " A host counts in each of its states." if sum(status["totals"].values()) > status["hosts"] else ""
+    for line, (state, *_) in zip(lines, cells, strict=True):
+        colour = "error" if state in PROBLEMS else "ok" if state == "ok" else "changed"
+        yield paint(state, colour) + line.removeprefix(state)
+    worst = {row["host"]: row["state"] for row in sorted(rows, key=lambda row: -STATES.index(row["state"]))}
+    counts = Counter(worst.values())
+    totals = ", ".join(f"{counts[state]} {state}" for state in STATES if counts[state])
     yield ""
-    yield f"{status['hosts']} host{'' if status['hosts'] == 1 else 's'}{totals and ': '}{totals}.{overlap}"
+    yield f"{status['hosts']} host{'' if status['hosts'] == 1 else 's'}{totals and ': '}{totals}."
     yield from (paint(line, "error") for line in not_started_lines(status))
 
 
@@ -58,7 +60,7 @@ def _origin(run: Document) -> str:
 def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
     last, success = row["last_run"], row["last_success"]
     return (
-        ",".join(row["states"]),
+        row["state"],
         one_line(row["host"]),
         (row["playbook"] or "-") + (f" ({row['project']})" if with_project and row["project"] else ""),
         *((local_time(last["began"])[:-3], last["result"], str(last["changes"])) if last else "---"),
@@ -81,6 +83,8 @@ def notes(row: Document) -> Iterator[str]:
         yield f"error in run {row['error']['id']}"
     if row["pending_handlers"]:
         yield f"pending: {', '.join(row['pending_handlers'])} (reported by {row['pending']['user']})"
+    yield from row["owed"]
+    yield from (f"also {state}" for state in row["states"][1:] if state in _WITHOUT_NOTE)
     yield from (f"{text} ({_origin(row[key])})" for key, text in _EVENTS.items() if row[key])
     for key, verb, check in (("planned", "would change", "check"), ("drift", "drifted", "drift check")):
         if row[key] and row[key]["changes"]:

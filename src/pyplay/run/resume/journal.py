@@ -19,7 +19,8 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.reads import is_credential
 from pyplay.language.playbook.walk import tasks_of
-from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_key
+from pyplay.run.history.owed import Owing
+from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_key, task_key
 from pyplay.run.resume.pending_store import StoredHandlers
 from pyplay.run.resume.sent_task import SentTask
 from pyplay.run.stack_names import playbook_name
@@ -159,22 +160,35 @@ class ProgressJournal(ForwardingObserver):
         return set()
 
     def end_playbook(self, unfinished: Collection[str] = ()) -> None:
-        """Drop the pending handlers that the finished hosts have passed by, such as after `meta: end_host`."""
-        finished = [host for host in self._earlier if host not in unfinished]
-        self.pending.end_includes(finished)
+        """Drop the pending handlers that the finished hosts have not met. One that was passed by keeps them."""
+        ended = [host for host in self._earlier if host not in unfinished]
+        self.pending.end_includes(ended)
+        finished = [host for host in ended if host not in self.pending.passed_by]
         options = self.context.options
         is_whole = options.tags == ("all",) and not options.skip_tags and options.start_at_task is None
-        passed_by = {
+        unmet = {
             host: [key for key in self.pending.never_notified(host) if not self.files.is_of_an_apply(host, key)]
             for host in finished
             if is_whole and not self.is_dry
         }
-        self.pending.write(finished)
+        self.pending.write(ended)
         hint = "if it was renamed, do its work by hand or make a task notify it"
-        self._warn_of(passed_by, "the pending handler '{}' has not run on {}, and is now forgotten", hint)
-        for host, keys in passed_by.items():
+        self._warn_of(unmet, "the pending handler '{}' has not run on {}, and is now forgotten", hint)
+        for host, keys in unmet.items():
             for key in self._earlier[host] if self._runs_earlier else keys:
                 self.files.remove_earlier(host, key)
+            self._settle_debts(host)
+
+    def _settle_debts(self, host: str) -> None:
+        """End the debts that a whole run on `host` has met. It has loaded only what it has changed itself."""
+        if debts := self.files.debts(host):
+            results = ((entry.task, entry.outcome) for entry in self.entries[host])
+            changed = tuple(
+                task_key(task.address) for task, each in results if isinstance(each, TaskResult) and each.changed
+            )
+            for debt in debts:
+                if debt.kind is Owing.CUT_OFF or (debt.kind is Owing.LOAD and debt.subject.startswith(changed)):
+                    self.files.settle(host, debt)
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
         """Ask, and remember the answer."""
@@ -204,7 +218,16 @@ class ProgressJournal(ForwardingObserver):
         earlier = {host: self.files.earlier(host) for host in hosts if host not in self._earlier}
         self._earlier |= earlier
         self._take_earlier_handlers({host: handlers for host, handlers in earlier.items() if handlers})
+        self._warn_of_debts(earlier)
         self.pending.play_began(play, hosts)
+
+    def _warn_of_debts(self, hosts: Iterable[str]) -> None:
+        owed: defaultdict[str, list[str]] = defaultdict(list)  # the hosts, by what they are owed
+        for host in () if self.project.caller.core_form else hosts:
+            for text in dict.fromkeys(debt.text for debt in self.files.debts(host)):
+                owed[text].append(host)
+        for text, names in owed.items():
+            self.context.reporter.warn(Diagnostic("owed", f"on {some_of(names)}, {text}", severity=Severity.WARNING))
 
     def _take_earlier_handlers(self, earlier: Mapping[str, Mapping[str, str]]) -> None:
         """Carry the handlers of earlier runs over if the user has asked for that. Otherwise warn about them."""
@@ -259,6 +282,10 @@ class ProgressJournal(ForwardingObserver):
     ) -> None:
         """Notify the handlers of earlier runs that are due."""
         self.pending.meta_reached(iterator, task, hosts, handlers)
+
+    def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Let the pending handlers know whom the run passes by."""
+        return self.pending.filter_meta_hosts(iterator, task, hosts)
 
     def run_once_host(self, task: Task, hosts: Sequence[str]) -> str:
         """Let the pending handlers know who shares `task`."""

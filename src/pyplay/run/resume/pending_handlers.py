@@ -46,6 +46,11 @@ def name_digest(text: str) -> str:
     return hashlib.sha256(text.encode("utf-8", "surrogatepass")).hexdigest()[:_DIGEST_LENGTH]
 
 
+def task_key(address: str) -> str:
+    """Return the digest by which the record knows the task at `address`."""
+    return name_digest(stable_address(address))
+
+
 def handler_key(handler: Task) -> str:
     """Return the key under which `handler` is stored. A number follows the digest if earlier plays have its name."""
     key = name_key(handler.name or handler.address, handler.role.name if handler.role else "")
@@ -108,6 +113,9 @@ class PendingHandlers(ForwardingObserver):
         self._unsaved_hosts: set[str] = set()
         self._last_flush: Task | None = None
         self._address = ""  # the address of the task whose result is being processed
+        self._removed = ""  # if that is the handler of a removal, what `with_removed` has added; it is passed on
+        self._waiting: set[str] = set()  # the hosts of the play whose batch has not begun
+        self.passed_by: set[str] = set()  # the hosts that have left a play through `end_host` or the like
         for host, handlers in earlier.items():
             self.carry_over(host, handlers)
 
@@ -132,7 +140,10 @@ class PendingHandlers(ForwardingObserver):
 
     def add_keys(self, host: str, keys: Iterable[str], address: str) -> None:
         """Like `add`, for the handlers with these `keys`."""
-        self._pending[host].update(dict.fromkeys(keys, name_digest(stable_address(address))))
+        added = dict.fromkeys(keys, task_key(address) + self._removed)
+        self._pending[host].update(added)
+        if self._removed:
+            self._left_over[host].update(added)
         self._unsaved_hosts.add(host)
 
     def _remove(self, host: str, handler: Task) -> None:
@@ -158,13 +169,28 @@ class PendingHandlers(ForwardingObserver):
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Remember the play's last flush, at which all remaining handlers of earlier runs are notified."""
-        self._last_flush = play.flush_points[-1]
+        self._last_flush, self._waiting = play.flush_points[-1], set(hosts)
         self._observer.play_began(play, hosts)
 
     def batch_made(self, batch: object) -> None:
         """Remember the batch, which knows its handlers and variables."""
         self._batch = cast("Batch", batch)
+        self._waiting.difference_update(self._batch.hosts)
         self._observer.batch_made(batch)
+
+    def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Note the hosts that the meta `task` takes out of the play."""
+        hosts = self._observer.filter_meta_hosts(iterator, task, hosts)
+        match hosts and str(task.args.get("_raw_params")).strip():
+            case "end_host":
+                self.passed_by.update(hosts)
+            case "end_batch":
+                self.passed_by.update(self._batch.live)
+            case "end_play":
+                self.passed_by.update(self._batch.live, self._waiting)
+            case _:
+                pass
+        return hosts
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]
@@ -201,14 +227,15 @@ class PendingHandlers(ForwardingObserver):
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record that a notifying task was reached, or that a handler has run."""
-        host, self._address = result.host, task.address
+        host, self._address, self._removed = result.host, task.address, ""
         if notifiers := self._earlier_notifiers.get(host):
-            digest = name_digest(stable_address(task.address))
+            digest = task_key(task.address)
             self._reached_tasks[host].add(digest)
             self._earlier_changes.hide(self._batch, host)
             if result.register:
                 self._earlier_changes.registered(host, result.register, had_changed=digest in notifiers)
             if iterator.state(host).phase is Phase.HANDLERS and handler_key(task) in self._left_over[host]:
+                self._removed = "".join(self.of(host).get(handler_key(task), "").partition(" ")[1:])
                 self._warn_unless_done(task, result)
         self.follow_handler(iterator, task, result)
         self._observer.result_received(iterator, task, result)
@@ -278,9 +305,13 @@ class PendingHandlers(ForwardingObserver):
     def write(self, finished: Iterable[str] = ()) -> None:
         """Save the pending handlers.
 
-        `finished` names the hosts that completed the playbook; their handlers are dropped.
+        `finished` names the hosts that completed the playbook; their handlers are dropped. A host that was
+        `passed_by` keeps those of earlier runs.
         """
-        self._unsaved_hosts.update(host for host in finished if self._pending.pop(host, None))
+        for host in filter(self._pending.get, finished):
+            kept = self._left_over[host] if host in self.passed_by else ()
+            self._pending[host] = {key: notifier for key, notifier in self._pending[host].items() if key in kept}
+            self._unsaved_hosts.add(host)
         if self._save is not None:
             self._save({str.__str__(host): self._pending[host] for host in self._unsaved_hosts})
         self._unsaved_hosts.clear()

@@ -1,23 +1,27 @@
-"""The stored pending handlers, as runs, plans, applies and removals see them.
+"""The record of what hosts are owed, as runs, plans, applies and removals see them.
 
 A pending handler is known by its playbook, its host (see `history.identity`) and its key. It is kept in the ledger by
 commands that write there, and in the user's files by the others. Every command reads both, and clears both when the
 handler has run. Each change also goes into the run's log, from which `status` shows it.
+
+The ledger's part of the record also holds the *debts* of `history.owed`.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import suppress
+from itertools import starmap
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.walk import tasks_of
+from pyplay.run.history.owed import Debt, debt_of
 from pyplay.run.resume.pending_files import PendingFiles
 from pyplay.run.resume.pending_handlers import handler_key
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.language.playbook.model import Task
     from pyplay.run.history.recorder import HistoryRecorder
@@ -86,11 +90,40 @@ class StoredHandlers:
         is_own_stack = len(self._project.request.playbooks) == 1 and not self._project.settings.stack
         of_applies = [key for key in self._ledger.of(host) if is_own_stack or key in in_play] if self._ledger else []
         for key in (*of_applies, *self._files[self.playbook].taken_over(host)):
-            self._log(self.playbook, host, key, is_pending=True)
+            if debt_of(key) is None:
+                self._log(self.playbook, host, key, is_pending=True)
+
+    def debts(self, host: str) -> list[Debt]:
+        """Return what `host` is owed besides handlers."""
+        return list(filter(None, starmap(debt_of, self._ledger.of(host).items()))) if self._ledger else []
+
+    def owe(self, host: str, debt: Debt) -> None:
+        """Add a debt. The next `save` writes it, and `tell_debts` shows it in the status."""
+        if self._ledger is not None:
+            self._ledger.put(host, debt.key, debt.name)
+
+    def settle(self, host: str, debt: Debt, *, is_told: bool = True) -> None:
+        """End a debt. Without `is_told`, the status has never heard of it."""
+        if self._ledger is not None:
+            self._ledger.put(host, debt.key, None)
+        if is_told:
+            self._log_debt(host, debt, is_open=False)
+
+    def tell_debts(self, hosts: Iterable[str]) -> None:
+        """Log the open debts of `hosts`."""
+        for host in hosts:
+            for debt in self.debts(host):
+                self._log_debt(host, debt, is_open=True)
+
+    def _log_debt(self, host: str, debt: Debt, *, is_open: bool) -> None:
+        for playbook in self._files if self._history is not None else ():
+            self.labels[debt.key] = debt.name
+            self._log(playbook, host, debt.key, is_pending=is_open)
 
     def stored(self, host: str) -> dict[str, str]:
         """Return the handlers that are pending on `host`, and the notified names."""
-        return {key: notifier for store in self._stores for key, notifier in store.of(host).items()}
+        entries = (entry for store in self._stores for entry in store.of(host).items())
+        return {key: notifier for key, notifier in entries if debt_of(key) is None}
 
     def earlier(self, host: str) -> dict[str, str]:
         """Like `stored`, but with the loaded handlers in place of the names that notify them."""

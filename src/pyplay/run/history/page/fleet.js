@@ -32,7 +32,7 @@ function cells(row) {
   const last = runs[row.last_run], success = runs[row.last_success];
   return [
     [row.host, row.playbook && Object.assign(muted(row.playbook), { title: row.project ?? "" })],
-    [...row.states.map(badge), ...row.notes.map(muted)],
+    [badge(row.states[0]), ...row.notes.map(muted)],
     [grid(row)],
     last ? [moment(last.began), element("p", "muted", who(last), last.revision && ` · ${last.revision.slice(0, 8)}`)] : ["never"],
     [success ? moment(success.began) : "never"],

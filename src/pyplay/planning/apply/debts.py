@@ -1,0 +1,131 @@
+"""Keep the debts of an apply: the tasks that are under way, and the changes that other tasks have yet to load.
+
+A task *loads* a change if its condition or loop reads the registered result, as `when: rules is changed` does, and it
+then does something that no undo takes back. The run's record lists the tasks whose changes were loaded. So an undo or a
+prune knows which of its own changes need that, too.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.source.read_log import VARIABLE
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import TaskKind
+from pyplay.ledger.runs import amend
+from pyplay.planning.model.steps import Verdict
+from pyplay.planning.record.attachments import reads_of, steps_of
+from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units
+from pyplay.planning.record.item_recorder import contacts_host
+from pyplay.run.history.owed import Debt, Owing
+from pyplay.run.resume.pending_handlers import task_key
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.planning.model.steps import Plan
+    from pyplay.planning.record.recorded_runs import Recording
+    from pyplay.run.project import Project
+    from pyplay.run.resume.pending_store import StoredHandlers
+    from pyplay.tasks.contract.executor import StoppedTask
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class ApplyDebts:
+    """Adds debts to `record` and ends them, as the apply of `plan` goes on. The caller saves the record."""
+
+    def __init__(self, project: Project, plan: Plan, recording: Recording, record: StoredHandlers) -> None:
+        self._project, self._plan, self._recording, self._record = project, plan, recording, record
+        self._earlier = {host: {debt.key for debt in record.debts(host)} for host in plan.hosts}
+        self._lasting: defaultdict[str, set[str]] = defaultdict(set)  # the hosts on which each task has no undo
+        for host, planned in plan.hosts.items():
+            for address in {step.address for step in planned.steps if step.lasting}:
+                self._lasting[stable_address(address)].add(host)
+        self._ever_loaded = loaded_tasks(recording.ledger, recording.stack)
+        self._loaded: set[str] = set()
+        # By host and variable: the changes that it tells of, by the key of their task.
+        self._changes: defaultdict[str, dict[str, dict[str, list[Debt]]]] = defaultdict(dict)
+
+    def sending(self, task: Task, hosts: Iterable[str]) -> None:
+        """Count `task` as cut off until it answers, so that even a crash leaves that on record."""
+        for host in self._lasting.get(stable_address(task.address), set[str]()).intersection(hosts):
+            self._record.owe(host, self._cut_off(task))
+
+    def interrupted(self, stopped: Iterable[StoppedTask]) -> None:
+        """Take that back for the tasks that have not begun, or have finished."""
+        for each in stopped:
+            if each.begun == 0 or each.state == "finished":
+                self._answered(each.host, self._project.loader.tasks[each.task_id], has_run=each.begun != 0)
+
+    def result_received(self, task: Task, result: TaskResult) -> None:
+        """Note that `task` has answered, which changes it has loaded, and which ones its variables tell of."""
+        if not result.in_doubt:
+            self._answered(result.host, task, has_run=not (result.unreachable or result.skipped))
+        reads, variables = reads_of(result), self._changes[result.host]
+        names = {read.name for read in reads.all if read.kind == VARIABLE} if variables else set[str]()
+        read = {key: debts for name in names & variables.keys() for key, debts in variables[name].items()}
+        if read and _may_load(task, result):
+            self._load(result, read)
+        for name in result.store.get("set_facts", {}).get(result.host, ()):
+            variables[name] = read
+        if result.register:
+            variables[result.register] = self._changes_in(task, result)
+
+    def end(self, finished: Collection[str]) -> None:
+        """End the debts that the `finished` hosts have met by running the whole playbook, and report the others."""
+        for host in finished:
+            for debt in self._record.debts(host):
+                if debt.kind is not Owing.UNIT:
+                    self._settle(host, debt)
+        settle_units(self._project, self._recording.ledger, self._record, finished)
+        self._record.tell_debts(self._plan.hosts)
+
+    def _name_of(self, task: Task) -> str:
+        return self._project.secrets.mask(str(task.label))
+
+    def _cut_off(self, task: Task) -> Debt:
+        return Debt(Owing.CUT_OFF, task_key(task.address), self._name_of(task))
+
+    def _answered(self, host: str, task: Task, *, has_run: bool) -> None:
+        if host in self._lasting.get(stable_address(task.address), ()):
+            debt = self._cut_off(task)
+            if has_run or debt.key not in self._earlier[host]:
+                self._settle(host, debt)
+
+    def _settle(self, host: str, debt: Debt) -> None:
+        self._record.settle(host, debt, is_told=debt.key in self._earlier.get(host, ()))
+
+    def _changes_in(self, task: Task, result: TaskResult) -> dict[str, list[Debt]]:
+        """Return the changes of resources that `result` reports. Those that an earlier run has loaded become debts."""
+        key = task_key(task.address) if result.changed else ""
+        if not key or task.kind is TaskKind.HANDLER:
+            return {}
+        changed = (step for step in steps_of(result) if any(resource.changes for resource in step.resources))
+        debts = [load_debt(task.address, step.key, self._name_of(task)) for step in changed]
+        for debt in debts if key in self._ever_loaded else ():
+            self._record.owe(result.host, debt)
+        owed = (debt for debt in self._plan.debts.get(result.host, ()) if debt.kind is Owing.LOAD)
+        debts += (debt for debt in owed if debt.subject.startswith(key))
+        return {key: debts} if debts else {}
+
+    def _load(self, result: TaskResult, changes: dict[str, list[Debt]]) -> None:
+        if not self._loaded.issuperset(changes):
+            self._loaded.update(changes)
+            amend(self._recording.ledger, self._recording.run, loaded=sorted(self._loaded))
+        has_failed = (result.failed or result.unreachable) and not result.ignored
+        for debt in (debt for debts in changes.values() for debt in debts):
+            if has_failed or result.includes:  # the included tasks are still to come
+                self._record.owe(result.host, debt)
+            else:
+                self._settle(result.host, debt)
+
+
+def _may_load(task: Task, result: TaskResult) -> bool:
+    """Whether `task` has done something that no undo takes back, has tried to, or has passed that on to others."""
+    if result.skipped or task.kind is TaskKind.HANDLER:
+        return False
+    if not contacts_host(task):
+        return bool(result.includes or result.notify)
+    return any(step.lasting or step.unseen or step.verdict is Verdict.FAILURE for step in steps_of(result))
