@@ -210,7 +210,8 @@ def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
     scope, kind, identity = entry.shown
     others = sorted({claim.host for claim in entry.claims} - {scope})
     stacks = sorted({claim.stack for claim in claims})
-    return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others, "stacks": stacks}
+    names = {"id": identity} if entry.label == identity else {"id": identity, "label": entry.label}
+    return {"scope": scope, "kind": kind, **names, "tasks": list(tasks), "for_hosts": others, "stacks": stacks}
 
 
 def _managed_by(entry: LedgerEntry, names: Collection[str]) -> dict[str, Any]:

@@ -130,6 +130,7 @@ class Claim:
         receipt: Unused. The ledgers and plans of releases up to 0.5 have it.
         notify: The handlers and topics that the task notifies when it changes something.
         sources: Identifies the inventory sources with which the claim was last made. Empty if they are not recorded.
+        place: For a resource whose name is secret, the task's file and line, and the number of its loop item.
     """
 
     stack: str
@@ -157,6 +158,7 @@ class Claim:
     title: str = ""
     notify: tuple[str, ...] = ()
     sources: str = ""
+    place: str = ""
 
     @property
     def shown(self) -> str:
@@ -230,6 +232,18 @@ class LedgerEntry:
     def shown(self) -> Key:
         """The key for display, with a secret identity replaced by its alias."""
         return self.key._replace(identity=self.alias or "(secret)") if self.is_hidden else self.key
+
+    @property
+    def label(self) -> str:
+        """The identity for people. One that is secret gives way to the place of its task, if that is recorded.
+
+        The digest in the name of a line is encrypted as a precaution. It is no secret if the line itself may be shown.
+        """
+        if not self.is_hidden or (self.is_named and IDENTITY not in self.secret and self.may_show_text):
+            return self.key.identity
+        place = next((claim.place for claim in self.last_claims if claim.place), "")
+        file = "" if IDENTITY in self.secret else f"{self.key.id.file}#"
+        return f"{file}(hidden; see {place})" if place else self.shown.identity
 
     @property
     def last_claims(self) -> tuple[Claim, ...]:

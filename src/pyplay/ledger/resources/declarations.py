@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import posixpath
 import re
+from collections.abc import Mapping
 from dataclasses import field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -22,7 +23,7 @@ from pyplay.base.source.text import SourceMap
 from pyplay.base.source.yaml import load_file, load_text
 from pyplay.ledger.resources import cloud
 from pyplay.ledger.resources.entries import is_name
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.undo import SHAPE, is_undo_table
 
 if TYPE_CHECKING:
@@ -125,14 +126,24 @@ class Declaration:
             needs=[(str(kind), name.strip() + instance) for kind, name in needs if name.strip()],
         )
 
-    def can_undo(self, args: ModuleOptions, changes: Collection[Change]) -> bool:
+    def can_undo(self, args: ModuleOptions, changes: Collection[Resource]) -> bool:
         """Whether `pyplay undo` can revert a call with `args` that makes `changes`, as far as those are known."""
         if has_any_value(args, self.actions):
             return False
         if self.file or self.link:
             return True
-        ways = {"remove" if change is Change.CREATE else "restore" for change in changes} or {"remove"}
-        return all(self.undo and self.undo.get(way) for way in ways)
+        undo: Mapping[str, Any] = self.undo or {}
+        if has_any_value(args, undo.get("unless", {})):
+            return False
+
+        def can_revert(change: Resource) -> bool:
+            if change.change is Change.CREATE:
+                return bool(undo.get("remove"))
+            before = change.before or {}
+            altered = {name for name, value in (change.after or {}).items() if before.get(name) != value}
+            return bool(altered) and bool(undo.get("roll_back") or altered.issubset(undo.get("restore", ())))
+
+        return all(map(can_revert, changes)) if changes else bool(undo.get("remove"))
 
     def _scope(self, args: ModuleOptions) -> tuple[str, str]:
         """Return the endpoint (the remote server that holds the resource), and a suffix for the resource's name.

@@ -53,6 +53,7 @@ class Kind:
         is_part: Whether it is a part of a file's text. Its identity then starts with the file's path and `#`.
         is_container: Whether its identity is a path, below which other resources may be.
         is_tree: Whether it brings a tree of files.
+        saves_nothing: Whether an update of it overwrites files without saving them.
         is_software: Whether it comes into being when files are written.
         needs_its_reads: Whether it relies on all of its `reads`. Those of other kinds include optional files.
         affects_one_path: Whether its removal affects only the path with which its identity starts.
@@ -72,7 +73,7 @@ class Kind:
     removal_options: ClassVar[tuple[str, ...]] = ()
     number_option = lost_by_removal = ""
     returns_with: ClassVar[ModuleOptions | None] = None
-    is_part = is_container = is_tree = is_software = needs_its_reads = affects_one_path = False
+    is_part = is_container = is_tree = saves_nothing = is_software = needs_its_reads = affects_one_path = False
 
     def __init_subclass__(cls, *, names: str) -> None:
         KINDS.update(dict.fromkeys(names.split(), cls()))
@@ -116,11 +117,11 @@ class _Checkout(Kind, names="checkout"):
 
 
 class _Archive(Kind, names="archive"):
-    is_tree = needs_its_reads = affects_one_path = True
+    is_tree = saves_nothing = needs_its_reads = affects_one_path = True
 
 
 class _Tree(Kind, names="tree"):
-    is_tree = needs_its_reads = True
+    is_tree = saves_nothing = needs_its_reads = True
 
 
 class _Patch(Kind, names="patch"):

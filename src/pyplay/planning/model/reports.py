@@ -16,7 +16,8 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import is_pinned, watched_attributes
-from pyplay.ledger.model import ACTION, IDENTITY, SELECTOR, Claim, Key
+from pyplay.ledger.location import path_in_project
+from pyplay.ledger.model import ACTION, IDENTITY, SECRET_TEXT, SELECTOR, Claim, Key
 from pyplay.ledger.resources.bounds import sources_of_implied
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.steps import Call
@@ -83,6 +84,7 @@ def reports_of(
                 "implied": resource.implied,
                 "along": along if resource.implied else (),
                 "secret": step.secret or (resource.implied and has_secret_source),
+                "place": _place_of(step) if _is_name_secret(resource, step) else "",
             }
             claim = _claim(stack, host, step, call, fields)
             key, replaces = key_of(host, step, resource), resource.id in replaced
@@ -121,6 +123,18 @@ def _not_ignored(attributes: tuple[str, ...], step: Step) -> tuple[str, ...]:
     """Return `attributes` without those that the task lists under `ignore_changes`."""
     ignored = step.lifecycle.get("ignore_changes", ())
     return () if "all" in ignored else tuple(name for name in attributes if name.partition(":")[0] not in ignored)
+
+
+def _is_name_secret(resource: Resource, step: Step) -> bool:
+    return IDENTITY in resource.secret or (
+        SELECTOR in resource.secret and (step.private or SECRET_TEXT in resource.secret)
+    )
+
+
+def _place_of(step: Step) -> str:
+    """Return a text such as `site.yml:7, item 2`, which is the same in every checkout."""
+    path, _, line = step.place.rpartition(":")[0].rpartition(":")
+    return path and f"{path_in_project(path)}:{line}" + (f", item {step.item + 1}" if step.key else "")
 
 
 def _has_secret_identity(call: Call) -> bool:

@@ -97,5 +97,5 @@ def _fingerprint(claim: Claim, attributes: Attributes | None) -> int:
     state = None if attributes is None else [attributes.get(name) for name in claim.watched]
     fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
     rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}
-    labels = claim.title, claim.notify, claim.sources
+    labels = claim.title, claim.notify, claim.sources, claim.place
     return hash((claim.claimant, labels, fields, dumps([state, claim.route, rules])))

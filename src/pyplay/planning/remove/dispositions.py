@@ -132,7 +132,7 @@ def _reason_to_forget(removal: Removal, *, is_own: bool) -> str:
 
 def describe(entry: LedgerEntry) -> str:
     """Return a resource's name for messages, such as `package nginx`."""
-    return f"{entry.key.kind} {entry.shown.identity}"
+    return f"{entry.key.kind} {entry.label}"
 
 
 def waiting_for(cause: Removal) -> str:

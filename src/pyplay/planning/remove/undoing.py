@@ -25,7 +25,7 @@ from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
-from pyplay.planning.remove.dispositions import Rules, holds_its_needs, keep_needed, own_disposition
+from pyplay.planning.remove.dispositions import Rules, describe, holds_its_needs, keep_needed, own_disposition
 from pyplay.planning.remove.needs import (
     is_within,
     needs_of,
@@ -218,7 +218,7 @@ class RunUndo:
     def completed(self, probed: Iterable[Removal]) -> list[Removal]:
         """Return the `probed` removals as they are shown and carried out."""
         removals = list(map(self._as_shown, probed))
-        return self._keeping_last_copies(removals, not_undone(removals))
+        return keeping_tasks_whole(self._keeping_last_copies(removals, not_undone(removals)))
 
     def _as_shown(self, removal: Removal) -> Removal:
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
@@ -227,6 +227,8 @@ class RunUndo:
         is_restored = removal.returns or (removal.former and (removal.changes or removal.gone))
         if is_restored and (loss := undo_data_of(self._ledger, removal).get("loss")):
             removal = replace(removal, reason=f"cannot be undone: {loss}", gone=False)
+        if kind_of(removal.key.kind).saves_nothing and removal.former and removal.changes and not removal.returns:
+            return replace(removal, disposition=Disposition.KEEP)  # the host has said what it cannot restore
         stays_on_host = removal.former or not removal.gone
         if removal.disposition is Disposition.FORGET and stays_on_host:  # the playbook still manages it
             return replace(removal, disposition=Disposition.KEEP)
@@ -280,6 +282,29 @@ class RunUndo:
         claims = () if previous.ended else claims
         secret = entry.secret or previous.secret
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+
+
+def keeping_tasks_whole(probed: Sequence[Removal]) -> list[Removal]:
+    """Return `probed` so that a task or loop item of which one change stays keeps its other changes, too.
+
+    Half of a release is worse than either. A directory or file that stays is no such change if the task has only
+    made it to hold the others. Whatever can come back is still brought back.
+    """
+    tasks: defaultdict[tuple[str, ...], list[Removal]] = defaultdict(list)
+    for removal in probed:
+        if not (removal.returns or removal.gone):
+            tasks[removal.key.scope, *removal.claim.claimant, removal.claim.place].append(removal)
+    removals, staying = {removal.key: removal for removal in probed}, list[LedgerEntry]()
+    for changes in tasks.values():
+        left = [each for each in changes if not each.changes and not _is_by_product(each)]
+        holders = {need for each in changes if left and not each.is_implied for need in needs_of(each.key.id, ())}
+        if cause := next((each for each in left if each.key.id not in holders), None):
+            reason = f"its task is left whole, since {describe(cause.entry)} stays"
+            for removal in (each for each in changes if each.changes):
+                removals[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
+                staying.append(removal.entry)
+    keep_needed(removals, staying)
+    return list(removals.values())
 
 
 def _left_action(action: LedgerEntry) -> Removal:

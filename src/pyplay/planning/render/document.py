@@ -38,6 +38,7 @@ if TYPE_CHECKING:
 FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
 HIDDEN = "(hidden by no_log)"
+NO_WAY_BACK = "its module has no way to revert it"
 
 
 def document_of(
@@ -105,7 +106,12 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
     # The text of a file is left to its diff, which knows what to hide.
     with_text = not (_shows_all_text(step, diff) or step.hides_diff or files.includes(file_names(step)))
     describe = partial(
-        _resource, arguments=arguments, files=files, hide=None if step.private else hide, has_ledger=has_ledger
+        _resource,
+        arguments=arguments,
+        files=files,
+        hide=None if step.private else hide,
+        has_ledger=has_ledger,
+        lacks_undo=step.lasting and traits_of(step.action).is_third_party,
     )
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
@@ -124,6 +130,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         "address": hide(step.address + step.key),
         "task": hide(step.title or step.name),
         "place": step.place,
+        **_if_set(private=step.private, item=step.private and step.key and step.item + 1),
         "module": step.action.removeprefix(HANDED_OVER_PREFIX),
         "subject": HIDDEN if step.private else arguments.subject(),
         **_if_set(role=hide(_role(step)), arguments=None if step.private else arguments.others(with_text=with_text)),
@@ -224,8 +231,12 @@ def _resource(
     hide: Callable[[Any], Any] | None,
     *,
     has_ledger: bool,
+    lacks_undo: bool,
 ) -> dict[str, Any]:
-    """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values."""
+    """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values.
+
+    `lacks_undo` says that its module cannot revert what the step does.
+    """
     entry: dict[str, Any] = {
         "kind": resource.id.kind,
         "id": HIDDEN,
@@ -241,6 +252,8 @@ def _resource(
         entry["loss"] = _loss(resource, has_ledger=has_ledger)
     elif exists_now and has_ledger and (reason := _why_irreversible(resource)):
         entry["irreversible"] = reason
+    elif has_ledger and lacks_undo and resource.changes:
+        entry["irreversible"] = NO_WAY_BACK
     if hide is None:
         return entry
     attributes = _changing_attributes(resource, arguments.requested(resource), files, hide) if resource.changes else []
@@ -276,7 +289,7 @@ def _why_irreversible(resource: Resource) -> str:
         return str(loss)
     if resource.kept.get("unavailable"):
         return "no repository has the installed version"
-    if resource.change is Change.UPDATE and (resource.id.kind in ("archive", "tree") or resource.kept.get("recursive")):
+    if resource.change is Change.UPDATE and (kind.saves_nothing or resource.kept.get("recursive")):
         return "its changes to the files that are there"
     can_return = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
     is_in_file = any(each == resource.id.file for each in resource.writes)

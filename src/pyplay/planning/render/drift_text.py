@@ -73,7 +73,9 @@ def _host_lines(host: str, report: JsonObject, names: HostNames) -> Iterator[Lin
 
 
 def _resource_name(host: str, resource: JsonObject) -> str:
-    return f"{resource['kind']} {resource['id']}" + ("" if resource["scope"] == host else f" at {resource['scope']}")
+    return f"{resource['kind']} {resource.get('label', resource['id'])}" + (
+        "" if resource["scope"] == host else f" at {resource['scope']}"
+    )
 
 
 def _summary(document: JsonObject) -> str:

@@ -215,7 +215,7 @@ def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
     """Return the plan's orphans, grouped by the machine or API endpoint that they belong to."""
     orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
     # such as `package nginx`, or an alias if the resource's name is secret
-    names = {removal.key: " ".join(removal.entry.shown.id) for removal in plan.orphans.removals}
+    names = {removal.key: f"{removal.key.kind} {removal.entry.label}" for removal in plan.orphans.removals}
     for removal in plan.orphans.removals:
         is_managed_or_absent = removal.disposition is Disposition.RELEASE  # only a task's record is dropped
         if not is_managed_or_absent:

@@ -20,6 +20,7 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.model.traits import TEMPORARY_PATH
+from pyplay.planning.render.document import NO_WAY_BACK
 from pyplay.planning.render.folding import folded
 from pyplay.planning.render.lines import INDENT, Kind, Line, detail, diff_lines, remark, title
 from pyplay.planning.render.merging import HostLines
@@ -32,6 +33,7 @@ from pyplay.planning.render.quiet_steps import (
 )
 from pyplay.planning.render.removals_text import cause_lines, owed_lines, removal_lines, totals_text, write_removals
 from pyplay.planning.render.sections import Sections
+from pyplay.report.places import line_of
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
 
@@ -178,6 +180,8 @@ class PlanText:
         """Yield the entry of `step`. `told` holds the reasons that need no repeating, and gets that of `step`."""
         verdict = step["verdict"]
         task_label = ("handler: " if step["handler"] else "") + step["task"]
+        task_label += f", {line_of(step['place'])}" if step.get("private") else ""
+        task_label += f", item {step['item']}" if step.get("item") else ""
         task_label += f", on {step['scope']}" if step["scope"] else ""
         subject = f"{short_name(step['module'])} {step['subject']}".strip()
         if not self._output.verbosity and (outlook := _only_remark(step)):
@@ -197,6 +201,8 @@ class PlanText:
             yield self._title(verdict, subject, task_label)._replace(exact=bool(step.get("removes")))
             yield from self._argument_lines(step)
             yield from _undecided_lines(step)
+            if step.get("irreversible") and traits_of(step["module"]).is_third_party and "preview" not in step:
+                yield detail(f"cannot be undone: {NO_WAY_BACK}")
         yield from diff_lines(step["diff"], len(resources))
         if step["replacement"]:
             yield from self._replacement_lines(step["replacement"])

@@ -123,6 +123,8 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         "before_destroy": [hide(action["name"]) for action in removal.before],
         "after_destroy": [hide(action["name"]) for action in removal.after],
     }
+    if entry.label != entry.shown.identity:
+        document["label"] = hide(entry.label)
     if removal.evidence:  # for a resource that stays, it may quote the name of the task
         document["evidence"] = _HIDDEN if claim.secret and not removal.changes else hide(removal.evidence)
     if removal.cause and removal.is_work and not removal.gone:

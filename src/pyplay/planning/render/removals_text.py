@@ -101,6 +101,10 @@ def totals_text(document: JsonObject, *, is_probed: bool = True) -> str:
     return ", ".join(f"{counts[name]} {style.label}" for name, style in styles.items() if counts[name])
 
 
+def _name_of(removal: JsonObject) -> str:
+    return f"{removal['kind']} {removal.get('label', removal['id'])}"
+
+
 def _style_of(removal: JsonObject) -> str:
     """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
     if removal.get("returns"):
@@ -123,12 +127,12 @@ def cause_lines(output: Output, document: JsonObject) -> list[str]:
     if len(lines) > _MAX_CAUSES and not output.verbosity:
         lines[_MAX_CAUSES:] = [f"- and {len(lines) - _MAX_CAUSES} more; -v lists them"]
     removals = (removal for group in document["groups"] for removal in group["removals"])
-    if lost := list(dict.fromkeys(f"{each['kind']} {each['id']}" for each in removals if "loss" in each)):
+    if lost := list(dict.fromkeys(_name_of(each) for each in removals if "loss" in each)):
         lines.append(f"No undo can fully bring back {join_names(lost)}.")
     risks = [(group, each) for group in document["groups"] for each in group["removals"] if "may_lock_out" in each]
     if risks:
         affected = names.of([*dict.fromkeys(host for group, _ in risks for host in group["hosts"])])
-        needed = join_names([*dict.fromkeys(f"{each['kind']} {each['id']}" for _, each in risks)])
+        needed = join_names([*dict.fromkeys(_name_of(each) for _, each in risks)])
         lines.append(f"Warning: this may lock you out of {affected}. Your login or its sudo may need {needed}.")
         lines.append("Have another way in, or keep these with the lifecycle rule `destroy: false`.")
     return list(map(one_line, lines))
@@ -168,7 +172,7 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
 def _entry_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     """Yield a line such as `- path /etc/motd  [Greet]`, and the details below it."""
     task = ("came with: " if removal["implied"] else "") + removal["task"]
-    yield title(style.sign, f"{removal['kind']} {removal['id']}{style.suffix}", style.colour, task)
+    yield title(style.sign, _name_of(removal) + style.suffix, style.colour, task)
     diff = removal.get("diff", "")
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
     details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
