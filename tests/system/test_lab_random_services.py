@@ -107,3 +107,57 @@ def test_a_service_that_was_stopped_for_an_edit_gets_its_old_file_or_is_named(la
     undone = lab.pyplay("undo", "last", *words)
     assert (undone.code, lab.exec(HOST, "cat /run/drawn0/loaded").strip()) == (code, loaded), undone.out
     assert (f"Not undone on {HOST}: the task 'Last'." in undone.out) == bool(code)
+
+
+def test_a_service_that_runs_without_its_unit_is_owed_until_it_has_stopped(lab):
+    def apply(*tasks):
+        lab.write("site.yml", json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+        done = lab.pyplay("apply", "site.yml", "--prune", "--auto-approve", *inventory)
+        assert done.code == 0, done.out + done.err
+        return json.loads(lab.pyplay("status", "--json", *inventory).out)["rows"][0]["owed"]
+
+    inventory = "-i", lab.inventory("root", hosts=HOST)
+    assert apply({"copy": {"dest": "/etc/systemd/system/drawn0.service", "content": UNIT}}) == []
+    lab.exec(HOST, "touch /etc/drawn0.conf; systemctl daemon-reload; systemctl start drawn0", check=True)
+    assert apply() == apply() == ["the service drawn0.service keeps running without its unit file; stop it"]
+    lab.exec(HOST, "systemctl stop drawn0", check=True)
+    assert apply() == []
+
+
+def draw_packages(rng):
+    """Return the tasks of a project that may install `demo`, configure it and run it, beside other packages."""
+    tasks = [{"name": "Tools", "apt": {"name": rng.sample(["tree", "hello"], rng.randrange(3))}}]
+    if rng.random() < 0.75:
+        version = {"name": f"demo={rng.choice(['1.0', '2.0'])}", "allow_downgrade": True}
+        conf = {"dest": "/etc/demo.local", "content": rng.choice("ab")}
+        tasks += [
+            {"name": "Package", "apt": version, "notify": rng.choice(["Restart", "Check"])},
+            {"name": "Configuration", "copy": conf, "notify": "Check"},
+            {"name": "Service", "service": {"name": "demo", "state": "started"}},
+        ]
+    return tasks
+
+
+@pytest.mark.parametrize("seed", [0, *fresh_seeds(10)])
+def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed):
+    def apply(tasks, *words):
+        play = {"hosts": "all", "gather_facts": False, "tasks": tasks, "handlers": handlers}
+        lab.write("site.yml", json.dumps([play]))
+        done = lab.pyplay("apply", "site.yml", "--auto-approve", *words, *inventory)
+        assert done.code == 0, done.out + done.err
+        return lab.exec(HOST, "dpkg -l | grep ^ii; cat /etc/demo.local; systemctl is-active demo; true")
+
+    lab("reset", HOST)
+    rng, inventory = random.Random(seed), ("-i", lab.inventory("root", hosts=HOST))
+    handlers = [
+        {"name": "Check", "command": "demo", "notify": "Restart"},
+        {"name": "Restart", "service": {"name": "demo", "state": "restarted"}},
+    ]
+    earlier = draw_packages(rng)
+    before, between = apply(earlier), apply(draw_packages(rng), "--prune")
+    undone = lab.pyplay("undo", "last", "--auto-approve", "--run-handlers", *inventory)
+    assert undone.code == (5 if between == before else 0), undone.out + undone.err
+    assert (status := lab.pyplay("status", "--exit-code", *inventory)).code == 0, status.out + undone.out
+    assert apply(earlier) == before
+    assert (status := lab.pyplay("status", "--exit-code", *inventory)).code == 0, status.out
+    assert (drift := lab.pyplay("drift", *inventory)).code == 0, drift.out

@@ -136,6 +136,8 @@ class _Undoing:
         with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=self._pending):
             handlers_code = self._handlers.around(self._removals)
             remover.report_left(not_undone(self._shown))
+            if self._run.loaded is not None:
+                self._handlers.end_unloaded()
             self._handlers.report_debts(hosts)
         for line in self._cut_off_lines():
             remover.print_line(line)

@@ -28,7 +28,7 @@ class RunRecord:
         seen: By host, the number of tasks that have run.
         changed: The number of resources that it has changed. None until it ends.
         open_actions: The tasks without an undo that may have run, although the ledger has no result of them.
-        loaded: The digests of the tasks whose changes other tasks have loaded. None in the runs of schema 6 and older.
+        loaded: The digests of the tasks whose changes it has loaded, or was to load. None before schema 7.
         records_as: For a prune or destroy that can be undone, the run that has its changes. For a prune, its apply.
         partly_undoes: For an undo, the run of which it has left something to do.
         undone: Whether an undo has taken back all that it can.

@@ -4,7 +4,7 @@ import pytest
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger.resources.declarations import Declaration, declaration_of
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
 
 SERVER = {"identity": ["name"], "endpoint": ["host", "port=5432"]}
 
@@ -46,10 +46,13 @@ def test_the_resources_of_a_call(table, args, expected):
         ({"undo": {"remove": {"a": 1}}}, ["create"], True),
         ({"undo": {"remove": {"a": 1}}}, ["create", "update"], False),
         ({"undo": {"restore": ["a"]}}, ["update"], True),
+        ({"undo": {"restore": ["b"]}}, ["update"], False),
+        ({"undo": {"remove": {"a": 1}, "unless": {"state": ["dump"]}}}, ["create"], False),
     ],
 )
 def test_whether_a_call_can_be_undone(table, changes, expected):
-    assert Declaration(kind="k", **table).can_undo({"state": "dump"}, list(map(Change, changes))) is expected
+    made = [Resource(id=ResourceId("k", "n"), change=Change(each), before={"a": 1}, after={"a": 2}) for each in changes]
+    assert Declaration(kind="k", **table).can_undo({"state": "dump"}, made) is expected
 
 
 @pytest.mark.parametrize(("args", "expected"), [({}, True), ({"state": "dump"}, False), ({"count": 2}, False)])

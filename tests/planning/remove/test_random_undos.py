@@ -1,6 +1,9 @@
 """After any edit of a project, `apply --prune` and `undo last` leave the host as it was, except where the plan said so.
 
-The host is a directory. Its service is a handler that copies the directory, as a daemon reads its configuration.
+An apply of the earlier project then leaves the earlier host, without drift and with a status that is no problem.
+
+The host is a directory. Its service is a handler that copies the directory, as a daemon reads its configuration. Its
+firewall is a command that loads the rules if they have changed.
 """
 
 import base64
@@ -14,6 +17,7 @@ import pytest
 from seeds import seeds
 
 KINDS = ("copy", "mode", "directory", "link", "line", "setting", "block", "replace", "key", "archive", "absent", "big")
+LOAD = {"name": "Load", "shell": "cd $HOME/..; cat host/rules* >loaded", "when": "rules is changed"}
 THEIRS = {
     "old0": "zero\n", "old1": "one", "old2": "", "gone0": "x", "gone1": "y", "gone2": "z" * 1_100_000,
     "conf": "# top\na0=old\nword0 word1\nother\nword2\na1=old\n# end", "tool0": "a", "tool1": "b", "tool2": "c",
@@ -44,6 +48,11 @@ def task(kind, place, items, value):
             }
         },
         "archive": {"unarchive": {"src": "tree{{ item }}.tar", "dest": top}},
+        "release": {"unarchive": {"src": f"app{{{{ item }}}}.{value}.tar", "dest": top}},
+        "rules": {
+            "copy": {"dest": top + "rules{{ item }}", "content": f"{{{{ item }}}}: {value}\n"},
+            "register": "rules",
+        },
         "absent": {"file": {"path": top + ("gone{{ item }}", "empty{{ item }}")[place], "state": "absent"}},
         "big": {"copy": {"dest": top + "big{{ item }}", "content": f"{{{{ '{value}' * 600000 * item }}}}"}},
     }[kind]
@@ -65,6 +74,29 @@ def edited(rng, tasks):
     return result | {kind: draw(rng) for kind in rng.sample(KINDS, 2) if kind not in tasks}
 
 
+def draw_lasting(rng):
+    """Return more tasks for the earlier and the later project: rules to load, and releases that overwrite others."""
+    earlier, later = {}, {}
+    for kind in ("rules", "release"):
+        first, second = draw(rng), draw(rng)
+        edit = rng.choice(["none", "none", "add", "delete", "items", "value", "value"])
+        if edit not in ("none", "add"):
+            earlier[kind] = first
+        if edit not in ("none", "delete"):
+            later[kind] = second if edit == "add" else first | {edit: second[edit]}
+    return earlier, later
+
+
+def pack(root):
+    """Write the archives. Each release of an application has a file of its own, and one that all of them have."""
+    for number in range(3):
+        with tarfile.open(root / f"tree{number}.tar", "w") as archive:
+            archive.add(root / "tree", f"tree{number}")
+        for value in range(3):
+            with tarfile.open(root / f"app{number}.{value}.tar", "w") as archive:
+                archive.add(root / f"release{value}", f"app{number}")
+
+
 def state_of(directory):
     def describe(path):
         content = path.readlink() if path.is_symlink() else path.is_file() and hash(path.read_bytes())
@@ -78,6 +110,7 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     def run(tasks, *words):
         restart = {"name": "Restart", "shell": "cd {{ playbook_dir }}; rm -rf running; cp -a host running"}
         named = [{"name": name} | task(name.split()[0], **options) for name, options in tasks.items()]
+        named += [LOAD] if "rules" in tasks else []
         play = {"hosts": "localhost", "gather_facts": False, "tasks": named, "handlers": [restart]}
         pyplay.write({"site.yml": json.dumps([play])})
         done = pyplay(*words, "site.yml")
@@ -88,13 +121,16 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     pyplay.write({f"host/{name}": text for name, text in THEIRS.items()} | {"tree/sub/a": "a", "tree/b": "b"})
     for number in range(3):
         (host / f"empty{number}").mkdir(0o710)
-        with tarfile.open(pyplay.root / f"tree{number}.tar", "w") as archive:
-            archive.add(pyplay.root / "tree", f"tree{number}")
+        pyplay.write({f"release{number}/main": "x" * number, f"release{number}/only{number}": ""})
+    pack(pyplay.root)
     tasks = {kind: draw(rng) for kind in rng.sample(KINDS, 6)}
+    more, more_later = draw_lasting(random.Random(f"lasting {seed}"))
     if rng.random() < 0.15:  # so that the apply finds some things right
         run(edited(rng, tasks))
-    run(tasks, "apply", "--auto-approve")
+    run(tasks | more, "apply", "--auto-approve")
+    earlier = state_of(host)
     files = sorted(path for path in host.rglob("*") if path.is_file() and not path.is_symlink())
+    files = [path for path in files if not path.relative_to(host).parts[0].startswith(("rules", "app"))]
     rng.choice(files).chmod(0o604)
     with rng.choice(files).open("a") as stream:
         stream.write("\nby hand\n")
@@ -103,16 +139,29 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
 
     before = state_of(host)
     words = ("destroy",) if rng.random() < 0.15 else ("apply", "--prune", "--max-prune=0")
-    said = run(edited(rng, tasks), *words, "--auto-approve")
+    said = run(edited(rng, tasks) | more_later, *words, "--auto-approve")
     between = state_of(host)
     undone = pyplay("undo", "last", "--auto-approve", "--run-handlers")
     pyplay.write({"output": said + undone.out + undone.err})  # for whoever looks into a failure
 
     after, marked = state_of(host), {path.removeprefix(f"{host}/") for path in NAMED.findall(said)}
-    unpacked = tuple(name.rpartition("#")[2].removesuffix(".tar") for name in marked if "#" in name)
+    unpacked = tuple(name.rpartition("#")[2].partition(".")[0] for name in marked if "#" in name)
     differing = {name for name in before | after if before.get(name) != after.get(name)}
     assert {name for name in differing if not name.startswith(unpacked)} == {name for name in marked if "#" not in name}
-    assert undone.code == (2 if marked else 5 if between == before else 0)
+    has_loaded = "TASK [Load]" in said and "changed:" in said.partition("TASK [Load]")[2].partition("\n\n")[0]
+    assert undone.code == (2 if marked or has_loaded else 5 if between == before else 0)
+    assert all(after.get(name) == state for name, state in between.items() if name.startswith(unpacked))
     assert all(name in undone.out for name in marked)
     if after != between:
         assert state_of(pyplay.root / "running").items() >= after.items()
+    if not undone.code:
+        assert (status := pyplay("status", "-i", "localhost,", "--exit-code")).code == 0, status.out
+
+    run(tasks | more, "apply", "--auto-approve")
+    again, by_hand = state_of(host), {name for name in earlier if earlier[name] != before[name]}
+    differing = {name for name in earlier | again if earlier.get(name) != again.get(name)}
+    assert {name for name in differing - by_hand - marked if not name.startswith(unpacked)} == set()
+    if "rules" in more:
+        assert (pyplay.root / "loaded").read_text() == "".join(path.read_text() for path in sorted(host.glob("rules*")))
+    assert (status := pyplay("status", "-i", "localhost,", "--exit-code")).code == 0, status.out
+    assert (drift := pyplay("drift")).code == 0, drift.out

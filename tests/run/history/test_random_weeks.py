@@ -154,7 +154,7 @@ class Team:
         """Apply a saved plan a second time."""
         self.start(("plan", "-o", "saved"), stage, hosts)
         assert [self.call(self.user, "apply", "saved").code == 0 for _ in range(2)] == [True, False]
-        self.is_ok[stage] |= dict.fromkeys(hosts, False)
+        self.is_ok[stage] |= dict.fromkeys(hosts, True)
 
     def rename(self, stage, hosts):
         for user in USERS:

@@ -81,11 +81,12 @@ def test_a_run_that_began_earlier_can_change_a_host_later(state) -> None:
     assert later_changes("1", {"a", "b"}) == {"a": "0"}
 
 
-def test_the_totals_say_why_they_exceed_the_hosts(state, status) -> None:
+def test_a_host_counts_once_in_its_worst_state(state, status) -> None:
     record(state, "old", {"Task": {"a": "ok", "b": "ok"}}, time.time() - 3 * DAY)
     record(state, "new", {"Task": {"a": "failed", "b": "ok"}})
-    totals = "2 hosts: 1 failed, 1 stale, 1 ok. A host counts in each of its states.\n"
-    assert status("-i", "a,b", "--stale", "2d").out.endswith(totals)
+    _, first, *_, totals = status("-i", "a,b", "--stale", "2d").out.splitlines()
+    assert (first.split()[:2], first.endswith("also stale")) == (["failed", "a"], True)
+    assert totals == "2 hosts: 1 failed, 1 ok."
 
 
 def test_stale_hosts_names_and_exit_codes(state, status) -> None:

@@ -329,7 +329,7 @@ class ApplyProgress(PendingNotifications):
     A handler is *pending* if it was notified but has not run. The next apply runs it, and `pyplay status` shows both. A
     plain run keeps the same records in `run.resume.journal`. An apply cannot be resumed, so it needs only this part.
 
-    Make it before the apply can be refused, so that a refusal counts for its hosts.
+    Make it before the apply can fail, so that an early error counts for its hosts.
     """
 
     def __init__(
@@ -371,10 +371,11 @@ class ApplyProgress(PendingNotifications):
             self._debts.result_received(task, result)
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
-        """Note the tasks whose outcome is known all the same."""
+        """Save which tasks are cut off. After a signal, the process ends with the run."""
         super().interrupted(stopped)
         if self._debts is not None:
             self._debts.interrupted(stopped)
+            self.end(finished=())
 
     def end(self, finished: Collection[str]) -> None:
         """Save what the hosts are still owed. Those that are `finished` have come through the whole playbook."""

@@ -16,7 +16,7 @@ from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.runs import amend
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.attachments import reads_of, steps_of
-from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units
+from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units, tasks_to_load
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.run.history.owed import Debt, Owing
 from pyplay.run.resume.pending_handlers import task_key
@@ -44,7 +44,7 @@ class ApplyDebts:
             for address in {step.address for step in planned.steps if step.lasting}:
                 self._lasting[stable_address(address)].add(host)
         self._ever_loaded = loaded_tasks(recording.ledger, recording.stack)
-        self._loaded: set[str] = set()
+        self._loaded = tasks_to_load(plan.debts)
         # By host and variable: the changes that it tells of, by the key of their task.
         self._changes: defaultdict[str, dict[str, dict[str, list[Debt]]]] = defaultdict(dict)
 

@@ -24,6 +24,7 @@ from pyplay.ledger.locks import Locks, now, scope_lock
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.store.trimming import trim
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
+from pyplay.planning.record.debts import tasks_to_load
 from pyplay.planning.record.hosts import hosts_of, settle_intents
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
@@ -116,7 +117,7 @@ def record_apply(
         join_stack(project, ledger, stack, owner)
         recording = ApplyRecording(project, ledger, stack, held_locks, plan.ledger)
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
-        recording.begin((step.name for step in steps if step.lasting or step.unseen), watches_loads=True)
+        recording.begin((step.name for step in steps if step.lasting or step.unseen), tasks_to_load(plan.debts))
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         if plan.ledger is not None:

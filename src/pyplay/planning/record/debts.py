@@ -30,6 +30,11 @@ def loads_among(debts: Mapping[str, Sequence[Debt]]) -> dict[str, set[str]]:
     return {host: {debt.subject for debt in owed if debt.kind is Owing.LOAD} for host, owed in debts.items()}
 
 
+def tasks_to_load(debts: Mapping[str, Sequence[Debt]]) -> set[str]:
+    """Return the `task_key` of each task that is to report a change for one of the `debts`."""
+    return {subject[: len(task_key(""))] for subjects in loads_among(debts).values() for subject in subjects}
+
+
 def loaded_tasks(ledger: Ledger, stack: str, since: str = "") -> set[str]:
     """Return the `task_key` of each task whose change another one has loaded, in the run `since` or a later one."""
     return {key for run in read_runs(ledger) if run.stack == stack and run.name >= since for key in run.loaded or ()}

@@ -17,12 +17,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import WANTED
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.checkout import Checkout
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
-    from pyplay.ledger.model import Document
+    from pyplay.ledger.model import Document, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.model.steps import Plan
@@ -68,6 +69,17 @@ def wanted_document(
         earlier = {str(order): stored.of(host, order) for order in unwanted_by_host[host]}
         body[host] = {"latest": run, "earlier": earlier}
     return replace(stored.document, body=body)
+
+
+def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
+    """Whether `entry` is an archive or the like that no task wants, over which a later run has unpacked another."""
+    if not kind_of(entry.key.kind).saves_nothing:
+        return False
+    for claim in entry.claims:
+        if str(claim.order) not in LastWanted(ledger, claim.stack).hosts.get(claim.host, {}).get("earlier", ()):
+            return False
+    others = (other for other in ledger.entries(entry.key.scope).values() if other.key.kind == entry.key.kind)
+    return any(other.key.id.file == entry.key.id.file and other.run > entry.run for other in others)
 
 
 def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:

@@ -91,10 +91,13 @@ class Recording:
             renewals=Renewals(project, ledger, stack, self.run, self._checkout),
         )
 
-    def begin(self, actions: Iterable[str] = (), *, watches_loads: bool = False) -> None:
-        """Record that the run has begun. Its `actions`, by name, count as begun until it ends with all its results."""
+    def begin(self, actions: Iterable[str] = (), loaded: Iterable[str] | None = None) -> None:
+        """Record that the run has begun. Its `actions`, by name, count as begun until it ends with all its results.
+
+        An apply passes the first of `RunRecord.loaded`.
+        """
         names = sorted(set(map(self._secrets.mask, actions)))
-        more = ({"open_actions": names} if names else {}) | ({"loaded": list[str]()} if watches_loads else {})
+        more = ({"open_actions": names} if names else {}) | ({} if loaded is None else {"loaded": sorted(loaded)})
         document = replace(self._document, body=self._document.body | more)
         update(self.ledger, lambda: Transaction(put=[document, *adding_secrets(self.ledger, self._secrets)]))
         record_sources(self.ledger, self._sources)

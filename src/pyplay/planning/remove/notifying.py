@@ -188,6 +188,14 @@ class RemovalHandlers(Observer):
         remover.carry_out([each for each in waiting if not (code and each.claim.host in remover.waiting_hosts)])
         return code
 
+    def end_unloaded(self) -> None:
+        """End the debts for the changes that an undo has reverted before anything has loaded them."""
+        for claim in (claim for removal in self._remover.done for claim in removal.claims):
+            debt = load_debt(claim.address, claim.item, claim.shown_name)
+            is_owed = any(each.key == debt.key for each in self._stored.debts(claim.host))
+            if is_owed and task_key(claim.address) not in self.loaded:
+                self._stored.settle(claim.host, debt)
+
     def report_debts(self, hosts: Collection[str]) -> None:
         """Print what `hosts` are owed besides handlers, and tell the status."""
         settle_units(self._remover.project, self._remover.ledger, self._stored, hosts)

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.location import path_in_project
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.planning.model.traits import TEMPORARY_PATH
 from pyplay.planning.render.document import NO_WAY_BACK
@@ -180,7 +181,7 @@ class PlanText:
         """Yield the entry of `step`. `told` holds the reasons that need no repeating, and gets that of `step`."""
         verdict = step["verdict"]
         task_label = ("handler: " if step["handler"] else "") + step["task"]
-        task_label += f", {line_of(step['place'])}" if step.get("private") else ""
+        task_label += f", {path_in_project(line_of(step['place']))}" if step.get("private") else ""
         task_label += f", item {step['item']}" if step.get("item") else ""
         task_label += f", on {step['scope']}" if step["scope"] else ""
         subject = f"{short_name(step['module'])} {step['subject']}".strip()
