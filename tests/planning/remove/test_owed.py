@@ -42,8 +42,8 @@ def test_a_command_that_was_cut_off_is_named_until_it_has_run(pyplay):
     assert "On web1, 'Migrate' was cut off" in pyplay("plan", "-i", "web1,", "site.yml").out
     assert len(row(pyplay)["owed"]) == 1
     assert pyplay(*APPLY).code == 0
-    assert "cut off" not in pyplay("plan", "-i", "web1,", "site.yml").out
     assert row(pyplay)["states"] == ["ok"]
+    assert "cut off" not in pyplay("plan", "-i", "web1,", "site.yml").out
 
 
 def test_a_whole_undo_ends_the_failure_and_the_handler_of_its_run(pyplay):
@@ -84,7 +84,7 @@ def test_a_hidden_resource_is_named_by_its_task_and_a_plain_one_by_itself(pyplay
 """
     pyplay.write({"site.yml": PLAY + tasks, "conf": "old"})
     applied, undone = pyplay(*APPLY).out, pyplay(*UNDO).out
-    assert "[Keys, site.yml:5, item 2]" in applied
+    assert "[Keys, site.yml:5, item 2, on localhost]" in applied
     assert "- path (hidden; see site.yml:5, item 2)  [Keys]" in undone
     assert f"~ part {pyplay.root}/conf#edit:" in undone
     assert not any(word in applied + undone for word in ("(secret-", "alice", "robert"))
@@ -92,7 +92,7 @@ def test_a_hidden_resource_is_named_by_its_task_and_a_plain_one_by_itself(pyplay
 
 def test_a_change_that_was_never_loaded_is_not_owed_after_its_undo(pyplay):
     rules, load = RULES.splitlines(keepends=True)
-    pyplay.write({"site.yml": PLAY + rules + "    - assert: {that: port != '2'}\n" + load})
+    pyplay.write({"site.yml": PLAY + rules + "    - {shell: '[ {{ port }} = 1 ]', changed_when: false}\n" + load})
     assert [pyplay(*APPLY, "-e", f"port={port}").code for port in "12"] == [0, 2]
     assert len(row(pyplay)["owed"]) == 1
     assert pyplay(*UNDO).code == 0

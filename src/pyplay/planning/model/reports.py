@@ -134,7 +134,9 @@ def _is_name_secret(resource: Resource, step: Step) -> bool:
 def _place_of(step: Step) -> str:
     """Return a text such as `site.yml:7, item 2`, which is the same in every checkout."""
     path, _, line = step.place.rpartition(":")[0].rpartition(":")
-    return path and f"{path_in_project(path)}:{line}" + (f", item {step.item + 1}" if step.key else "")
+    return path and f"{path_in_project(path)}:{line}" + (
+        f", item {step.item + 1}" if step.key or step.is_private_item else ""
+    )
 
 
 def _has_secret_identity(call: Call) -> bool:

@@ -111,6 +111,7 @@ class Step:
         ran: The plan has run the step for real, since it only reads.
         lasting: No undo takes back what the step changes.
         private: The task has `no_log`.
+        is_private_item: It is an item of such a task's loop, and so has no `key`.
         hides_diff: The task has `diff: false`, or a template there.
         once: The step runs on one host on behalf of all (`run_once`).
         handler: The task is a handler.
@@ -161,6 +162,7 @@ class Step:
     ran: bool = False
     lasting: bool = False
     private: bool = False
+    is_private_item: bool = False
     hides_diff: bool = False
     once: bool = False
     handler: bool = False

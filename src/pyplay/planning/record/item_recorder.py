@@ -206,6 +206,7 @@ class ItemRecorder:
             scope="" if machine == item.host else machine,
             verdict=verdict,
             private=item.outcome.private,
+            is_private_item=item.outcome.private and bool(item.item_vars),
             hides_diff=task.diff not in (None, True),
             once=task.run_once not in (None, False),
             handler=task.kind is TaskKind.HANDLER,
