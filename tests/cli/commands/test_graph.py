@@ -65,7 +65,7 @@ def test_the_secret_name_of_an_orphan_is_not_drawn(site: CommandLine) -> None:
     site.write({"site.yml": playbook("- ping:", HEAD)})
     site("plan", *SITE, "--prune", "-o", "x.plan")
     drawn = site("graph", "--plan", "x.plan", "--format", "json").out
-    assert ("(secret-" in drawn, "swordfish" in drawn) == (True, False), drawn
+    assert ("(hidden; see site.yml:" in drawn, "swordfish" in drawn) == (True, False), drawn
 
 
 @pytest.mark.long

@@ -141,7 +141,7 @@ def test_a_repeated_undo_runs_the_handlers_that_are_still_pending(pyplay, first)
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("task", "cause"), [({"fail": {}}, "Last"), ({"command": "touch it"}, "Revert: Last")])
+@pytest.mark.parametrize(("task", "cause"), [({"fail": {}}, None), ({"command": "touch it"}, "Revert: Last")])
 def test_the_handlers_of_a_repeated_undo_end_no_other_alarm(pyplay, task, cause):
     tasks = [
         {"copy": {"dest": "./site", "content": ""}, "notify": "Check"},
@@ -158,7 +158,7 @@ def test_the_handlers_of_a_repeated_undo_end_no_other_alarm(pyplay, task, cause)
     (pyplay.root / "broken").unlink()
     pyplay(*UNDO, "--run-handlers")
     states, failed_task = status_of(pyplay)
-    assert ("failed" in states, "pending" in states, failed_task) == (True, False, cause)
+    assert ("failed" in states, "pending" in states, failed_task) == (bool(cause), False, cause)
 
 
 @pytest.mark.long
