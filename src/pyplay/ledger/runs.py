@@ -93,7 +93,7 @@ def read_run(ledger: Ledger, name: str) -> RunRecord:
 def amended(ledger: Ledger, name: str, **fields: Any) -> Document:
     """Return the document of the run `name` with these `fields` of `RunRecord`. One that is None is left out."""
     document = ledger.document(RUN, name)
-    body = {**(document.body or {}), **fields}
+    body: dict[str, Any] = {**(document.body or {}), **fields}
     return replace(document, body={key: value for key, value in body.items() if value is not None})
 
 

@@ -258,7 +258,7 @@ def test_an_apply_uses_real_values_and_names_what_the_plan_did_not_show(pyplay):
     assert (
         "Changed on a, but not shown as a change in the plan:\n"
         f"  ~ path {pyplay.root}/d/mirror  [Mirror]\n"
-        "  + path (hidden by no_log)  [Secret]\n"
+        "  + path (hidden by no_log)  [Secret, site.yml:8]\n"
         "  ! command  [React]\n"
     ) in applied.out + applied.err
 

@@ -33,7 +33,7 @@ from pyplay.planning.apply.transfers import unlisted_deletions, unlisted_files
 from pyplay.planning.apply.unplanned import UnplannedTasks
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.basis import planned_hosts
-from pyplay.planning.model.reports import key_of
+from pyplay.planning.model.reports import key_of, task_place
 from pyplay.planning.model.steps import WHOLE_TASK, Expectation, HostStatus, Plan, Step, Verdict
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.record.trigger_history import TriggerHistory
@@ -274,6 +274,7 @@ class Applier(Observer):
                 if is_unplanned:  # nothing has checked the values that the plan has shown
                     planned = [each for each in planned if has_come_true(each, step)]
                 name = task.titled(result.name) if result.name and step.address == task.address else step.name
+                name += f", {task_place(step)}" if step.private else ""
                 self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
 
     def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:

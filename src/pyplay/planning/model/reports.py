@@ -84,7 +84,7 @@ def reports_of(
                 "implied": resource.implied,
                 "along": along if resource.implied else (),
                 "secret": step.secret or (resource.implied and has_secret_source),
-                "place": _place_of(step) if _is_name_secret(resource, step) else "",
+                "place": task_place(step) if _is_name_secret(resource, step) else "",
             }
             claim = _claim(stack, host, step, call, fields)
             key, replaces = key_of(host, step, resource), resource.id in replaced
@@ -131,7 +131,7 @@ def _is_name_secret(resource: Resource, step: Step) -> bool:
     )
 
 
-def _place_of(step: Step) -> str:
+def task_place(step: Step) -> str:
     """Return a text such as `site.yml:7, item 2`, which is the same in every checkout."""
     path, _, line = step.place.rpartition(":")[0].rpartition(":")
     return path and f"{path_in_project(path)}:{line}" + (

@@ -47,10 +47,11 @@ def ended_units(project: Project, ledger: Ledger, debts: Mapping[str, Sequence[D
         by_machine[debt.subject.rpartition(" ")[0]].append(debt)
     if not by_machine:
         return set()
-    from pyplay.planning.calls.direct_calls import call_hosts  # noqa: PLC0415  # it loads the workers' code
+    from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # it loads the workers' code
 
     calls = {machine: partial(_have_ended, [debt.name for debt in owed]) for machine, owed in by_machine.items()}
-    answers = {name: ended for name, ended in call_hosts(project, ledger, calls).items() if isinstance(ended, list)}
+    answers = call_hosts(project, ledger, calls)
+    answers = {machine: answer for machine, answer in answers.items() if not isinstance(answer, DirectCallFailure)}
     return {debt for machine, ended in answers.items() for debt in by_machine[machine] if debt.name in ended}
 
 
