@@ -114,7 +114,7 @@ def test_a_service_that_runs_without_its_unit_is_owed_until_it_has_stopped(lab):
         lab.write("site.yml", json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
         done = lab.pyplay("apply", "site.yml", "--prune", "--auto-approve", *inventory)
         assert done.code == 0, done.out + done.err
-        return json.loads(lab.pyplay("status", "--json", *inventory).out)["rows"][0]["owed"]
+        return json.loads(lab.pyplay("status", "site.yml", "--json", *inventory).out)["rows"][0]["owed"]
 
     inventory = "-i", lab.inventory("root", hosts=HOST)
     assert apply({"copy": {"dest": "/etc/systemd/system/drawn0.service", "content": UNIT}}) == []
@@ -157,7 +157,7 @@ def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed
     before, between = apply(earlier), apply(draw_packages(rng), "--prune")
     undone = lab.pyplay("undo", "last", "--auto-approve", "--run-handlers", *inventory)
     assert undone.code == (5 if between == before else 0), undone.out + undone.err
-    assert (status := lab.pyplay("status", "--exit-code", *inventory)).code == 0, status.out + undone.out
+    assert (status := lab.pyplay("status", "site.yml", "--exit-code", *inventory)).code == 0, status.out + undone.out
     assert apply(earlier) == before
-    assert (status := lab.pyplay("status", "--exit-code", *inventory)).code == 0, status.out
+    assert (status := lab.pyplay("status", "site.yml", "--exit-code", *inventory)).code == 0, status.out
     assert (drift := lab.pyplay("drift", *inventory)).code == 0, drift.out
