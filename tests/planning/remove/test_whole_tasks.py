@@ -3,6 +3,7 @@
 import pytest
 
 from pyplay.ledger.model import Claim, Key, LedgerEntry
+from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.undoing import keeping_tasks_whole
 
@@ -15,7 +16,8 @@ def step(text: str) -> Removal:
     address, _, item = task.partition("/")
     claim = Claim(stack="s", host="h", address=address, item=item, order=0, module="file")
     entry = LedgerEntry(key=Key("h", kind, name), attributes={})
-    return Removal(entry=entry, claims=(claim,), disposition=SIGNS[sign], returns=sign == "+")
+    rule = UndoRule(data=name.startswith("/home"))
+    return Removal(entry=entry, claims=(claim,), disposition=SIGNS[sign], returns=sign == "+", rule=rule)
 
 
 TABLE = {
@@ -25,6 +27,7 @@ TABLE = {
     "another item goes": ("= path /a t/1, - path /b t/2", "/b"),
     "the directory of what stays is kept": ("= path /a t, - path /d/b t, - path /d u", ""),
     "a directory that others use holds nothing up": ("= path /d t, - path /d/f t", "/d/f"),
+    "an account goes without its data": ("= path /home/ann t, - user ann t", "ann"),
     "what was removed comes back": ("= path /a t, + path /b t", "/b"),
 }
 

@@ -288,7 +288,7 @@ def keeping_tasks_whole(probed: Sequence[Removal]) -> list[Removal]:
     """Return `probed` so that a task or loop item of which one change stays keeps its other changes, too.
 
     Half of a release is worse than either. A directory or file that stays is no such change if the task has only
-    made it to hold the others. Whatever can come back is still brought back.
+    made it to hold the others, and neither is data, such as a user's home. What can come back still does.
     """
     tasks: defaultdict[tuple[str, ...], list[Removal]] = defaultdict(list)
     for removal in probed:
@@ -296,7 +296,7 @@ def keeping_tasks_whole(probed: Sequence[Removal]) -> list[Removal]:
             tasks[removal.key.scope, *removal.claim.claimant, removal.claim.place].append(removal)
     removals, staying = {removal.key: removal for removal in probed}, list[LedgerEntry]()
     for changes in tasks.values():
-        left = [each for each in changes if not each.changes and not _is_by_product(each)]
+        left = [each for each in changes if not (each.changes or each.rule.data or _is_by_product(each))]
         holders = {need for each in changes if left and not each.is_implied for need in needs_of(each.key.id, ())}
         if cause := next((each for each in left if each.key.id not in holders), None):
             reason = f"its task is left whole, since {describe(cause.entry)} stays"
