@@ -44,7 +44,7 @@ PACKAGES = {
 
 OTHERS = {
     "need the lab (make test-hosts)": r"lab|PYPLAY_LAB",
-    "need ansible-core, collections or Terraform (see .ci/setup)": "PYPLAY_((OLD_)?ORACLE|TERRAFORM|OPENTOFU|ANSIBLE_WHEEL|(NETWORK|ORACLE)_COLLECTIONS)",
+    "need ansible-core, collections or Terraform (see .ci/setup)": "PYPLAY_((OLD_)?ORACLE|TERRAFORM|OPENTOFU|ANSIBLE_WHEEL|CLOUDS|(NETWORK|ORACLE)_COLLECTIONS)",
     "need root": "root|useradd",
     "need mount namespaces": "namespaces?|mounted|mounting",
 }

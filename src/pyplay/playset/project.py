@@ -306,7 +306,7 @@ class Project:
         return load_inventory(
             sources, context.settings.changed(inventory_any_unparsed_is_failed=True), basedir=str(Path.cwd()),
             vault=context.vault, on_warning=context.warn, render=context.render,
-            find_plugin=context.plugins.inventory_plugin, cached_facts=context.cached_facts,
+            find_plugin=context.inventory_plugin, cached_facts=context.cached_facts,
         )  # fmt: skip
 
     @cached_property

@@ -12,7 +12,7 @@ from pyplay.language.inventory.patterns import select_names
 from pyplay.language.templating.syntax import is_template
 from pyplay.run.history.recorder import Course
 from pyplay.run.variables import LazyVariables
-from pyplay.scheduler.render import Renderer, comma_joined, flattened
+from pyplay.scheduler.render import Renderer, flattened, host_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Sequence
@@ -61,7 +61,7 @@ class Intentions(Course):
     def _first_selection(self, play: Play, renderer: Renderer) -> Sequence[str]:
         project, unmatched = self._project, list["Diagnostic"]()
         try:
-            pattern = comma_joined(_rendered_ahead(renderer, play))
+            pattern = host_pattern(_rendered_ahead(renderer, play))
             hosts = select_names(project.inventory, pattern, limit=project.options.limit, on_warning=unmatched.append)
         except (AuthorError, NotAhead):  # reported or resolved when the play starts
             hosts = None
@@ -81,7 +81,7 @@ class Intentions(Course):
         is_for_localhost = hosts and self._project.inventory.hosts.keys().isdisjoint(hosts)  # any host may `pull` it
         if is_open or is_for_localhost or not self._hosts[playbook].issuperset(hosts):
             return None
-        return sorted({comma_joined(play.hosts) for play in plays})
+        return sorted({host_pattern(play.hosts) for play in plays})
 
     def without_later_play(self, playbook: str, play: int, hosts: Iterable[str]) -> set[str]:
         """Return those of `hosts` that no play after the one with this id can select."""
@@ -96,7 +96,7 @@ class Intentions(Course):
         inventory = self._project.inventory
         if play.id not in self._selected or self._selected[play.id][0] != inventory.version:
             try:
-                hosts = None if _has_template(play) else select_names(inventory, comma_joined(play.hosts))
+                hosts = None if _has_template(play) else select_names(inventory, host_pattern(play.hosts))
             except AuthorError:
                 hosts = None
             anyone = (*inventory.hosts, "localhost")

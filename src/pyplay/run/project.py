@@ -41,9 +41,12 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import Variables
     from pyplay.base.source.vault import VaultSecrets
     from pyplay.language.collections.finder import Collections
+    from pyplay.language.inventory.context import SourceParser
+    from pyplay.language.inventory.layers import VarsSource
     from pyplay.language.inventory.model import Inventory
     from pyplay.language.playbook.model import Play, Task
     from pyplay.language.templating.environment import TemplateEnvironment
+    from pyplay.language.templating.templar import Templar
     from pyplay.language.variables.fact_cache import Cache
     from pyplay.language.variables.manager import VariableManager
     from pyplay.language.variables.store import Store
@@ -220,10 +223,21 @@ class Project:
             on_warning=self.warn,
             render=self.render,
             extra_vars=self.extra_vars,
-            find_plugin=self.plugins.inventory_plugin,
+            find_plugin=self.inventory_plugin,
             fresh=fresh,
             cached_facts=self.cached_facts,
         )
+
+    def inventory_plugin(self, name: str) -> SourceParser | None:
+        """Return the parser of the inventory plugin `name`, or None if there is none. Raises AuthorError."""
+        from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins  # noqa: PLC0415  # most inventories are files
+
+        return InventoryPlugins(self.plugins, self._templar({}), self._early_vars_sources).find(name)
+
+    def _early_vars_sources(self, inventory: Inventory) -> Sequence[VarsSource]:
+        """Return the sources of variables beside the inventory, without the vars plugins of roles yet to be read."""
+        plugins = self._start_vars_plugins()
+        return inventory.vars_files if plugins is None else plugins.sources_for_inventory(inventory, all_stages=True)
 
     def _with_plugin_variables(self, inventory: Inventory) -> Inventory:
         if self.vars_plugins is not None:
@@ -233,6 +247,9 @@ class Project:
     @cached_property
     def vars_plugins(self) -> VarsPlugins | None:
         """The vars plugins of users and collections, or None if there are none. Raises AuthorError."""
+        return self._start_vars_plugins()
+
+    def _start_vars_plugins(self) -> VarsPlugins | None:
         sources = [inputs.abspath(inputs.expanduser(source)) for source in self.options.inventory_sources]
         inventory_folders = [
             f"{os.path.dirname(path) if inputs.is_file(path) else path}/vars_plugins"  # noqa: PTH120
@@ -435,10 +452,13 @@ class Project:
 
     def render(self, value: Any, variables: Variables) -> Any:
         """Return `value` with its templates rendered against plain variables."""
+        return self._templar(variables).resolve(value)
+
+    def _templar(self, variables: Variables) -> Templar:
         from pyplay.language.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
         from pyplay.language.templating.templar import Templar  # noqa: PLC0415
 
-        return Templar(self.environment, MapScope(variables)).resolve(value)
+        return Templar(self.environment, MapScope(variables))
 
 
 def _is_full_name(playbook: str) -> bool:

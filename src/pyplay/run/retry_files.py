@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import shell_word
-from pyplay.language.inventory.patterns import split_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -56,4 +55,9 @@ class RetryFiles:
 
 def _is_literal(name: str) -> bool:
     """Whether `name`, as a line of a limit file, selects only the host of that name."""
-    return split_pattern(name) == [name] and not name.startswith(("~", "!", "&")) and set(name).isdisjoint("*?[#")
+    return (
+        name == name.strip()
+        and name.isprintable()
+        and not name.startswith(("~", "!", "&"))
+        and set(name).isdisjoint("*?[")
+    )

@@ -22,7 +22,7 @@ from pyplay.scheduler import gather
 from pyplay.scheduler.batch import Batch
 from pyplay.scheduler.failed_hosts import without
 from pyplay.scheduler.handlers import Handlers
-from pyplay.scheduler.render import Renderer, comma_joined, flattened
+from pyplay.scheduler.render import Renderer, flattened, host_pattern
 from pyplay.scheduler.selection import force_handlers, select
 from pyplay.scheduler.strategy.registry import find_strategy
 from pyplay.scheduler.vars_files import VarsFiles
@@ -205,7 +205,7 @@ class PlayRun:
         context = self.context
         warn = context.reporter.warn if warn_of_unknown else None
         select = partial(select_names, limit=context.options.limit, on_warning=warn)
-        return list(logged(part, select, context.inventory, comma_joined(patterns)))
+        return list(logged(part, select, context.inventory, host_pattern(patterns)))
 
     def _prompt(self, renderer: Renderer) -> None:
         """Prompt for the vars_prompt variables that are not set on the command line."""

@@ -12,7 +12,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.base.source.text import Trusted, origin_of
 from pyplay.base.source.vault import Secret
-from pyplay.language.inventory.patterns import select_names
+from pyplay.language.inventory.patterns import select_names, split_pattern
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import is_template
@@ -193,7 +193,7 @@ class Renderer:
     def known_hosts(self, inventory: Inventory, limit: str | None) -> Sequence[str]:
         """Return the play's hosts before the run starts, or nothing if only the run can tell them."""
         try:
-            return select_names(inventory, comma_joined(self.value(self._play.hosts)), limit=limit)
+            return select_names(inventory, host_pattern(self.value(self._play.hosts)), limit=limit)
         except AuthorError:  # reported or resolved when the play starts
             return ()
 
@@ -214,5 +214,11 @@ def flattened(value: Any) -> list[Any]:
 
 
 def comma_joined(value: object) -> str:
-    """Return a value that may be a list, such as a play's `hosts`, as one text."""
+    """Return a value that may be a list, such as a play's `name`, as one text."""
     return ",".join(map(str, flattened(value)))
+
+
+def host_pattern(hosts: object) -> str:
+    """Return a play's `hosts` as one pattern. A list's items are split first, since a comma would keep them whole."""
+    items = list(map(str, flattened(hosts)))
+    return ",".join(item if len(items) == 1 or "{" in item else ",".join(split_pattern(item)) for item in items)

@@ -1,4 +1,4 @@
-"""The built-in documentation fragments that callback and vars plugins name in `extends_documentation_fragment`.
+"""The built-in documentation fragments that plugins name in `extends_documentation_fragment`.
 
 A fragment is a shared set of option definitions. These are generated from our settings table.
 """
@@ -9,11 +9,24 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.base.config.setting import SettingKind
+from pyplay.base.config.settings import SETTINGS
 from pyplay.base.source.prefixes import short_name
 
 if TYPE_CHECKING:
     from pyplay.base.config.setting import Setting
     from pyplay.base.config.settings import Settings
+
+_CONSTRUCTED: dict[str, Any] = {
+    "compose": {"description": "Variables, each with its expression.", "type": "dict", "default": {}},
+    "groups": {"description": "Groups, each with the condition for a host to join it.", "type": "dict", "default": {}},
+    "keyed_groups": {"description": "Groups that are named after the value of a `key`.", "type": "list", "default": []},
+    "leading_separator": {
+        "description": "Whether a keyed group without a prefix starts with its separator.",
+        "type": "bool",
+        "default": True,
+    },
+    "strict": {"description": "Whether an expression that fails is an error.", "type": "bool", "default": False},
+}
 
 
 def builtin_fragment(name: str, settings: Settings | None = None) -> dict[str, Any] | None:
@@ -25,6 +38,12 @@ def builtin_fragment(name: str, settings: Settings | None = None) -> dict[str, A
         case "vars_plugin_staging":
             text = "When the plugin runs; by default the setting run_vars_plugins decides."
             return {"stage": {"description": text, "type": "str", "choices": ["all", "task", "inventory"]}}
+        case "inventory_cache":
+            rows = (row for row in SETTINGS if row.name.startswith("inventory_cache"))
+            return {row.name.removeprefix("inventory_"): _option_definition(row, settings) for row in rows}
+        case "constructed":
+            extra = next(row for row in SETTINGS if row.name == "inventory_use_extra_vars")
+            return {**_CONSTRUCTED, "use_extra_vars": _option_definition(extra, settings)}
         case "result_format_callback":
             return callback_options("minimal", settings)
         case "default_callback":

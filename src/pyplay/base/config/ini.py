@@ -11,7 +11,7 @@ from pyplay.base.source.decoding import decode
 
 def read_ini(path: str | None) -> configparser.ConfigParser | None:
     """Return the contents of the configuration file at `path`, or None if it cannot be read."""
-    parser = configparser.ConfigParser(interpolation=None)
+    parser = configparser.ConfigParser(interpolation=None, inline_comment_prefixes=(";",))
     try:
         if path and inputs.is_file(path):
             parser.read_string(decode(inputs.read_bytes(path), path), path)

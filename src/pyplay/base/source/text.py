@@ -171,11 +171,11 @@ def mark_trusted(value: Any, origin: Origin | None = None, kind: type[Trusted] =
     """Convert the strings in `value` to the class `kind`, and its containers to `SourceMap` and `SourceList`.
 
     Use it only for values that derive from user input alone. Strings that look like templates are left unchanged, so
-    they are not rendered later.
+    they are not rendered later. So are those that have an origin already, such as vault values.
     """
     if isinstance(value, str):
         is_template = "{{" in value or "{%" in value or "{#" in value
-        return value if is_template or isinstance(value, Trusted) else kind(value, origin)
+        return value if is_template or hasattr(value, "origin") else kind(value, origin)
     if isinstance(value, dict):
         return SourceMap({key: mark_trusted(item, origin, kind) for key, item in value.items()}, origin)  # pyright: ignore[reportUnknownVariableType]  # any
     if isinstance(value, list):

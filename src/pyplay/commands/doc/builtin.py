@@ -40,7 +40,7 @@ _BUILT_IN: Mapping[str, tuple[Collection[str], str]] = {
         {*KINDS.values(), *(engine.name for engine in ENGINES.values())},
         "select it with `connection: {name}` or the variable ansible_connection",
     ),
-    "inventory": (PARSERS, "list it in the setting `inventory_enabled`"),
+    "inventory": ((*PARSERS, "constructed"), "list it in the setting `inventory_enabled`"),
     "shell": (("sh",), "select it with the variable `ansible_shell_type: {name}`"),
     "strategy": (STRATEGIES, "select it with `strategy: {name}` in a play"),
     "vars": (("host_group_vars",), "it reads group_vars/ and host_vars/ beside the inventory and the playbook"),

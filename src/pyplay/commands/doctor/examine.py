@@ -52,7 +52,7 @@ from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.graph.expressions import analyze_text
 from pyplay.scheduler.graph.variables import templates_in
-from pyplay.scheduler.render import comma_joined, flattened
+from pyplay.scheduler.render import flattened, host_pattern
 from pyplay.scheduler.strategy.registry import find_strategy
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.ansible_core.programs import install_advice
@@ -271,7 +271,7 @@ class _Examination(Reachable):
             check_syntax(project, plays, variables)
 
     def _hosts(self, play: Play) -> Sequence[str]:
-        pattern = comma_joined(play.hosts)
+        pattern = host_pattern(play.hosts)
         pattern = "all" if has_template(pattern) else pattern
         return select_names(self.project.inventory, pattern, limit=self.project.options.limit)
 

@@ -18,7 +18,7 @@ from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.run.opening import open_quietly
 from pyplay.run.reachable import Reachable
 from pyplay.run.variables import LazyVariables
-from pyplay.scheduler.render import comma_joined
+from pyplay.scheduler.render import comma_joined, host_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -92,7 +92,7 @@ class _Walk(Reachable):
         pattern = Place(self._shared, self._variables.templar(None, play)).value(play.hosts)
         if unknown_in(pattern) is not None:
             return True
-        return self._host in select_names(self._project.inventory, comma_joined(pattern))
+        return self._host in select_names(self._project.inventory, host_pattern(pattern))
 
     def _follow(self, play: Play) -> None:
         assigned, read = self._shared.assigned, self._project.loader.read_file

@@ -26,7 +26,7 @@ class ParseContext:
 
     Attributes:
         inventory: The inventory built from earlier sources. Parsers must not change it.
-        find_plugin: Returns the parser of a third-party inventory plugin, given its name.
+        find_plugin: Returns the parser of an inventory plugin that is not in `PARSERS`, given its name.
         fresh: Whether to bypass the caches of inventory plugins.
         cached_facts: Returns the facts of a host that are in the fact cache.
         texts: The text of each file read so far, and whether the file was encrypted. Several parsers may try the
@@ -38,7 +38,7 @@ class ParseContext:
     settings: Settings
     on_warning: Callable[[Diagnostic], None]
     vault: VaultSecrets | None = None
-    render: Render | None = None
+    render: Render = field(default=lambda value, _variables: value)
     extra_vars: Variables = field(default_factory=dict[str, Any])
     find_plugin: Callable[[str], SourceParser | None] = field(default=lambda _name: None)
     fresh: bool = False
@@ -51,7 +51,10 @@ class SourceParser(Protocol):
     """The parser for one kind of inventory source, such as INI files or scripts."""
 
     def accepts(self, source: str, context: ParseContext, /) -> bool:
-        """Whether this parser may be able to read `source`. This is a quick test that does not parse the source."""
+        """Whether this parser may be able to read `source`. This is a quick test that does not parse the source.
+
+        Raises AuthorError if the test itself fails.
+        """
         ...
 
     def parse(self, source: str, context: ParseContext, /) -> Fragment:

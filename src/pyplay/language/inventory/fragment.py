@@ -33,12 +33,18 @@ def check_host_count(count: int) -> None:
 
 @dataclass(slots=True)
 class GroupPart:
-    """One source's definition of a group. `children` maps each child group to the location that names it."""
+    """One source's definition of a group. `children` maps each child group to the location that names it.
+
+    The last three fields name what a plugin takes from the group of an earlier source: hosts, children and variables.
+    """
 
     vars: SourceMap = field(default_factory=SourceMap)
     hosts: dict[str, None] = field(default_factory=dict[str, None])
     children: dict[str, Origin | None] = field(default_factory=dict[str, "Origin | None"])
     origin: Origin | None = None
+    removed_hosts: tuple[str, ...] = ()
+    removed_children: tuple[str, ...] = ()
+    unset: tuple[str, ...] = ()
 
 
 @dataclass(slots=True)
@@ -49,12 +55,18 @@ class Fragment:
         hosts: The variables of each host. Hosts without variables share `NO_VARS`.
         ports: The ports that were given in the form `host:port`.
         merging: Whether `hash_behaviour` is `merge`, so that mappings assigned to the same variable are merged.
+        removed_hosts: The hosts of earlier sources that a plugin removes, before anything is added.
+        removed_groups: Likewise, the groups.
+        unset: Likewise, pairs of a host and one of its variables.
     """
 
     hosts: dict[str, Mapping[str, Any]] = field(default_factory=dict[str, "Mapping[str, Any]"])
     ports: dict[str, int] = field(default_factory=dict[str, int])
     groups: dict[str, GroupPart] = field(default_factory=dict[str, GroupPart])
     merging: bool = False
+    removed_hosts: tuple[str, ...] = ()
+    removed_groups: tuple[str, ...] = ()
+    unset: tuple[tuple[str, str], ...] = ()
 
     def group(self, name: str, origin: Origin | None = None) -> GroupPart:
         """Return the definition of the group `name`, creating it if necessary."""
@@ -125,12 +137,25 @@ class Fragment:
         if len(inventory.hosts) + len(self.hosts) > limits.current.max_hosts:
             check_host_count(len(inventory.hosts) + sum(name not in inventory.hosts for name in self.hosts))
         names = {name: inventory.group_name(name) for name in self.groups}
+        self._remove_from(inventory)
         self._merge_groups(inventory, names)
         inventory.ensure_hosts(self.hosts, self.ports, source)
         for name, part in self.groups.items():
             inventory.join(names[name], part.hosts)
-        inventory.update_ungrouped(self.hosts)
-        inventory.adopt_orphans(names.values())
+
+    def _remove_from(self, inventory: Inventory) -> None:
+        for host, variable in self.unset:
+            inventory.hosts[host].own_vars().pop(variable, None)
+        for name, part in self.groups.items():
+            for variable in part.unset:
+                inventory.groups[name].vars.pop(variable, None)
+            inventory.leave(name, part.removed_hosts)
+            inventory.remove_groups((), [(name, child) for child in part.removed_children])
+        inventory.remove_groups(self.removed_groups)
+        for host in self.removed_hosts:
+            for name in inventory.hosts[host].groups:
+                inventory.leave(name, (host,))
+            del inventory.hosts[host]
 
     def _merge_groups(self, inventory: Inventory, names: dict[str, str]) -> None:
         """Add all groups to `inventory`. If one of them is invalid, add none.
@@ -139,6 +164,8 @@ class Fragment:
         """
         new = [name for name in names.values() if name not in inventory.groups]
         linked: list[tuple[str, str]] = []
+        for name in new:
+            inventory.ensure_group(name)
         try:
             for name, part in self.groups.items():
                 for child, origin in part.children.items():
@@ -146,11 +173,10 @@ class Fragment:
                     if inventory.add_child(*link, origin=origin, adopt=False):
                         linked.append(link)
             for name, part in self.groups.items():
-                inventory.ensure_group(names[name])
                 if "ansible_group_priority" in part.vars:
                     inventory.set_priority(names[name], part.vars["ansible_group_priority"], part.origin)
         except InventoryError:
-            inventory.undo_groups(new, linked)
+            inventory.remove_groups(new, linked)
             raise
         for name, part in self.groups.items():
             if part.vars:

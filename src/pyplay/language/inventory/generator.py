@@ -10,11 +10,12 @@ from math import prod
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import InventoryError
-from pyplay.base.diagnostics.model import Diagnostic, Origin
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source import limits
+from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import as_list, as_mapping
 from pyplay.base.source.text import SourceMap, origin_of, origin_of_key
-from pyplay.language.inventory.constructed import check_options, require_render, uses_extra_vars
 from pyplay.language.inventory.fragment import Fragment, GroupPart
 from pyplay.language.inventory.ranges import MAX_NAMES
 
@@ -29,7 +30,12 @@ _OPTIONS = ("plugin", "hosts", "layers", "use_extra_vars")
 
 def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Fragment:
     """Return the hosts and groups that `config`, read from `path`, generates. Raises AuthorError."""
-    check_options(config, _OPTIONS, path, context)
+    for key in config.keys() - _OPTIONS:
+        message, origin = f"the plugin 'generator' has no option '{key}'", origin_of_key(config, key, path)
+        hint = did_you_mean(str(key), _OPTIONS)
+        context.on_warning(
+            Diagnostic("unknown-option", message, origin, len(str(key)), help=hint, severity=Severity.WARNING)
+        )
     hosts = as_mapping(config.get("hosts"))
     if hosts is None or not isinstance(hosts.get("name"), str):
         raise _error("'hosts' must be a mapping with a 'name' template", origin_of_key(config, "hosts", path))
@@ -40,8 +46,9 @@ def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Frag
             origin_of_key(config, "layers", path),
             limits.EXCEEDED,
         )
-    extra: Mapping[str, Any] = context.extra_vars if uses_extra_vars(config, context) else {}
-    generator = _Generator(path, require_render(context, path, config))
+    uses_extra_vars = read_boolean(config.get("use_extra_vars", context.settings.inventory_use_extra_vars))
+    extra: Mapping[str, Any] = context.extra_vars if uses_extra_vars else {}
+    generator = _Generator(path, context.render)
     for combination in product(*layers.values()):
         generator.host(hosts, {**dict(zip(layers, combination, strict=True)), **extra})
     return generator.result

@@ -45,7 +45,7 @@ def load_inventory(
     basedir: str,
     on_warning: Callable[[Diagnostic], None],
     vault: VaultSecrets | None = None,
-    render: Render | None = None,
+    render: Render = lambda value, _variables: value,
     extra_vars: Variables | None = None,
     find_plugin: Callable[[str], SourceParser | None] | None = None,
     fresh: bool = False,
@@ -57,8 +57,8 @@ def load_inventory(
     InventoryError if the settings demand that.
 
     - `basedir` is the directory against which relative paths are resolved.
-    - `render` renders a template. Plugins that evaluate expressions need it.
-    - `find_plugin` returns the parser of a third-party plugin, given its name.
+    - `render` renders a template. The `generator` plugin needs it.
+    - `find_plugin` returns the parser of `constructed` or of a third-party plugin, given its name.
     - If `fresh` is true, the caches of plugins are bypassed.
     - `cached_facts` returns the facts of a host that are in the fact cache.
     """
@@ -82,9 +82,9 @@ def load_inventory(
     loader = _InventoryLoader(context, basedir)
     for source in sources:
         loader.add(source)
-    inventory.unlink_adopted()
+    inventory.reconcile()
     inventory.unfilled = frozenset(
-        name for name in loader.script_groups if not inventory.groups[name].hosts and not inventory.hosts_in(name)
+        name for name in loader.script_groups if name in inventory.groups and not inventory.hosts_in(name)
     )
     loader.finish()
     return inventory
@@ -167,8 +167,6 @@ class _InventoryLoader:
             if parser is None:
                 reasons.append((name, Diagnostic("inventory-source", "unknown inventory plugin", Origin(source))))
                 continue
-            if not parser.accepts(source, self.context):
-                continue
             if self.attempt(name, parser, source, where, reasons):
                 self.inventory.parsed[source] = True
                 return True
@@ -181,13 +179,15 @@ class _InventoryLoader:
     def attempt(
         self, name: str, parser: SourceParser, source: str, where: str | None, reasons: list[tuple[str, Diagnostic]]
     ) -> bool:
-        """Try one parser, and return whether it succeeded.
+        """Try one parser, and return whether it accepted and read the source.
 
         On success, the parser's warnings are reported. On failure, its errors are added to `reasons`.
         """
         warnings: list[Diagnostic] = []
         try:
             with limits.naming_file(source):
+                if not parser.accepts(source, self.context):
+                    return False
                 fragment = parser.parse(source, replace(self.context, on_warning=warnings.append))
                 if name not in SELF_MARKING_PARSERS:
                     fragment.trust_option_values()
@@ -213,12 +213,11 @@ class _InventoryLoader:
         for warning in warnings:
             self.context.on_warning(warning)
         for variable, origin in fragment.bad_variable_names():
-            if variable in RESERVED:
+            if variable not in RESERVED:
+                length = len(variable) if origin else 0
+                self.context.on_warning(deprecated("variable-name", {"name": variable}, origin, length))
+            elif name in SELF_MARKING_PARSERS:  # a plugin's user cannot rename its variables
                 self.context.on_warning(reserved_variable(variable, origin))
-                continue
-            self.context.on_warning(
-                deprecated("variable-name", {"name": variable}, origin, len(variable) if origin else 0)
-            )
         return True
 
     def report_unparsed(self, source: str, reasons: list[tuple[str, Diagnostic]]) -> None:
@@ -238,9 +237,9 @@ class _InventoryLoader:
         settings, on_warning = self.context.settings, self.context.on_warning
         if not any(self.inventory.parsed.values()):
             message = "no inventory was parsed, so only the implicit localhost is available"
-            diagnostic = Diagnostic(
-                "no-inventory", message, severity=Severity.WARNING, help="specify an inventory with -i"
-            )
+            was_tried = any(map(inputs.exists, self.inventory.parsed))
+            hint = "" if was_tried else "specify an inventory with -i"
+            diagnostic = Diagnostic("no-inventory", message, severity=Severity.WARNING, help=hint)
             if settings.inventory_unparsed_is_failed:
                 raise InventoryError([replace(diagnostic, severity=Severity.ERROR)])
             if settings.inventory_unparsed_warning:
@@ -265,13 +264,14 @@ class _InventoryLoader:
 def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "") -> Diagnostic:
     """Return the warning for a source that no parser accepts. `text` is the content of the source.
 
-    The warning shows the error from the parser that was most likely intended.
+    The warning shows the error of the plugin that the file names, or else of the parser that was most likely intended.
     """
     if not inputs.exists(source) and "," not in source:
         message = f"the inventory source {source} does not exist"
         return Diagnostic("unparsed-inventory", message, Origin(source), severity=Severity.WARNING)
-    notes = tuple(f"{name}: {_line_prefix(diagnostic)}{diagnostic.message}" for name, diagnostic in reasons)
-    likeliest = _most_likely(source, reasons, looks_like_yaml=text.lstrip().startswith(_YAML_STARTS))
+    named = next((reason for name, reason in reasons if name == "auto" and reason.code != NO_PLUGIN_KEY), None)
+    notes = () if named else tuple(f"{name}: {_line_prefix(reason)}{reason.message}" for name, reason in reasons)
+    likeliest = named or _most_likely(source, reasons, looks_like_yaml=text.lstrip().startswith(_YAML_STARTS))
     return Diagnostic(
         "unparsed-inventory",
         f"{source} cannot be read as an inventory" + (f": {likeliest.message}" if likeliest else ""),
@@ -287,17 +287,11 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
 def _most_likely(source: str, reasons: list[tuple[str, Diagnostic]], *, looks_like_yaml: bool) -> Diagnostic | None:
     """Return the error of the parser that the user most likely intended.
 
-    The candidates are, in order:
-
-    1. The plugin that the file's `plugin` key names.
-    2. The parser that the file's content or extension suggests.
-    3. The last parser whose error has a line number.
+    That is the parser that the file's content or extension suggests, or else the last whose error has a line number.
     """
     if not reasons:
         return None
     by_parser = dict(reversed(reasons))
-    if "auto" in by_parser and by_parser["auto"].code != NO_PLUGIN_KEY:
-        return by_parser["auto"]  # the file says which plugin it is for
     if "yaml" in by_parser and looks_like_yaml:
         return by_parser["yaml"]
     end = suffix(source)

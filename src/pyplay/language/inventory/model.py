@@ -7,7 +7,7 @@ controller sends the inventory to the workers. It also means that one host or gr
 from __future__ import annotations
 
 import re
-from itertools import pairwise
+from itertools import pairwise, product
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.settings import GROUP_PRECEDENCE
@@ -74,7 +74,6 @@ class Inventory:
         self._implicit: dict[str, Host] = {}
         self._cache_version = -1
         self._cache: dict[Any, Any] = {}
-        self._adopted: dict[str, None] = {}  # children of `all` only because they have no other parent
         self._link("all", "ungrouped")
 
     def __getstate__(self) -> dict[str, Any]:
@@ -265,6 +264,13 @@ class Inventory:
         self.hosts.add_to_group(group, new_members)
         self.version += 1
 
+    def leave(self, group: str, hosts: Iterable[str]) -> None:
+        """Take `hosts` out of `group`, which lists them."""
+        for name in hosts:
+            self.hosts[name].groups = tuple(other for other in self.hosts[name].groups if other != group)
+            del self.groups[group].hosts[name]
+            self.version += 1
+
     def update_ungrouped(self, hosts: Collection[str]) -> None:
         """Update the membership of `hosts` in `ungrouped`. A host belongs there if it has no group except `all`."""
         ungrouped: list[str] = []
@@ -275,8 +281,7 @@ class Inventory:
             groups = entry.groups
             grouped = len(groups) > ("all" in groups) + ("ungrouped" in groups)
             if grouped and "ungrouped" in groups:
-                self.hosts[name].groups = tuple(group for group in groups if group != "ungrouped")
-                self.groups["ungrouped"].hosts.pop(name, None)
+                self.leave("ungrouped", (name,))
             elif grouped or "ungrouped" in groups:
                 unchanged = entry  # other hosts that share this stub need no change either
             else:
@@ -313,8 +318,6 @@ class Inventory:
         Raises InventoryError, naming the cycle, if `child` is an ancestor of `parent`.
         """
         existing = self.groups.get(child)
-        if parent == "all":
-            self._adopted.pop(child, None)
         if existing is not None and parent in existing.parents:
             return False
         path = [parent] if parent == child else self._path(child, parent) if existing and existing.children else []
@@ -328,13 +331,16 @@ class Inventory:
             self.adopt_orphans((parent,))
         return True
 
-    def undo_groups(self, groups: Iterable[str], links: Iterable[tuple[str, str]]) -> None:
-        """Remove the (parent, child) `links` and the `groups` that were created with them."""
+    def remove_groups(self, groups: Iterable[str], links: Iterable[tuple[str, str]] = ()) -> None:
+        """Remove the (parent, child) `links`, and the `groups` with all their links. Their hosts stay."""
         for parent, child in links:
             self.groups[parent].children.pop(child, None)
             self.groups[child].parents.pop(parent, None)
-        for name in groups:
-            self.groups.pop(name, None)
+        for name in filter(self.groups.__contains__, groups):
+            group = self.groups[name]
+            self.leave(name, list(group.hosts))
+            self.remove_groups((), [*product(group.parents, [name]), *product([name], group.children)])
+            del self.groups[name]
         self.version += 1
 
     def ensure_group(self, name: str) -> Group:
@@ -350,15 +356,11 @@ class Inventory:
         for name in names:
             if not self.groups[name].parents and name != "all":
                 self._link("all", name)
-                self._adopted[name] = None
 
-    def unlink_adopted(self) -> None:
-        """Undo `adopt_orphans` for the groups that later got a real parent. Call this after all sources are read."""
-        top = self.groups["all"].children
-        self.undo_groups(
-            (), [("all", name) for name in self._adopted if name in top and len(self.groups[name].parents) > 1]
-        )
-        self._adopted.clear()
+    def reconcile(self) -> None:
+        """Give all groups a parent, and fill `ungrouped`. Plugins see the inventory before this is done."""
+        self.adopt_orphans(self.groups)
+        self.update_ungrouped(self.hosts.keys())
 
     def set_group_vars(self, name: str, variables: Variables, *, origin: Origin | None = None) -> None:
         """Merge `variables` into the group `name`.

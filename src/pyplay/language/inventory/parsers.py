@@ -17,6 +17,7 @@ from pyplay.base.source.paths import suffix
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.base.source.text import SourceMap, origin_of_key
 from pyplay.base.source.yaml import load_text, read_text
+from pyplay.language.collections.homes import home_hint
 from pyplay.language.inventory.fragment import Fragment, check_host_count
 from pyplay.language.inventory.ranges import HostRangeError, count_range_names, expand_host, is_ipv6, split_port
 
@@ -197,9 +198,10 @@ def _parse_auto(source: str, context: ParseContext) -> Fragment:
     origin = origin_of_key(data, "plugin", source)
     parser = find_parser(str(name), context)
     if parser is None:
-        raise _error(f"inventory plugin '{name}' not found", origin)
+        raise _error(f"inventory plugin '{name}' not found", origin, home_hint("inventory", str(name)))
     if not parser.accepts(source, context):
-        raise _error(f"the inventory plugin '{name}' does not accept this file", origin)
+        hint = f"most plugins demand an ending of the file's name: see `pyplay doc -t inventory {name}`"
+        raise _error(f"the inventory plugin '{name}' does not accept this file", origin, hint)
     return parser.parse(source, context)
 
 
@@ -214,20 +216,14 @@ def _config(source: str, name: str, context: ParseContext) -> SourceMap:
     return data
 
 
-def _parse_constructed(source: str, context: ParseContext) -> Fragment:
-    from pyplay.language.inventory.constructed import parse_constructed  # noqa: PLC0415  # rarely needed
-
-    return parse_constructed(_config(source, "constructed", context), source, context)
-
-
 def _parse_generator(source: str, context: ParseContext) -> Fragment:
     from pyplay.language.inventory.generator import parse_generator  # noqa: PLC0415  # rarely needed
 
     return parse_generator(_config(source, "generator", context), source, context)
 
 
-def _error(message: str, origin: Origin) -> InventoryError:
-    return InventoryError([Diagnostic("inventory-source", message, origin)])
+def _error(message: str, origin: Origin, hint: str = "") -> InventoryError:
+    return InventoryError([Diagnostic("inventory-source", message, origin, help=hint)])
 
 
 PARSERS: dict[str, SourceParser] = {
@@ -238,7 +234,6 @@ PARSERS: dict[str, SourceParser] = {
     "yaml": _FunctionParser(_is_yaml, _parse_yaml),
     "ini": _FunctionParser(_is_file, _parse_ini),
     "toml": _FunctionParser(_is_toml, _parse_toml),
-    "constructed": _FunctionParser(_is_config, _parse_constructed),
     "generator": _FunctionParser(_is_config, _parse_generator),
 }
 

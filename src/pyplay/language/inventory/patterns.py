@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import re
 import warnings
+from contextlib import suppress
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -19,7 +21,7 @@ from pyplay.base.source.text import origin_of
 from pyplay.language.inventory.ranges import is_ipv6, split_port
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Container, Sequence
 
     from pyplay.language.inventory.members import Host
     from pyplay.language.inventory.model import Inventory
@@ -82,7 +84,7 @@ def _limited_names(
     on_warning: OnWarning | None,
 ) -> Sequence[str]:
     """Return the names of the hosts that match both `pattern` and `limit`."""
-    names = _matching_names(inventory, pattern, on_warning)
+    names = _matching_names(inventory, split_pattern(pattern), origin_of(pattern), on_warning)
     if limit is None:
         return names
     allowed = limit_names(inventory, limit, on_warning)
@@ -112,52 +114,82 @@ def names_within(
     """
     if isinstance(limit, HostNames):
         return dict.fromkeys(host.name for name in limit.split(",") if (host := inventory.get_host(name)) is not None)
-    parts = _limit_parts(limit)
+    parts = _limit_parts(limit, inventory.hosts)
     if not parts and on_warning:
         message = f"the limit '{','.join(split_pattern(limit))}' is empty, so it leaves out no host"
         hint = "list the hosts to run on; if there are none, skip the run"
         on_warning(Diagnostic("empty-limit", message, help=hint, severity=Severity.WARNING))
-    return dict.fromkeys(_matching_names(inventory, parts, on_warning) if parts else inventory.hosts)
+    return dict.fromkeys(_matching_names(inventory, parts, None, on_warning) if parts else inventory.hosts)
 
 
 def split_pattern(pattern: str | Sequence[str]) -> list[str]:
     """Split a pattern, or a list of patterns, into its parts: `a:b`, `a,b` and `a b` all give `["a", "b"]`.
 
-    IPv6 addresses are not split, and the port of `host:22` is dropped.
+    A pattern with a comma is split at commas only. An address, such as `::1` or `host:22`, is not split.
     """
     if not isinstance(pattern, str):
         return [part for item in pattern for part in split_pattern(item)]
-    text = pattern.strip()
-    if text.isidentifier():  # most patterns
-        return [text]
-    if "," in text:
-        parts = text.split(",") if "~" not in text else re.split(_SEPARATING_COMMA, text)
-        if len(parts) > 1:
-            return [part for item in parts if item.strip() for part in split_pattern(item)]
-    if not text:
-        return []
-    bare = text.lstrip("!&")
+    if pattern.isidentifier():  # most patterns
+        return [pattern]
+    if len(parts := re.split(_SEPARATING_COMMA, pattern) if "~" in pattern else pattern.split(",")) > 1:
+        return [part.strip() for part in parts if part.strip()]
+    bare = pattern.strip().lstrip("!&")
     name, port = split_port(bare)
-    if (port is not None or is_ipv6(name)) and not bare.startswith("~"):
-        return [text[: len(text) - len(bare)] + name]
-    return re.findall(_PARTS, text)
+    return [pattern.strip()] if (port is not None or is_ipv6(name)) and bare[0] != "~" else re.findall(_PARTS, pattern)
 
 
-def _matching_names(inventory: Inventory, pattern: str | Sequence[str], on_warning: OnWarning | None) -> list[str]:
-    """Return the names of the hosts for `pattern`, cached until the inventory changes."""
-    cache = inventory.cache()
-    key = ("pattern", pattern if isinstance(pattern, str) else tuple(pattern))
-    cached: tuple[list[str], list[str]] | None = cache.get(key)
-    if cached is None:
-        parts: list[str] = []
-        cached = cache[key] = (_evaluate(inventory, split_pattern(pattern), pattern, parts.append), parts)
-    names, unmatched = cached
+def _readings(inventory: Inventory, parts: Sequence[str]) -> dict[str, list[str]]:
+    """Return how pyplay reads those `parts` that match nothing as they stand, and that ansible-core ignores.
+
+    The `web:!db` of `web:!db,cache` is split further, and a port is dropped, if all that is then added exists.
+    """
+    unmatched: list[str] = []
+    match = _Matcher(inventory, None, unmatched.append)
+
+    def exists(part: str) -> bool:
+        unmatched.clear()
+        with suppress(InventoryError):
+            match(part.lstrip("!&"))
+            return not unmatched
+        return False
+
+    readings = {part: list(map(_without_port, _pieces(part))) for part in parts if not part.isidentifier()}
+    return {
+        part: pieces
+        for part, pieces in readings.items()
+        if pieces != [part] and not exists(part) and all(piece[0] in "!&" or exists(piece) for piece in pieces)
+    }
+
+
+def _pieces(part: str) -> list[str]:
+    return [piece for item in split_pattern(part) for piece in split_pattern(item)]
+
+
+def _without_port(part: str) -> str:
+    bare = part.lstrip("!&")
+    return part if bare.startswith("~") else part.removesuffix(bare) + split_port(bare)[0]
+
+
+def _matching_names(
+    inventory: Inventory, parts: Sequence[str], origin: Origin | None, on_warning: OnWarning | None
+) -> list[str]:
+    """Return the names of the hosts for the `parts` of a pattern, cached until the inventory changes."""
+    cache, key = inventory.cache(), ("pattern", *parts)
+    if key not in cache:
+        readings, missing = _readings(inventory, parts), list[str]()
+        pieces = [piece for part in parts for piece in readings.get(part, [part])]
+        cache[key] = _evaluate(inventory, pieces, origin, missing.append), missing, pieces, readings
+    names, unmatched, pieces, readings = cache[key]
+    if on_warning is not None:
+        for part, reading in readings.items():
+            message = f"the host pattern '{part}' is read as '{','.join(reading)}'; ansible-core would ignore it"
+            on_warning(Diagnostic("mixed-pattern", message, origin, help="write it so", severity=Severity.WARNING))
     for part in unmatched:
         read_log.note(read_log.PATTERN, _UNMATCHED.format(part))
     if inventory.unfilled and read_log.READS.get() is not None:
-        _note_unfilled_groups(inventory, pattern)
+        _note_unfilled_groups(inventory, pieces)
     if unmatched and on_warning and inventory.mismatch != "ignore":
-        warnings = [_unmatched_warning(inventory, part, origin_of(pattern)) for part in unmatched]
+        warnings = [_unmatched_warning(inventory, part, origin) for part in unmatched]
         if inventory.mismatch == "error":
             raise InventoryError([replace(warning, severity=Severity.ERROR) for warning in warnings])
         for warning in warnings:
@@ -173,24 +205,24 @@ def _unmatched_warning(inventory: Inventory, part: str, origin: Origin | None) -
     return Diagnostic("unmatched-pattern", _UNMATCHED.format(part), origin, help=cache[key], severity=Severity.WARNING)
 
 
-def _note_unfilled_groups(inventory: Inventory, pattern: str | Sequence[str]) -> None:
-    """Note the groups from which `pattern` takes its hosts, if a script has left them empty."""
-    match = _Matcher(inventory, origin_of(pattern), lambda _part: None)
-    for part in (part for part in split_pattern(pattern) if part not in ("all", "*") and part[0] != "!"):
+def _note_unfilled_groups(inventory: Inventory, parts: Sequence[str]) -> None:
+    """Note the groups from which the `parts` of a pattern take their hosts, if a script has left them empty."""
+    match = _Matcher(inventory, None, lambda _part: None)
+    for part in (part for part in parts if part not in ("all", "*") and part[0] != "!"):
         for group in filter(match.compile(match.subscript(part.removeprefix("&"))[0]), inventory.groups):
             for name in inventory.unfilled.intersection(inventory.descendants(group)):
                 read_log.note(read_log.PATTERN, read_log.UNFILLED.format(name))
 
 
 def _evaluate(
-    inventory: Inventory, parts: list[str], pattern: object, on_unmatched: Callable[[str], None]
+    inventory: Inventory, parts: list[str], origin: Origin | None, on_unmatched: Callable[[str], None]
 ) -> list[str]:
     """Take the union of the plain parts, intersect it with each `&` part, and subtract each `!` part."""
     if not parts:
         return []
     plain = [part for part in parts if part[0] not in "!&"] or ["all"]
-    match = _Matcher(inventory, origin_of(pattern), on_unmatched)
-    if parts == ["all"]:
+    match = _Matcher(inventory, origin, on_unmatched)
+    if parts in (["all"], ["*"]):
         return match("all")
     names: dict[str, None] = {}
     for part in plain:
@@ -221,7 +253,7 @@ class _Matcher:
         names = self.expression(expression)
         if start is None:
             return names
-        if end is None:
+        if not end:
             return names[start:][:1] if start >= -len(names) else []
         return names[start : end + 1 if end >= 0 else None]
 
@@ -251,22 +283,20 @@ class _Matcher:
     def expression(self, text: str) -> list[str]:
         """Return the hosts that match `text` by their own name or by the name of a group.
 
-        `text` is a plain name, a wildcard pattern or a regex.
+        `text` is a plain name, a wildcard pattern or a regex. As in ansible-core, a subscript counts a host once for
+        each name that matches.
         """
         inventory = self.inventory
-        if text in ("all", "*"):
+        if text == "all":
             return inventory.hosts_in("all")
         if not text.startswith("~") and _WILDCARDS.isdisjoint(text):
             return self.exact(text)
         matches = self.compile(text)
-        names: dict[str, None] = {}
-        for group in inventory.groups:
-            if matches(group):
-                names.update(dict.fromkeys(inventory.hosts_in(group)))
-        names.update(dict.fromkeys(host for host in inventory.hosts if matches(host)))
-        if not names and not any(map(matches, inventory.groups)):
+        groups = list(filter(matches, inventory.groups))
+        names = [*chain.from_iterable(map(inventory.hosts_in, groups)), *filter(matches, inventory.hosts)]
+        if not names and not groups:
             self.on_unmatched(text)
-        return list(names)
+        return names
 
     def exact(self, name: str) -> list[str]:
         """Return the hosts of the group `name`, or else the host `name`.
@@ -302,16 +332,16 @@ class _Matcher:
         return InventoryError([Diagnostic("host-pattern", message, self.origin)])
 
 
-def _limit_parts(limit: str | Sequence[str]) -> list[str]:
+def _limit_parts(limit: str | Sequence[str], hosts: Container[str]) -> list[str]:
     """Split a limit into its parts, replacing each `@file` with the patterns in that file."""
     parts: list[str] = []
     for text in split_pattern(limit):
-        parts += _limit_file(text[1:]) if text.startswith("@") else [text]
+        parts += _limit_file(text[1:], hosts) if text.startswith("@") else [text]
     return parts
 
 
-def _limit_file(path: str) -> list[str]:
-    """Return the patterns in the file at `path`. `#` starts a comment.
+def _limit_file(path: str, hosts: Container[str]) -> list[str]:
+    """Return the parts of a pattern in the file at `path`, one on each line. `#` starts a comment.
 
     The file may be read more than once, so a pipe is refused.
     """
@@ -322,4 +352,4 @@ def _limit_file(path: str) -> list[str]:
     except OSError as error:
         reason = error.strerror or str(error)
         raise InventoryError([Diagnostic("limit-file", f"cannot read the limit file {path}: {reason}")]) from error
-    return [part for line in lines for part in split_pattern(line.partition("#")[0])]
+    return [part for line in lines if (part := (line if line.strip() in hosts else line.partition("#")[0]).strip())]

@@ -42,7 +42,7 @@ def load_vars_file(
     from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers need it only for such files
 
     data = load_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
-    if data is None:
+    if not data:
         return SourceMap((), Origin(path))
     if not isinstance(data, SourceMap):
         raise PlaybookError.of(
@@ -65,13 +65,13 @@ def files_for(
     The bare name is tried first, then each extension, and the first match is used. If the match is a directory,
     all its files are returned.
     """
-    if "/" in name or name in ("", ".", ".."):
+    if not {"", ".", ".."}.isdisjoint(name.split("/")):  # a host may have chosen the name
         return []
     for extension in ("", *extensions):
         path = os.path.join(directory, f"{name}{extension}")  # noqa: PTH118  # str paths
         if inputs.is_file(path):
             return [path]
-        if not extension and inputs.is_dir(path):
+        if inputs.is_dir(path):
             return _files_in(path, extensions, on_warning)
     return []
 
@@ -85,22 +85,31 @@ def _files_in(
         if name.startswith(".") or name.endswith("~"):
             continue
         path = os.path.join(directory, name)  # noqa: PTH118  # str paths
-        if inputs.is_dir(path):
+        if inputs.is_dir(path) and not suffix(path):
             paths += _files_in(path, extensions, on_warning)
-        elif suffix(path) in ("", *extensions):
+        elif inputs.is_dir(path):
+            _warn_of_unread(path, "it is a directory with a dot in its name", "rename it, or move it away", on_warning)
+        elif suffix(path) not in ("", *extensions):
+            _check_case(path, extensions, on_warning)
+        elif inputs.is_file(path):
             paths.append(path)
         else:
-            _check_case(path, extensions, on_warning)
+            _warn_of_unread(path, "it leads to no file", "create the file that it links to, or remove it", on_warning)
     return paths
+
+
+def _warn_of_unread(path: str, reason: str, hint: str, on_warning: Callable[[Diagnostic], None] | None) -> None:
+    if on_warning is not None:
+        message = f"{path} is not read, because {reason}"
+        on_warning(Diagnostic("vars-file", message, Origin(path), help=hint, severity=Severity.WARNING))
 
 
 def _check_case(path: str, extensions: tuple[str, ...], on_warning: Callable[[Diagnostic], None] | None) -> None:
     """Warn if the file at `path` is passed over only because its extension has capitals."""
     extension = suffix(path)
-    if on_warning is not None and extension not in extensions and extension.lower() in extensions:
-        message = f"{path} is not read, because its extension is not in lower case"
+    if extension not in extensions and extension.lower() in extensions:
         hint = f"rename it to end in {extension.lower()}"
-        on_warning(Diagnostic("vars-file", message, Origin(path), help=hint, severity=Severity.WARNING))
+        _warn_of_unread(path, "its extension is not in lower case", hint, on_warning)
 
 
 class VarsFiles:
@@ -144,7 +153,8 @@ class VarsFiles:
     def _get(self, kind: VarsDirName, name: str) -> SourceMap | None:
         key = (kind, name)
         if key not in self._values:
-            self._values[key] = self._load(kind, name) if name in self._candidate_names(kind) else None
+            may_exist = name.partition("/")[0] in self._candidate_names(kind)
+            self._values[key] = self._load(kind, name) if may_exist else None
         return self._values[key]
 
     def _load(self, kind: VarsDirName, name: str) -> SourceMap | None:
@@ -174,10 +184,8 @@ def _stems(directory: str, extensions: tuple[str, ...], on_warning: Callable[[Di
     except FileNotFoundError:
         return []
     except NotADirectoryError:
-        if on_warning is not None:
-            message = f"{directory} is not read, because it is not a directory"
-            hint = "make it a directory, with a file for each group or host"
-            on_warning(Diagnostic("vars-file", message, Origin(directory), help=hint, severity=Severity.WARNING))
+        hint = "make it a directory, with a file for each group or host"
+        _warn_of_unread(directory, "it is not a directory", hint, on_warning)
         return []
     except OSError as error:
         reason = error.strerror or str(error)

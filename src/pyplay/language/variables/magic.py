@@ -55,11 +55,9 @@ def _matched_hosts(scope: LookupContext, play: Play) -> AtomList:
 
     If the pattern is a template, all hosts are returned.
     """
-    pattern = play.hosts if isinstance(play.hosts, str) else ",".join(map(str, play.hosts or ()))
-    manager = scope.manager
-    return AtomList(
-        select_names(manager.inventory, "all" if has_template(pattern) else pattern, limit=manager.options.limit)
-    )
+    patterns = [play.hosts] if isinstance(play.hosts, str) else list(map(str, play.hosts or ()))
+    pattern, manager = "all" if any(map(has_template, patterns)) else patterns, scope.manager
+    return AtomList(select_names(manager.inventory, pattern, limit=manager.options.limit))
 
 
 def _playbook_dir(scope: LookupContext) -> Any:

@@ -37,7 +37,6 @@ if TYPE_CHECKING:
     from pyplay.language.templating.late import LateFunctions
     from pyplay.language.templating.secrets import SecretTexts
     from pyplay.plugins.adapters.cache_plugins import PluginCache
-    from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins, PluginParser
     from pyplay.plugins.loading.class_plugins import ClassPlugins
     from pyplay.plugins.loading.environment import PluginEnvironment
     from pyplay.plugins.loading.instances import Instances
@@ -243,8 +242,8 @@ def _plugin_name(module: str) -> str:
 class UserPlugins:
     """The plugins of users and collections in one run.
 
-    `filters`, `tests` and `lookups` map names to functions. Other kinds of plugin are found through `classes`, `cache`
-    and `inventory_plugin`.
+    `filters`, `tests` and `lookups` map names to functions. Other kinds of plugin are found through `classes` and
+    `cache`.
     """
 
     def __init__(
@@ -272,7 +271,6 @@ class UserPlugins:
         self._on_warning = on_warning
         self._verbosity = verbosity
         self._cached_env: PluginEnvironment | None = None
-        self._inventory: InventoryPlugins | None = None
         self._module_utils: list[str] = []
         self._base_directories: dict[str, None] = {}
         self.filters, self.tests, self.lookups = (
@@ -312,18 +310,6 @@ class UserPlugins:
         """For each kind of plugin, the function that searches the collections for a short name."""
         return {table.kind: table.find_short for table in self._tables()}
 
-    def inventory_plugin(self, name: str) -> PluginParser | None:
-        """Return a parser for the inventory plugin `name` of a user or collection, or None. Raises AuthorError."""
-        if self._inventory is None:
-            from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins  # noqa: PLC0415  # only where it is needed
-
-            configured = self._configured("inventory")
-            directories = [*(os.path.join(path, "inventory_plugins") for path in self._base_directories), *configured]
-            self._inventory = InventoryPlugins(
-                self._collections or Collections(), self.plugin_env, directories, self.cache
-            )
-        return self._inventory.find(name)
-
     def _tables(self) -> Sequence[PluginTable]:
         return self.filters, self.tests, self.lookups
 
@@ -342,7 +328,7 @@ class UserPlugins:
 
     @cached_property
     def classes(self) -> ClassPlugins:
-        """The loader of action, become, cache, callback, connection, shell and vars plugins."""
+        """The loader of the plugins that are one class in a file."""
         from pyplay.plugins.loading.class_plugins import ClassPlugins  # noqa: PLC0415  # only if there are plugins
 
         return ClassPlugins(self._collections or Collections(), self.folders, self.plugin_env)

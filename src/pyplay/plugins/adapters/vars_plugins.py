@@ -190,18 +190,18 @@ class VarsPlugins:
                 if values := plugin_vars.host(host.name):
                     add_vars(host.own_vars(), values, merging=inventory.merging)
 
-    def sources_for_inventory(self, inventory: Inventory) -> list[VarsSource]:
+    def sources_for_inventory(self, inventory: Inventory, *, all_stages: bool = False) -> list[VarsSource]:
         """Return the sources of variables for the inventory's own directories, lowest precedence first."""
         self._sync_inventory(inventory)
-        return self.sources_for(inventory, self._directories, inventory.vars_files)
+        return self.sources_for(inventory, self._directories, inventory.vars_files, all_stages=all_stages)
 
     def sources_for(
-        self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles]
+        self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles], *, all_stages: bool = False
     ) -> list[VarsSource]:
         """Return the sources of variables for `directories`, lowest precedence first.
 
-        The sources are the plugins of stage `task`, and the `group_vars` and `host_vars` in `files`. Those files have
-        the precedence of the `host_group_vars` plugin.
+        The sources are the plugins of stage `task` or of `all_stages`, and the `group_vars` and `host_vars` in `files`.
+        Those files have the precedence of the `host_group_vars` plugin.
         """
         self._sync_inventory(inventory)
         sources: list[VarsSource] = []
@@ -209,7 +209,7 @@ class VarsPlugins:
             for plugin in self._order:
                 if plugin is None:
                     sources += [vars_files for vars_files in files if vars_files.basedir == directory]
-                elif plugin.stage != "inventory":
+                elif all_stages or plugin.stage != "inventory":
                     sources.append(self._vars_of(plugin, directory, inventory))
         return sources
 

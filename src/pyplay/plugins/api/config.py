@@ -23,6 +23,7 @@ class PluginConfig:
 
     def __init__(self, settings: Any, secrets: SecretTexts | None = None) -> None:
         self._settings, self._secrets = settings, secrets
+        self._config_file: str | None = getattr(settings, "config_file", None)
         self._definitions: dict[tuple[str, str], Mapping[str, Any]] = {}
         self.DEPRECATED: list[Any] = []  # deprecated options are reported when they are read
         self.WARNINGS: set[str] = set()
@@ -59,8 +60,7 @@ class PluginConfig:
         direct: Mapping[str, Any] | None = None,
     ) -> dict[str, Any]:  # fmt: skip
         """Return the values of all options of a plugin."""
-        del keys
-        options = self._options(plugin_type, name, variables, direct)
+        options = self.new_options(self.get_configuration_definitions(plugin_type, name)).use(direct, variables, keys)
         return {option: options.get(option)[0] for option in options.definitions}
 
     def get_config_value(self, config: str, *args: Any, **kwargs: Any) -> Any:
@@ -72,25 +72,21 @@ class PluginConfig:
         keys: Any = None, variables: Any = None, direct: Mapping[str, Any] | None = None, **_: Any,
     ) -> tuple[Any, str]:  # fmt: skip
         """Return a value as `get_config_value` does, and where it came from."""
-        del cfile, keys
+        del cfile
         if plugin_type is None:
             return self._setting(config)
-        options = self._options(plugin_type, str(plugin_name), variables, direct)
-        if config not in options.definitions:
+        definitions = self.get_configuration_definitions(plugin_type, plugin_name)
+        if config not in definitions:
             raise AnsibleUndefinedConfigEntry(f"the {plugin_type} plugin {plugin_name} has no option {config}")
-        return options.get(config)
+        return self.new_options(definitions).use(direct, variables, keys).get(config)
 
     def new_options(self, definitions: Mapping[str, Any]) -> PluginOptions:
         """Return the options of a new plugin instance. They fall back to the environment and the configuration file."""
-        return PluginOptions(definitions, lambda: self._ini, secrets=self._secrets)
+        return PluginOptions(definitions, self._config_file, read=lambda _: self._ini, secrets=self._secrets)
 
     @cached_property
     def _ini(self) -> ConfigParser | None:
-        return read_ini(getattr(self._settings, "config_file", None))
-
-    def _options(self, plugin_type: str, name: str, variables: Any, direct: Mapping[str, Any] | None) -> PluginOptions:
-        definitions = self.get_configuration_definitions(plugin_type, name)
-        return PluginOptions(definitions, lambda: self._ini, direct=direct, variables=variables, secrets=self._secrets)
+        return read_ini(self._config_file)
 
     def _setting(self, name: str) -> tuple[Any, str]:
         from pyplay.base.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # large, and rarely needed

@@ -47,8 +47,7 @@ class InventoryManager:
 
     def get_hosts(self, pattern: str | Sequence[str] = "all", ignore_limits: bool = False, **_: Any) -> list[Host]:  # noqa: FBT001, FBT002
         """Return the hosts that match `pattern`."""
-        text = pattern if isinstance(pattern, str) else ",".join(pattern)
-        names = select_names(self._inventory, text, limit=None if ignore_limits else self._limit)
+        names = select_names(self._inventory, pattern, limit=None if ignore_limits else self._limit)
         return [Host(name, inventory=self._inventory, on_change=self._on_change) for name in names]
 
     list_hosts = get_hosts

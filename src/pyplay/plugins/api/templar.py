@@ -119,7 +119,7 @@ class PluginTemplar:
     def template(self, variable: Any, *_: Any, fail_on_undefined: bool | None = True, **kwargs: Any) -> Any:
         """Render a value recursively. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
         if self._base.environment.accepts_legacy_syntax:
-            variable = self._with_old_trust(variable, sys._getframe(1).f_code.co_filename)  # pyright: ignore[reportPrivateUsage]  # documented
+            variable = self.with_old_trust(variable, sys._getframe(1).f_code.co_filename)  # pyright: ignore[reportPrivateUsage]  # documented
         options: dict[str, Any] = {**self._options(), **(kwargs.get("overrides") or {})}
         is_text = may_be_evaluated(variable)
         stays_text = kwargs.get("convert_data") is False and self._base.environment.old is not None
@@ -168,12 +168,12 @@ class PluginTemplar:
 
     is_possibly_template = is_template
 
-    def _with_old_trust(self, value: Any, plugin: str) -> Any:
+    def with_old_trust(self, value: Any, plugin: str) -> Any:
         """Trust the templates in `value` that a user has written, as plugins did not mark them before 2.19."""
         if value.__class__ is dict and is_map(value):
-            return {key: self._with_old_trust(member, plugin) for key, member in value.items()}
+            return {key: self.with_old_trust(member, plugin) for key, member in value.items()}
         if value.__class__ is list and is_list(value):
-            return [self._with_old_trust(member, plugin) for member in value]
+            return [self.with_old_trust(member, plugin) for member in value]
         if type(value) is not str or not has_template(value):
             return value
         if value in _constants_of(plugin) or (hasattr(self._loader, "has_given") and self._loader.has_given(value)):

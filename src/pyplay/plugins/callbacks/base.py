@@ -11,8 +11,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
-from pyplay.base.source.text import Trusted
-from pyplay.language.templating.syntax import has_template
 from pyplay.plugins.api.ansible.plugins import callback
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
 from pyplay.report.assembly import display_options_of
@@ -62,27 +60,13 @@ class CallbackBase(callback.CallbackBase):
         config = self._pyplay_config
         return config.new_options(config.get_configuration_definitions("callback", self._load_name))
 
-    def _table(self) -> PluginOptions:
-        return self._pyplay_options  # not `_options`, in which many callbacks keep the command line options
+    def _pyplay_values(self) -> dict[str, Any]:
+        return self._plugin_options  # not `_options`, in which many callbacks keep the command line options
 
     def set_options(self, task_keys: Any = None, var_options: Any = None, direct: Any = None) -> None:
         """Read all options. Their definitions are looked up again, because a plugin may have added definitions."""
         vars(self).pop("_pyplay_options", None)
         super().set_options(task_keys, var_options, direct)
-        for name in self._table().definitions:
-            value, origin = self._table().get(name)
-            is_template = origin.startswith(("env", "ini")) and isinstance(value, str) and has_template(value)
-            self._plugin_options[name] = Trusted(value) if is_template else value
-
-    def get_option(self, option: str, hostvars: Any = None) -> Any:
-        """Return the value of an option. Raises KeyError."""
-        options = self._plugin_options
-        return options[option] if option in options else super().get_option(option, hostvars)
-
-    def set_option(self, option: str, value: Any) -> None:
-        """Set one option."""
-        super().set_option(option, value)
-        self._plugin_options[option] = value
 
     def _option_or(self, name: str, default: Any) -> Any:
         try:

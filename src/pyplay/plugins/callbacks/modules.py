@@ -6,7 +6,7 @@ import multiprocessing
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.config.fragments import builtin_fragment, callback_options
+from pyplay.base.config.fragments import callback_options
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.source.prefixes import short_name
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
@@ -41,8 +41,6 @@ def register_modules(
         plugin_env.config.initialize_plugin_configuration_definitions(
             "callback", name, callback_options(name, run.settings)
         )
-    for name in ("default_callback", "result_format_callback"):
-        plugin_env.documentation.offer_fragment(name, builtin_fragment(name, run.settings) or {})
     modules: dict[str, dict[str, Any]] = {
         **{f"plugins.callback.{name}": {"CallbackModule": cls} for name, cls in classes.items()},
         **_view_modules(),

@@ -1,4 +1,4 @@
-"""Find and load plugins that consist of one class per file: action, become, cache, callback, connection and vars.
+"""Find and load plugins that consist of one class per file: all kinds but filters and tests.
 
 Finding a plugin runs none of its code, and does not import our replacements for Ansible's modules (`api.ansible`).
 Source: the Ansible documentation, "Adding modules and plugins locally" and "Developing plugins".
@@ -31,7 +31,7 @@ CLASS_NAMES = MappingProxyType({
     "action": "ActionModule", "become": "BecomeModule", "cache": "CacheModule", "callback": "CallbackModule",
     "connection": "Connection", "shell": "ShellModule", "strategy": "StrategyModule", "vars": "VarsModule",
     "cliconf": "Cliconf", "httpapi": "HttpApi", "netconf": "Netconf", "terminal": "TerminalModule",
-    "lookup": "LookupModule",
+    "lookup": "LookupModule", "inventory": "InventoryModule",
 })  # fmt: skip
 """The class that a plugin file of each kind defines."""
 
@@ -82,10 +82,10 @@ class LoadedPlugin:
 
     def create(self, *args: Any, **kwargs: Any) -> Any:
         """Return a new instance with its own options. Raises whatever its constructor raises."""
-        return self.create_with({"_options": self.plugin_env.config.new_options(self.definitions)}, *args, **kwargs)
+        return self.create_with({}, *args, **kwargs)
 
     def create_with(self, attributes: Mapping[str, Any], /, *args: Any, **kwargs: Any) -> Any:
-        """Return a new instance that has `attributes`, such as its options."""
+        """Return a new instance that has `attributes`."""
         name, plugin = self.file.name, self.cls.__new__(self.cls)
         plugin.__dict__.update(  # set first, because some constructors read them
             _load_name=name,
@@ -95,8 +95,9 @@ class LoadedPlugin:
             ansible_aliases=[name],
             plugin_type=self.file.kind,
             _display=self.plugin_env.display,
-            **attributes,
+            _pyplay_options=self.plugin_env.config.new_options(self.definitions),
         )
+        plugin.__dict__.update(attributes)
         plugin.__init__(*args, **kwargs)
         return plugin
 

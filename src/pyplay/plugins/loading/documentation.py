@@ -16,52 +16,29 @@ from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.config.settings import Settings
     from pyplay.language.collections.finder import Collections
     from pyplay.plugins.loading.importer import Importer
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-_CACHE: dict[str, Any] = {
-    "cache": {"type": "bool", "default": False},
-    "cache_plugin": {"default": "memory"},
-    "cache_timeout": {"type": "int", "default": 3600},
-    "cache_connection": {},
-    "cache_prefix": {"default": "ansible_inventory_"},
-}
-"""The options of the `inventory_cache` fragment.
-
-If an inventory file does not set one of them, its value comes from the setting `inventory_<name>`.
-"""
-CACHE_OPTIONS = frozenset(_CACHE)
-_CONSTRUCTED: dict[str, Any] = {
-    "strict": {"type": "bool", "default": False},
-    "compose": {"type": "dict", "default": {}},
-    "groups": {"type": "dict", "default": {}},
-    "keyed_groups": {"type": "list", "default": []},
-    "use_extra_vars": {"type": "bool", "default": False},
-    "leading_separator": {"type": "bool", "default": True},
-}
-_FRAGMENTS: dict[str, dict[str, Any]] = {"constructed": _CONSTRUCTED, "inventory_cache": _CACHE}
 
 
 class PluginDocumentation:
     """Reads the options in plugins' DOCUMENTATION. `importer` loads the fragments that `collections` provide."""
 
-    def __init__(self, importer: Importer, collections: Collections | None) -> None:
+    def __init__(self, importer: Importer, collections: Collections | None, settings: Settings) -> None:
         self._importer, self._collections = importer, collections
-        self._fragments: dict[str, Mapping[str, Any]] = dict(_FRAGMENTS)
+        self._settings = settings
+        self._fragments: dict[str, Mapping[str, Any]] = {}
 
     def options(self, module: Any, path: str) -> dict[str, Any]:
         """Return the option definitions of a plugin, by name. `module` is the plugin's module, loaded from `path`."""
         return self._definitions(_documentation(module, path))
 
-    def offer_fragment(self, name: str, options: Mapping[str, Any]) -> None:
-        """Define the options of a built-in documentation fragment, by its short name."""
-        self._fragments[name] = options
-
     def _definitions(self, documentation: Mapping[str, Any]) -> dict[str, Any]:
         options: dict[str, Any] = {}
         extended: Any = documentation.get("extends_documentation_fragment") or ()
-        for fragment in extended if is_list(extended) else str(extended).split(","):
+        for fragment in reversed(extended if is_list(extended) else str(extended).split(",")):  # the first one wins
             _merge_options(options, self._fragment(str(fragment).strip()))
         _merge_options(options, documentation.get("options"))
         return options
@@ -79,7 +56,7 @@ class PluginDocumentation:
         if parts is None or collection is None:
             from pyplay.base.config.fragments import builtin_fragment  # noqa: PLC0415  # large, and rarely needed
 
-            return builtin_fragment(name) or {}
+            return builtin_fragment(name, self._settings) or {}
         stem, variable = name_parts[2], ".".join(name_parts[3:])
         path = os.path.join(collection.directory("doc_fragments"), f"{stem}.py")  # noqa: PTH118  # str paths
         try:

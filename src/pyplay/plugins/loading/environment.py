@@ -50,7 +50,7 @@ class PluginEnvironment:
         run = PluginRun(settings or Settings(), options, verbosity, self.config, finder, self.secrets, display)
         _teach_pyyaml()
         self.importer = Importer(run, module_utils=module_utils, collections=collections)
-        self.documentation = PluginDocumentation(self.importer, collections)
+        self.documentation = PluginDocumentation(self.importer, collections, run.settings)
 
     @property
     def display(self) -> Any:

@@ -62,9 +62,7 @@ class DevicePlugins:
         definitions = self.documented(file).definitions
         defaults = self._plugin_env.config.new_options(definitions)
         values = {name: defaults.get(name)[0] for name in definitions}
-        return LoadedPlugin(file, cls, definitions, self._plugin_env).create_with(
-            {"_options": values, "_definitions": definitions}, *args
-        )
+        return LoadedPlugin(file, cls, definitions, self._plugin_env).create_with({"_options": values}, *args)
 
     def _get(self, importer: PrivateImporter, kind: str, name: str, *args: Any) -> Any:
         file = self.find(kind, name)

@@ -44,10 +44,9 @@ def read_options(
         for option, definition in definitions.items()
         for place in definition.get("vars") or ()
     }
-    options = plugin.plugin_env.config.new_options(definitions)
+    options = plugin.plugin_env.config.new_options(definitions).use(None, variables, keywords)
     try:
-        options.use({}, variables, keywords)
-        values = {name: as_data(options.get(name)[0]) for name in definitions}
+        values = {name: as_data(value) for name, value in options.values().items()}
     except AnsibleError as error:
         file = plugin.file
         message = f"{sources.host}: the {file.kind} plugin '{file.name}': {error}"

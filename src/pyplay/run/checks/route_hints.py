@@ -20,7 +20,7 @@ from pyplay.base.source.paths import is_file
 from pyplay.language.inventory.members import Host
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.templating.syntax import has_template
-from pyplay.scheduler.render import comma_joined
+from pyplay.scheduler.render import host_pattern
 from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, WINDOWS_COLLECTIONS
 
 if TYPE_CHECKING:
@@ -53,7 +53,7 @@ def suspected_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
 
 def _target_hosts(project: Project, plays: Sequence[Play]) -> set[str]:
     hosts: set[str] = set()
-    for pattern in {comma_joined(play.hosts) for play in plays}:
+    for pattern in {host_pattern(play.hosts) for play in plays}:
         safe_pattern = "all" if has_template(pattern) else pattern
         with suppress(AuthorError):  # reported when the play starts
             hosts.update(select_names(project.inventory, safe_pattern, limit=project.options.limit))

@@ -97,6 +97,9 @@ class PluginLoader:
             from pyplay.plugins.api.ansible.plugins.connection.local import Connection  # noqa: PLC0415  # rarely needed
 
             return Connection if class_only else Connection(*args, **kwargs)
+        classes: Any = getattr(self._finder, "classes", None)
+        if self.type == "inventory" and (file := classes.find("inventory", name)):
+            return classes.load(file).cls if class_only else classes.load(file).create()
         if self.type not in (*FUNCTIONS, "lookup"):
             self._warn(f"get('{name}') returns None")
         function = self._function(name)

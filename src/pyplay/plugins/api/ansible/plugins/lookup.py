@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.config.ini import read_ini
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -74,6 +73,9 @@ class LookupBase(AnsiblePlugin):
             self._call.on_warning(Diagnostic("file-not-found", message, severity=Severity.WARNING))
         return path
 
+    def _deprecate_inline_kv(self) -> None:
+        """Do nothing: lookups call this when a term holds options."""
+
     @staticmethod
     def _flatten(terms: Any) -> list[Any]:
         flat: list[Any] = []
@@ -107,18 +109,20 @@ class PluginLookup:
         """Return an option's value and origin for the `config` lookup, or None if the plugin has no such option."""
         if name not in self.definitions:
             return None
-        config: Any = getattr(call.settings, "config_file", None)
-        secrets = call.templar.environment.secrets
-        options = PluginOptions(self.definitions, lambda: read_ini(config), variables=call.variables, secrets=secrets)
-        value, origin = options.get(name)
+        value, origin = self._new_options(call).use(variables=call.variables).get(name)
         if value is None and self.definitions[name].get("required"):
             raise LookupFailed(f"lookup 'config': the required option {name} is not set")
         return value, origin
 
+    def _new_options(self, call: LookupCall) -> PluginOptions:
+        config, templar = getattr(call.settings, "config_file", None), call.templar
+        return PluginOptions(
+            self.definitions, config, is_fact=templar.scope.is_fact, secrets=templar.environment.secrets
+        )
+
     def __call__(self, terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
         """Run the plugin. Its errors propagate; raises LookupFailed if it does not return a list."""
         loader = DataLoader(call)
-        config: Any = getattr(call.settings, "config_file", None)
         plugin = self.plugin_class.__new__(self.plugin_class)
         plugin.__dict__.update(  # set first, because some constructors read them
             _load_name=self.__module__,
@@ -126,12 +130,7 @@ class PluginLookup:
             ansible_name=self.__name__,
             _call=call,
             _display=display_class(call.on_warning)(),
-            _options=PluginOptions(
-                self.definitions,
-                lambda: read_ini(config),
-                is_fact=call.templar.scope.is_fact,
-                secrets=call.templar.environment.secrets,
-            ),
+            _pyplay_options=self._new_options(call),
         )
         variables = TaskVars.of(call.templar)
         plugin.__init__(loader=loader, templar=PluginTemplar(loader, variables))

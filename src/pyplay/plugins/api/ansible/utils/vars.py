@@ -5,7 +5,7 @@ from __future__ import annotations
 import keyword
 import uuid
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.vault import VaultText
 from pyplay.language.templating.filters.merging import merge
@@ -13,15 +13,22 @@ from pyplay.language.templating.values import plain
 from pyplay.language.templating.vault_values import DecryptedText
 from pyplay.plugins.api.ansible.errors import AnsibleError
 
+if TYPE_CHECKING:
+    from pyplay.plugins.api.run import PluginRun
+
 
 def merge_hash(x: Any, y: Any, recursive: bool = True, list_merge: str = "replace") -> dict[str, Any]:
     """Return the mapping `x` merged with `y`, whose values win."""
     return merge(x, y, recursive=recursive, list_merge=list_merge)
 
 
-def combine_vars(a: Any, b: Any, merge: bool | None = None) -> dict[str, Any]:
-    """Return the variables `a` updated with `b`. If `merge` is true, nested mappings are merged."""
-    return merge_hash(a, b, recursive=bool(merge))
+def members_for(run: PluginRun) -> Mapping[str, object]:
+    """Return `combine_vars` under the run's `hash_behaviour`."""
+
+    def combine(a: Any, b: Any, merge: bool | None = None) -> dict[str, Any]:
+        return merge_hash(a, b, recursive=run.settings.hash_behaviour == "merge" if merge is None else merge)
+
+    return {"combine_vars": combine}
 
 
 def isidentifier(ident: object) -> bool:

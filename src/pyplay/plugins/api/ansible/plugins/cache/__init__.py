@@ -9,6 +9,7 @@ import json
 import os
 import tempfile
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -28,25 +29,35 @@ class BaseFileCacheModule(BaseCacheModule):
     """A cache with one file per key. Subclasses override `_load` and `_dump`, which use JSON here."""
 
     def __init__(self, *args: Any, **options: Any) -> None:
-        """Raise AnsibleError if no directory is set."""
+        """Raise AnsibleError if no directory is set, or if it cannot be created."""
         super().__init__(*args, **options)
-        values = options | {name: self.get_option(name) for name in self.option_definitions}
+        values = dict(options)
+        for name in "_uri", "_timeout", "_prefix":
+            with suppress(KeyError):
+                values[name] = self.get_option(name)
         if not values.get("_uri"):
             raise AnsibleError("it needs a directory: set fact_caching_connection, or cache_connection in an inventory")
         self.plugin_name = self._load_name.rpartition(".")[2]
         self._cache_dir = str(Path(os.path.expandvars(values["_uri"])).expanduser())
         self._timeout, self._prefix = float(values.get("_timeout") or 0), str(values.get("_prefix") or "")
         self._cache: dict[str, Any] = {}
+        try:
+            Path(self._cache_dir).mkdir(mode=0o700, parents=True, exist_ok=True)
+        except OSError as error:
+            raise AnsibleError(f"cannot create the directory {self._cache_dir}: {error.strerror}") from error
 
     def get(self, key: str) -> Any:
-        """Return the value of `key`. Raises KeyError."""
+        """Return the value of `key`. Raises KeyError, and AnsibleError for a damaged file, which is removed."""
         if not self.contains(key):
             raise KeyError(key)
-        return self._load(self._get_cache_file_name(key))
+        try:
+            return self._load(self._get_cache_file_name(key))
+        except ValueError as error:
+            self.delete(key)
+            raise AnsibleError(f"{self._get_cache_file_name(key)} was damaged, and has been removed") from error
 
     def set(self, key: str, value: Any) -> None:
         """Replace the value of `key` atomically."""
-        Path(self._cache_dir).mkdir(mode=0o700, parents=True, exist_ok=True)
         handle, temporary = tempfile.mkstemp(dir=self._cache_dir, prefix=".pyplay-")
         os.close(handle)
         try:

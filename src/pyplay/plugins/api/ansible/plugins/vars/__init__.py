@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.base.source.vault import VaultSecrets
+    from pyplay.language.templating.lookups.base import LookupCall
 
 
 class BaseVarsPlugin(AnsiblePlugin):
@@ -34,8 +35,8 @@ class BaseVarsPlugin(AnsiblePlugin):
 class VarsLoader(DataLoader):
     """Finds and reads vars files, including encrypted ones."""
 
-    def __init__(self, vault: VaultSecrets | None) -> None:
-        super().__init__()
+    def __init__(self, vault: VaultSecrets | None, call: LookupCall | None = None) -> None:
+        super().__init__(call)
         self._vault_secrets, self._vault = vault, VaultLib.of(vault)
 
     def find_vars_files(
