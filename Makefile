@@ -28,7 +28,7 @@ PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach test-collections test-hosts test-selinux test-tools test-all search mutants agreed constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-heavy bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach inventory-reach test-collections test-hosts test-selinux test-tools test-all search mutants agreed constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-heavy bench-full bench-roles docs picture wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
@@ -75,6 +75,13 @@ test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACL
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
 		$(if $(filter local,$(WHERE)),,lab/with-hosts) $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) \
 		$(if $(CACHE),--cache $(CACHE)) $(MODULE_FLAGS) $(MODULES)
+
+# The share of ansible-core's plugin API and inventory that the comparisons of inventories reach.
+# It needs the variables that `.ci/setup` writes.
+inventory-reach: $(VENV)/.installed-dev
+	trace=$$(mktemp) && REACH=$$trace $(PYTEST) -q $(PARALLEL) -m parity -k '2.22 and not another_form' \
+		tests/parity/test_inventory_api.py tests/parity/test_cloud_inventories.py && \
+		PYTHONPATH=tests/parity $(BIN)/python -m inventories.reach $$trace --lines
 
 # The integration targets of four collections, or those in TARGETS. With CORE, a Python of pyenv, ansible-core runs them.
 test-collections: $(VENV)/.installed-dev

@@ -1,11 +1,14 @@
-"""The action plugins of kubernetes.core, with fake modules that return their arguments."""
+"""The action plugins of kubernetes.core as they are published, with modules that return their arguments."""
 
 from __future__ import annotations
 
 import json
+import os
+import shutil
 from typing import TYPE_CHECKING, Any
 
 import pytest
+import yaml
 
 if TYPE_CHECKING:
     from command_line import CommandLine
@@ -13,19 +16,22 @@ if TYPE_CHECKING:
 ECHO = """
 from ansible.module_utils.basic import AnsibleModule
 
-names = ("resource_definition", "src", "kubeconfig", "template", "local_path", "state", "values_files")
+names = ("definition", "src", "kubeconfig", "template", "local_path", "state", "values_files")
 module = AnsibleModule({name: dict(type="raw") for name in names})
 module.exit_json(given={name: value for name, value in module.params.items() if value is not None})
 """
-COLL = "collections/ansible_collections/kubernetes/core/plugins"
+COLL = "collections/ansible_collections/kubernetes/core"
 ONE = "kind: {{ kind }}\n{% if kind %}\nname: x\n{% endif %}\n"
 
 
 @pytest.fixture
 def tree(pyplay: CommandLine) -> CommandLine:
+    if not (clouds := os.environ.get("PYPLAY_CLOUDS")):
+        pytest.skip("PYPLAY_CLOUDS is not set")
+    for part in ("plugins/action", "meta"):
+        shutil.copytree(f"{clouds}/{COLL}/{part}", pyplay.root / COLL / part)
     pyplay.write({
-        **{f"{COLL}/modules/{name}.py": ECHO for name in ("k8s", "k8s_cp", "helm", "k8s_other")},
-        **{f"{COLL}/action/{name}.py": "" for name in ("k8s", "k8s_cp", "helm", "k8s_other")},
+        **{f"{COLL}/plugins/modules/{name}.py": ECHO for name in ("k8s", "k8s_cp", "helm")},
         "templates/one.j2": ONE,
         "templates/two.j2": "kind: [[ kind ]]\n",
         "files/conf": "apiVersion: v1\n",
@@ -57,16 +63,15 @@ def result_of(tree: CommandLine, task: str, *words: str) -> dict[str, Any]:
     ],
 )
 def test_templates_are_rendered_here(tree: CommandLine, template: str, text: str) -> None:
-    assert result_of(tree, f"kubernetes.core.k8s: {{template: {template}}}")["given"] == {"resource_definition": text}
+    assert result_of(tree, f"kubernetes.core.k8s: {{template: {template}}}")["given"] ["definition"] == list(yaml.safe_load_all(text))
 
 
 @pytest.mark.parametrize(
     ("options", "message"),
     [
-        pytest.param("{template: one.j2, src: x}", "mutually exclusive", id="two sources"),
+        pytest.param("{src: absent}", "absent not found", id="absent src"),
         pytest.param("{template: absent.j2}", "absent.j2", id="absent"),
-        pytest.param("{template: {pth: one.j2}}", "takes a file path", id="no path"),
-        pytest.param("{template: {path: one.j2, trim: true}}", "has no option trim", id="unknown option"),
+        pytest.param("{template: {pth: one.j2}}", "specify path", id="no path"),
     ],
 )
 def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, message: str) -> None:
@@ -83,7 +88,6 @@ def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, mes
         pytest.param("kubernetes.core.k8s: {src: conf}", "src", "{root}/files/conf", id="src"),
         pytest.param("kubernetes.core.helm: {kubeconfig: conf}", "kubeconfig", "{root}/files/conf", id="kubeconfig"),
         pytest.param("kubernetes.core.k8s: {kubeconfig: {a: b}}", "kubeconfig", {"a": "b"}, id="mapping"),
-        pytest.param("kubernetes.core.k8s: {src: absent}", "src", "absent", id="absent"),
         pytest.param("kubernetes.core.k8s: {src: 'https://x/conf'}", "src", "https://x/conf", id="URL"),
         pytest.param("kubernetes.core.k8s_cp: {local_path: conf}", "local_path", "{root}/files/conf", id="to a pod"),
         pytest.param("kubernetes.core.k8s_cp: {local_path: p.yml}", "local_path", "p.yml", id="in this directory"),
@@ -96,10 +100,7 @@ def test_files_of_this_machine_are_searched(tree: CommandLine, task: str, key: s
 
 
 @pytest.mark.long
-def test_other_modules_get_their_own_action_plugin(tree: CommandLine) -> None:
-    tree.write(
-        {"p.yml": "- hosts: localhost\n  gather_facts: false\n  tasks:\n  - kubernetes.core.k8s_other: {src: x}\n"}
-    )
-    done = tree("p.yml")
-    assert done.code == 2
-    assert "the action plugin 'kubernetes.core.k8s_other' cannot be loaded" in done.out
+def test_a_module_can_run_in_the_background(tree: CommandLine) -> None:
+    found = result_of(tree, "kubernetes.core.helm: {state: present}\n    async: 60\n    poll: 1")
+    assert found["given"] == {"state": "present"}
+    assert found["ansible_job_id"]

@@ -17,7 +17,9 @@ from pyplay.base.source import vault
 pytestmark = [pytest.mark.parity, pytest.mark.needs("ip", "openssl")]
 
 TABLE = yaml.safe_load((Path(__file__).parent / "inventories/api.yml").read_text())
-CASES = [(name, core) for name, case in TABLE.items() if name[0] != "_" for core in CORES if case.get("only", core) == core]
+CASES = [
+    (name, core) for name, case in TABLE.items() if name[0] != "_" for core in CORES if case.get("only", core) == core
+]
 OPTIONAL = """
 from ansible.plugins.inventory import BaseInventoryPlugin
 DOCUMENTATION = {documentation!r}
@@ -43,7 +45,9 @@ def project(case):
         if text and (name != "scripted.yml" or "ANSIBLE_INVENTORY_PLUGINS" not in case.get("environment", {})):
             files[name] = text
             words += ["-i", name]
-    return Project({name: re.sub(r"VAULT\((.*?)\)", _vaulted, text) for name, text in files.items()}, words, environment)
+    return Project(
+        {name: re.sub(r"VAULT\((.*?)\)", _vaulted, text) for name, text in files.items()}, words, environment
+    )
 
 
 def _with_keys(config, lines):

@@ -20,6 +20,8 @@ _LINTER_ENVIRONMENT = {"ANSIBLE_DEVEL_WARNING": "false", "ANSIBLE_VERBOSE_TO_STD
 
 def version_text() -> str:
     """Return pyplay's version, its Ansible compatibility, and where it runs from."""
+    from pyplay.language.collections.ansible_package import package_directories  # noqa: PLC0415  # only here
+
     python = f"{sys.version.split()[0].rstrip('+')} ({sys.executable})"
     return "\n".join(
         [
@@ -27,6 +29,7 @@ def version_text() -> str:
             f"  compatible with ansible-core {COMPATIBLE.rpartition('.')[0]}",
             f"  package location = {_package_directory()}",
             f"  python version = {python}",
+            *(f"  collections of the ansible package = {path}" for path in package_directories()),
         ]
     )
 

@@ -138,14 +138,15 @@ class ReporterFactory:
 
         return JsonReporter(
             self.output,
-            indent=max(1, self.settings.json_indent),
+            indent=max(0, self.settings.json_indent),
             custom_stats=self.display_options.custom_stats,
         )
 
     def _jsonl(self) -> Reporter:
         from pyplay.report.reporters.json_lines import JsonLinesReporter  # noqa: PLC0415
 
-        return JsonLinesReporter(self.output, custom_stats=self.display_options.custom_stats)
+        indent = max(0, self.settings.json_indent) if "json_indent" in self.settings.origins else 0
+        return JsonLinesReporter(self.output, indent=indent, custom_stats=self.display_options.custom_stats)
 
     def _tree(self) -> Reporter:
         from pyplay.report.reporters.tree import TreeReporter  # noqa: PLC0415

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Self
 
 from pyplay.base.diagnostics.errors import AuthorError, PluginExit
 from pyplay.base.source import inputs
+from pyplay.base.source.prefixes import LEGACY_PREFIX
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.language.variables.codec import ValueCodec
 from pyplay.plugins.callbacks.reporter import CallbackReporter
@@ -66,13 +67,17 @@ def add_callbacks(
     classes = project.plugins.classes
     callbacks = CallbackProcesses(project, console, playbooks, variables, log)
     local = {file.name: file for file in classes.local("callback", project.automatic_folders("callback"))}
-    stdout, *enabled = console.choice.names
+    stdout, *enabled = (name.removeprefix(LEGACY_PREFIX) for name in console.choice.names)
     is_plugin = (
         stdout in local
         or not has_builtin_reporter(stdout)
         or (stdout in LOOKALIKES and classes.find("callback", stdout))
     )
-    owns_stdout = bool(is_plugin) and callbacks.add_named(stdout, stdout=True)
+    owns_stdout = bool(is_plugin) and (
+        callbacks.add(local[stdout], named=True, stdout=True)
+        if stdout in local
+        else callbacks.add_named(stdout, stdout=True)
+    )
     for name, file in local.items():
         if callbacks.add(file, named=name in enabled) and name in console.choice.additional:
             console.remove_reporter(name)
@@ -118,7 +123,7 @@ class CallbackProcesses(Reporter):
         self.processes: list[PluginProcess] = []
         self._stdout: PluginProcess | None = None
         self._sends_tasks = False  # whether a plugin needs more than `_PLAY_EVENTS`; each event costs a round trip
-        self._seen_paths: set[str] = set()
+        self._seen_names: set[str] = set()  # of several files with one name, the first counts
         self._warnings: list[Diagnostic] = []
         self._exit: PluginExit | None = None
 
@@ -151,9 +156,9 @@ class CallbackProcesses(Reporter):
 
         `named` says whether the settings list the plugin. A plugin that must be enabled runs only if `named` is true.
         """
-        if file.path in self._seen_paths:
+        if file.name in self._seen_names:
             return False
-        self._seen_paths.add(file.path)
+        self._seen_names.add(file.name)
         project, should_run, process = self._project, False, None
         make_host = partial(
             CallbackHost, file, project, self._console, self._run, self._variables, self._shared_tasks, self._log.fd

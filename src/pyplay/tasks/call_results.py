@@ -10,7 +10,7 @@ from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import may_be_evaluated
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_secrets import learn_from_result
-from pyplay.tasks.contract.hints import add_become_hint
+from pyplay.tasks.contract.hints import add_become_hint, add_library_hint
 from pyplay.transport.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
@@ -51,7 +51,7 @@ def raw_result(status: int, out: bytes, errors: bytes, destination: Destination,
     }
     if has_too_many_lines(result):
         raise RunnerError(f"the command wrote more than {MAX_VALUES} lines")
-    suggest_become(result, destination)
+    suggest_fix(result, destination)
     return result
 
 
@@ -107,8 +107,10 @@ def _has_interpreter_fact(request: RemoteRequest) -> bool:
     return isinstance(facts, Mapping) and "discovered_interpreter_python" in facts
 
 
-def suggest_become(result: Result, destination: Destination) -> None:
-    """Add a hint to a `result` that has failed for lack of privileges, if the task does not use become."""
+def suggest_fix(result: Result, destination: Destination) -> None:
+    """Add a hint to a `result` that has failed for lack of a library here, or of privileges without become."""
+    if destination.connection.kind == "local":
+        add_library_hint(result)
     if destination.become is None:
         from pyplay.tasks.hosts.connection_options import login_user  # noqa: PLC0415
 

@@ -24,7 +24,7 @@ from pyplay.base.diagnostics.errors import (
 from pyplay.base.source.blocking import refuse_ahead
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_become
+from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_fix
 from pyplay.tasks.call_secrets import learn_url_logins
 from pyplay.tasks.contract.values import explain
 from pyplay.tasks.destination_resolver import DestinationResolver
@@ -210,7 +210,7 @@ class TaskRemote:
         if "ansible_facts" in result:
             check_facts(self._request, result, fact_rule(self._request, self._access, name, module, args))
         add_deprecators(result.get("deprecations", []), _full_name(name, module))
-        suggest_become(result, destination)
+        suggest_fix(result, destination)
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result

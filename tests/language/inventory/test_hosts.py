@@ -36,6 +36,7 @@ def read(sources: list[list[str]], *, asking: bool) -> Inventory:
         parse_ini("\n".join(lines) + "\n", f"hosts{number}").merge_into(inventory, f"/inv/hosts{number}")
         if asking:
             asked_for_all(inventory)
+    inventory.reconcile()
     return inventory
 
 

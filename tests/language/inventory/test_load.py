@@ -324,7 +324,7 @@ def test_toml_may_list_names(load: Any) -> None:
 
 def test_a_file_for_an_unknown_plugin_names_it(load: Any) -> None:
     loaded = load({"aws.yml": "plugin: amazon.aws.ec3\n"})
-    assert any("amazon.aws.ec3" in note for note in loaded.warnings[0].notes)
+    assert "amazon.aws.ec3" in loaded.warnings[0].message
 
 
 @pytest.mark.parametrize(

@@ -16,6 +16,7 @@ from pyplay.language.inventory.model import Inventory
 def inventory_of(text: str) -> Inventory:
     inventory = Inventory()
     parse_ini(text, "hosts").merge_into(inventory, "/inv/hosts")
+    inventory.reconcile()
     return inventory
 
 

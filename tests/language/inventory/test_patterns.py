@@ -43,6 +43,7 @@ hx
 def tree() -> Inventory:
     inventory = Inventory()
     parse_ini(TREE, "hosts").merge_into(inventory, None)
+    inventory.reconcile()
     return inventory
 
 
@@ -169,7 +170,8 @@ def test_hosts_added_at_run_time_are_found() -> None:
         pytest.param("~web[0-9]{1,2}$", ["~web[0-9]{1,2}$"], id="quantifier"),
         pytest.param("a,~b{2,},!~c{,3}", ["a", "~b{2,}", "!~c{,3}"], id="quantifiers in a list"),
         ("a:b", ["a", "b"]),
-        ("a,b:c", ["a", "b", "c"]),
+        ("a,b:c", ["a", "b:c"]),
+        ("a b", ["a", "b"]),
         ("a[1:2]:b", ["a[1:2]", "b"]),
         ("::1", ["::1"]),
         ("a,::1", ["a", "::1"]),
@@ -181,6 +183,20 @@ def test_hosts_added_at_run_time_are_found() -> None:
 )
 def test_a_pattern_is_split(pattern: str, parts: list[str]) -> None:
     assert split_pattern(pattern) == parts
+
+
+@pytest.mark.parametrize(
+    ("pattern", "hosts", "codes"),
+    [
+        ("z1,hx:hc1", ["z1", "hx", "hc1"], ["mixed-pattern"]),
+        ("z1,hx:!z1", ["hx"], ["mixed-pattern"]),
+        ("z1,hx:nope", ["z1"], ["unmatched-pattern"]),
+    ],
+)
+def test_commas_beside_colons_are_split_with_a_warning(pattern, hosts, codes):
+    warnings = []
+    assert [host.name for host in select(tree(), pattern, on_warning=warnings.append)] == hosts
+    assert [warning.code for warning in warnings] == codes
 
 
 ATOMS = st.sampled_from(["a", "b", "c", "d", "e", "hc1", "hd2", "h*", "hx", "?c*", "z1", "all", "ungrouped"])

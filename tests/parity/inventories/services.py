@@ -29,10 +29,20 @@ def netbox(request):
     def machine(n, name, role, stage, state, zone):
         site, address = ref(1 + (zone == "b"), f"site-{zone}"), {"id": n, "address": f"192.0.2.{n}/24"}
         return {
-            **{"id": n, "name": name, "site": site, "role": ref(1 + (role == "db main"), "any"), "serial": f"S{n}"},
-            **{"status": {"value": "active" if state == "running" else "offline"}, "tags": [ref(n, stage)]},
-            **{"primary_ip": address, "primary_ip4": address, "oob_ip": {"address": f"198.51.100.{n}/24"}},
-            **{"rack": ref(1, "r1"), "tenant": ref(1, "acme"), "platform": ref(1, "debian"), "location": None},
+            "id": n,
+            "name": name,
+            "site": site,
+            "role": ref(1 + (role == "db main"), "any"),
+            "serial": f"S{n}",
+            "status": {"value": "active" if state == "running" else "offline"},
+            "tags": [ref(n, stage)],
+            "primary_ip": address,
+            "primary_ip4": address,
+            "oob_ip": {"address": f"198.51.100.{n}/24"},
+            "rack": ref(1, "r1"),
+            "tenant": ref(1, "acme"),
+            "platform": ref(1, "debian"),
+            "location": None,
             "device_type": ref(1, "box", manufacturer=ref(1, "maker")),
             "custom_fields": {"alias": f"{name}.alias", "stage": stage, "size": n, "none": None},
             "config_context": {"ntp": ["192.0.2.123"], "note": NOTE, "ratio": 0.5},
@@ -102,8 +112,11 @@ def hetzner(request):
         ipv4 = {"id": n, "ip": f"192.0.2.{n}", "blocked": False, "dns_ptr": f"{name}.ptr.test"}
         ipv6 = {"id": n, "ip": f"2001:db8:{n}::/64", "blocked": False, "dns_ptr": []}
         return {
-            **{"id": n, "name": name, "status": "running" if state == "running" else "off"},
-            **{"labels": {"role": role, "stage": stage, "note": NOTE}, "location": {"id": 1, "name": f"fsn-{zone}"}},
+            "id": n,
+            "name": name,
+            "status": "running" if state == "running" else "off",
+            "labels": {"role": role, "stage": stage, "note": NOTE},
+            "location": {"id": 1, "name": f"fsn-{zone}"},
             "server_type": {"id": 1, "name": f"cx{n % 2}", "architecture": "x86"},
             "image": {"id": 1, "name": "debian-12", "os_flavor": "debian" if n < 4 else "alma"},
             "public_net": {"ipv4": ipv4, "ipv6": ipv6, "floating_ips": []},
@@ -128,9 +141,15 @@ def openstack(request):
             {"addr": f"192.0.2.{n}", "version": 4, "OS-EXT-IPS:type": "floating"},
         ]
         return {
-            **{"id": f"id-{n}", "name": name, "status": state.upper(), "OS-EXT-AZ:availability_zone": f"az-{zone}"},
-            **{"metadata": {"role": role, "stage": stage, "groups": "x, y"}, "description": NOTE},
-            **{"addresses": {"net": addresses} if n < 4 else {}, "flavor": {"id": "1"}, "image": {"id": "2"}},
+            "id": f"id-{n}",
+            "name": name,
+            "status": state.upper(),
+            "OS-EXT-AZ:availability_zone": f"az-{zone}",
+            "metadata": {"role": role, "stage": stage, "groups": "x, y"},
+            "description": NOTE,
+            "addresses": {"net": addresses} if n < 4 else {},
+            "flavor": {"id": "1"},
+            "image": {"id": "2"},
         }
 
     base = "https://openstack.test"
@@ -156,8 +175,11 @@ def google(request):
     def instance(n, name, role, stage, state, zone):
         interface = {"network": f"{project}/global/networks/default", "networkIP": f"10.0.0.{n}"}
         return {
-            **{"name": name, "status": state.upper(), "labels": {"role": role, "stage": stage}},
-            **{"zone": f"{project}/zones/north-{zone}", "selfLink": f"{project}/instances/{name}"},
+            "name": name,
+            "status": state.upper(),
+            "labels": {"role": role, "stage": stage},
+            "zone": f"{project}/zones/north-{zone}",
+            "selfLink": f"{project}/instances/{name}",
             "metadata": {"items": [{"key": "note", "value": NOTE}]},
             "networkInterfaces": [{**interface, "accessConfigs": [{"natIP": f"192.0.2.{n}"}]}],
             "disks": [{"boot": True, "source": "disk"}],
@@ -203,12 +225,17 @@ def _azure_resource(path):
 
     def machine(n, name, role, stage, _state, zone):
         properties = {
-            **{"vmId": f"vm-{n}", "provisioningState": "Succeeded", "osProfile": {"linuxConfiguration": {}}},
+            "vmId": f"vm-{n}",
+            "provisioningState": "Succeeded",
+            "osProfile": {"linuxConfiguration": {}},
             "networkProfile": {"networkInterfaces": [{"id": f"{base}Microsoft.Network/networkInterfaces/{n}"}]},
         }
         return {
-            **{"id": f"{base}Microsoft.Compute/virtualMachines/{name}", "name": name, "location": f"north-{zone}"},
-            **{"type": "Microsoft.Compute/virtualMachines", "tags": {"role": role, "stage": stage, "note": NOTE}},
+            "id": f"{base}Microsoft.Compute/virtualMachines/{name}",
+            "name": name,
+            "location": f"north-{zone}",
+            "type": "Microsoft.Compute/virtualMachines",
+            "tags": {"role": role, "stage": stage, "note": NOTE},
             "properties": properties,
         }
 
@@ -220,7 +247,9 @@ def _azure_resource(path):
         return {"id": path, "name": f"nic{last}", "properties": {"ipConfigurations": addresses}}
     if last == "machines":
         properties = {"vmId": "arc", "status": "Connected", "provisioningState": "Succeeded"}
-        return {"value": [{"id": f"{base}Arc/machines/arc1", "name": "arc1", "location": "x", "properties": properties}]}
+        return {
+            "value": [{"id": f"{base}Arc/machines/arc1", "name": "arc1", "location": "x", "properties": properties}]
+        }
     return {"value": [machine(n, *row) for n, row in numbered() if last == "virtualMachines"]}
 
 
@@ -244,7 +273,11 @@ def fill_moto():
         tags = [{"Key": k, "Value": v} for k, v in {"Name": name, "role": role, "stage": stage, "note": NOTE}.items()]
         tagged = [{"ResourceType": "instance", "Tags": tags}]
         (instance,) = ec2.run_instances(ImageId="ami-1", MinCount=1, MaxCount=1, TagSpecifications=tagged)["Instances"]
-        record = {"Name": f"{name}.shop.test", "Type": "A", "ResourceRecords": [{"Value": instance["PrivateIpAddress"]}]}
+        record = {
+            "Name": f"{name}.shop.test",
+            "Type": "A",
+            "ResourceRecords": [{"Value": instance["PrivateIpAddress"]}],
+        }
         changes = [{"Action": "CREATE", "ResourceRecordSet": {**record, "TTL": 60}}]
         route53.change_resource_record_sets(HostedZoneId=zone_id, ChangeBatch={"Changes": changes})
         rds.create_db_instance(DBInstanceIdentifier=name, DBInstanceClass="db.t3.micro", Tags=tags, **database)

@@ -6,6 +6,8 @@ It forks for each line of JSON on stdin, and answers with the exit code. `cold` 
 reading of its settings, to each command. With REACH, the lines of ansible-core that run are appended to that file.
 """
 
+# ruff: noqa: T201  # stdout is the channel to the caller
+
 import contextlib
 import gc
 import importlib
@@ -15,7 +17,9 @@ import os
 import sys
 import types
 
-SDKS = "boto3 google.auth.transport.requests google.oauth2.service_account openstack azure.identity azure.cli.core.cloud"
+SDKS = (
+    "boto3 google.auth.transport.requests google.oauth2.service_account openstack azure.identity azure.cli.core.cloud"
+)
 UNUSED = ("azure.mgmt.", "azure.storage", "kiota", "msgraph")
 CORE = "ansible.cli.inventory ansible.plugins.inventory ansible.plugins.filter.core ansible.module_utils.basic ansible.module_utils.urls"
 OURS = "pyplay.cli.edge pyplay.cli.commands.inventory pyplay.plugins.adapters.inventory_plugins pyplay.plugins.loading.environment"
@@ -81,7 +85,7 @@ def main(program, sdks, cold=""):
             run(program, json.loads(line))
         except SystemExit as error:
             code = error.code or 0
-        except BaseException as error:
+        except BaseException as error:  # noqa: BLE001  # the child must not return to the loop
             sys.excepthook(type(error), error, error.__traceback__)
         for stream in sys.stdout, sys.stderr:
             with contextlib.suppress(OSError, ValueError):

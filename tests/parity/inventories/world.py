@@ -3,6 +3,8 @@
 `World` starts this file in the namespace, and sends it one line of JSON for each command.
 """
 
+# ruff: noqa: T201  # stdout is the channel to the caller
+
 from __future__ import annotations
 
 import io
@@ -27,10 +29,16 @@ class World:
     def __init__(self, home: Path) -> None:
         self.home = home
         environment = {
-            **{"HOME": str(home), "PATH": os.environ["PATH"], "LANG": "C.UTF-8", "REACH": os.environ.get("REACH", "")},
+            "HOME": str(home),
+            "PATH": os.environ["PATH"],
+            "LANG": "C.UTF-8",
+            "REACH": os.environ.get("REACH", ""),
             **dict.fromkeys(("REQUESTS_CA_BUNDLE", "AWS_CA_BUNDLE", "SSL_CERT_FILE"), str(home / "cert.pem")),
-            **{"AWS_ENDPOINT_URL": "https://aws.test", "AWS_EC2_METADATA_DISABLED": "true", "AWS_MAX_ATTEMPTS": "1"},
-            **{"NO_GCE_CHECK": "true", "MOTO_EC2_LOAD_DEFAULT_AMIS": "false"},
+            "AWS_ENDPOINT_URL": "https://aws.test",
+            "AWS_EC2_METADATA_DISABLED": "true",
+            "AWS_MAX_ATTEMPTS": "1",
+            "NO_GCE_CHECK": "true",
+            "MOTO_EC2_LOAD_DEFAULT_AMIS": "false",
             "ANSIBLE_COLLECTIONS_PATH": f"{CLOUDS}/collections:{os.environ['PYPLAY_ORACLE_COLLECTIONS']}",
             "ANSIBLE_INVENTORY_PLUGINS": str(HERE / "plugins"),
             "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",

@@ -48,7 +48,7 @@ def read_trace(lines: list[str]) -> Trace:
     return {name: sorted(numbers) for name, numbers in found.items()}
 
 
-def _statements(node: ast.AST, scope: str = "", *, counts: bool = False) -> Iterator[tuple[str, range]]:
+def statements(node: ast.AST, scope: str = "", *, counts: bool = False) -> Iterator[tuple[str, range]]:
     """Yield the scope and the own lines of each statement that does something."""
     for child in ast.iter_child_nodes(node):
         is_idle = isinstance(child, (ast.Global, ast.Nonlocal, ast.Try)) or (
@@ -60,9 +60,9 @@ def _statements(node: ast.AST, scope: str = "", *, counts: bool = False) -> Iter
             last = max(child.lineno, body[0].lineno - 1) if body else child.end_lineno or child.lineno
             yield scope, range(child.lineno, last + 1)
         if isinstance(child, (ast.FunctionDef, ast.ClassDef)):
-            yield from _statements(child, f"{scope}{child.name}.", counts=counts or isinstance(child, ast.FunctionDef))
+            yield from statements(child, f"{scope}{child.name}.", counts=counts or isinstance(child, ast.FunctionDef))
         else:
-            yield from _statements(child, scope, counts=counts)
+            yield from statements(child, scope, counts=counts)
 
 
 def _covers(place: str, scope: str, line: int) -> bool:
@@ -100,16 +100,16 @@ def measure(oracle: str, module: str, traces: list[Trace]) -> dict[str, Reach]:
     for part, path in sources(oracle, module).items():
         seen = {line for trace in traces for line in trace.get(f"{part}/{module}", ())}
         places = _places(module, part)
-        statements = list(_statements(ast.parse(path.read_bytes())))
-        missed = {lines[0]: scope for scope, lines in statements if seen.isdisjoint(lines)}
+        counted = list(statements(ast.parse(path.read_bytes())))
+        missed = {lines[0]: scope for scope, lines in counted if seen.isdisjoint(lines)}
         kinds = {
             line: kind
             for line, scope in missed.items()
             for place, kind in places.items()
             if _covers(place, scope, line)
         }
-        if statements:
-            reached = sum(not seen.isdisjoint(lines) for _, lines in statements)
+        if counted:
+            reached = sum(not seen.isdisjoint(lines) for _, lines in counted)
             found[part] = Reach(path, reached, sorted(missed.keys() - kinds.keys()), Counter(kinds.values()))
     return found
 

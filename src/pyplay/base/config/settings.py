@@ -78,7 +78,9 @@ class Settings:
         "How to handle a collection that requires another ansible-core version.",
         choices="error ignore warning",
     )
-    collections_scan_sys_path: bool = setting(True, "Search Python's path for collections, too.")
+    collections_scan_sys_path: bool = setting(
+        True, "Search Python's path for collections, too, and that of an installed Ansible."
+    )
     library: tuple[str, ...] = plugin_path("modules", "Search path for modules.", ansible="DEFAULT_MODULE_PATH")
     module_utils: tuple[str, ...] = plugin_path(
         "module_utils", "Search path for module_utils.", ansible="DEFAULT_MODULE_UTILS_PATH"
@@ -466,6 +468,13 @@ class Settings:
     su_exe: str | None = setting(None, "The su program.", ini="su_become_plugin.executable")
     su_flags: str | None = setting(None, "Options for su.", ini="su_become_plugin.flags")
     su_user: str | None = setting(None, "User that su becomes.", ini="su_become_plugin.user")
+    doas_exe: str | None = setting(None, "The doas program.", ini="doas_become_plugin.executable")
+    doas_flags: str | None = setting(None, "Options for doas.", ini="doas_become_plugin.flags")
+    doas_user: str | None = setting(None, "User that doas becomes.", ini="doas_become_plugin.user")
+    doas_pass: str | None = setting(None, "Password for doas.", ini="doas_become_plugin.password", secret=True)
+    doas_prompt_l10n: tuple[str, ...] = setting(
+        (), "Other prompts of doas, without the colon.", ini="doas_become_plugin.localized_prompts"
+    )
     # vault
     ask_vault_pass: bool = setting(False, "Ask for the vault password.", ansible="DEFAULT_*")
     vault_password_file: str | None = setting(
@@ -608,7 +617,7 @@ class Settings:
         ansible="DEFAULT_LOAD_CALLBACK_PLUGINS",
     )
     display_included_hosts: bool = setting(True, "Show which hosts a file is included for.")
-    json_indent: int = setting(4, "Indentation of the json reporter, in spaces.")
+    json_indent: int = setting(4, "Indentation of the json reporter; if set, also of jsonl. 0 gives one line.")
     tree_directory: str = setting(
         "~/.ansible/tree",
         "Output directory of the tree reporter.",
@@ -657,7 +666,9 @@ class Settings:
         True, "Whether tasks that gather facts are reported.", ini="", env="*"
     )
     junit_hide_task_arguments: bool = setting(False, "Omit task arguments from test case names.", ini="", env="*")
-    junit_test_case_prefix: str = setting("", "Report only tasks whose names start with this prefix.", ini="", env="*")
+    junit_test_case_prefix: str = setting(
+        "", "Report only failures, and tasks whose names start with this.", ini="", env="*"
+    )
     display_skipped_hosts: bool = setting(True, "Show skipped hosts.")
     display_ok_hosts: bool = setting(True, "Show hosts on which nothing changed.")
     display_failed_stderr: bool = setting(False, "Show failures on standard error.")

@@ -30,6 +30,7 @@ from pyplay.commands.doctor.installs import add_installs
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.commands.doctor.plugins import PluginCheck
 from pyplay.commands.doctor.portable import PortableCheck
+from pyplay.language.collections.ansible_package import package_directories
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.model import TaskKind
@@ -165,6 +166,9 @@ class _Examination(Reachable):
             self._findings.add("not_checked", "the cluster, since --executor was not given")
         for name, place in differences.of_project(project):
             self._findings.add("difference", differences.DIFFERENCES[name], place)
+        for name, path in project.collections.used().items():
+            for directory in filter(path.startswith, package_directories()):
+                self._findings.add("found", f"collections in {directory}", name)
         for warning in unused_plugins({*project.directories, *(role.path for role in project.loader.roles.values())}):
             project.warn(warning)
         if project.request.playbooks:

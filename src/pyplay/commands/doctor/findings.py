@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 Section = Literal[
     "blocker", "unportable", "step", "step_if_reached", "if_reached", "handed_over", "cluster", "difference",
-    "setting", "warning", "not_checked",
+    "setting", "warning", "found", "not_checked",
 ]  # fmt: skip
 _TITLES: dict[Section, str] = {
     "blocker": "In the way",
@@ -31,6 +31,7 @@ _TITLES: dict[Section, str] = {
     "difference": "Differences from ansible-core that can change a host",
     "setting": "Settings without effect",
     "warning": "Warnings",
+    "found": "Taken from the installed Ansible",
     "not_checked": "Not checked",
 }
 """The sections, the most serious first."""

@@ -13,6 +13,7 @@ import jinja2
 from jinja2 import nodes
 
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
+from pyplay.base.diagnostics.libraries import PACKAGES
 from pyplay.base.source.prefixes import short_name
 from pyplay.commands.doctor.differences import DIFFERENCES, SET_FILTERS
 from pyplay.commands.doctor.findings import Finding
@@ -37,14 +38,6 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 _LOOKUP_CALLS = ("lookup", "query", "q")
-_PACKAGES = {
-    "azure": "azure-identity", "Crypto": "pycryptodome", "dateutil": "python-dateutil", "dns": "dnspython",
-    "gitlab": "python-gitlab", "github": "PyGithub", "google": "google-auth", "jenkins": "python-jenkins",
-    "ldap": "python-ldap", "consul": "py-consul", "memcache": "python-memcached", "OpenSSL": "pyOpenSSL",
-    "openstack": "openstacksdk", "psycopg2": "psycopg2-binary", "pyVim": "pyvmomi", "pyVmomi": "pyvmomi",
-    "ruamel": "ruamel.yaml",
-}  # fmt: skip
-"""The packages whose name differs from the one that is imported."""
 _REQUIREMENTS = re.compile(r"(?m)^ *requirements:(.*(?:\n +-.*|\n-.*)*)")
 _FRAGMENTS = re.compile(r"(?m)^ *extends_documentation_fragment:(.*(?:\n *-.*)*)")
 _ENTRY_START = re.compile(r"(?m)^ *-|[\[\]]")
@@ -273,12 +266,12 @@ def missing_libraries(path: str, collections: Collections, failed: str = "") -> 
         name = module.partition(".")[0]
         if name in _SUPPLIED or name in sys.stdlib_module_names or find_spec(name) is not None:
             continue
-        package, need = _PACKAGES.get(name, name), Need.ALWAYS if name == failed else written
+        package, need = PACKAGES.get(name, name), Need.ALWAYS if name == failed else written
         dotted = ".".join(f"{module}.{member}".split(".")[:2])
         if dotted.lower() in required:
             missing[dotted] = dotted, True
         elif {name.lower(), package.lower()} & required or (
-            need is Need.ALWAYS and (module == name or name in _PACKAGES)
+            need is Need.ALWAYS and (module == name or name in PACKAGES)
         ):
             missing[name] = package, True
         elif need is Need.ALWAYS:

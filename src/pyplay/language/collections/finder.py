@@ -20,6 +20,7 @@ from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import decode, to_utf8
 from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.collections.ansible_package import package_directories
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 
 if TYPE_CHECKING:
@@ -195,9 +196,13 @@ class Collections:
     ) -> Collections:
         """Create the collections of a run.
 
-        `directories` are the playbooks' directories. They are searched before the configured paths.
+        `directories` are the playbooks' directories. They are searched before the configured paths. Last come
+        pyplay's own Python path, and that of an installed Ansible.
         """
-        on_sys_path = inputs.on_controller(_python_path) if settings.collections_scan_sys_path else []
+        on_sys_path: list[str] = []
+        if settings.collections_scan_sys_path:
+            of_ansible = inputs.constant(("ansible package",), lambda: inputs.on_controller(package_directories))
+            on_sys_path = [*inputs.on_controller(_python_path), *of_ansible]
         collections = cls(
             map(_collections_root, (*settings.collections_path, *on_sys_path)),
             mismatch=settings.collections_on_ansible_version_mismatch,
@@ -233,6 +238,10 @@ class Collections:
             self._report_version_mismatch(collection)
             self._checked_names.add(name)
         return collection
+
+    def used(self) -> dict[str, str]:
+        """Return the directory of each collection that `find` has returned, by name."""
+        return {name: found.path for name in sorted(self._checked_names) if (found := self._look_up(name))}
 
     def _report_version_mismatch(self, collection: Collection) -> None:
         """Warn or raise if `collection` does not support our ansible-core version.

@@ -257,11 +257,6 @@ MODULES_DIRECTORY = (
 )
 """The directory of the built-in modules: `pyplay/_modules` if installed, or `modules/` in a checkout."""
 
-_KUBERNETES = (
-    "helm", "helm_info", "helm_plugin", "helm_plugin_info", "helm_repository", "k8s", "k8s_cluster_info", "k8s_cp",
-    "k8s_drain", "k8s_exec", "k8s_info", "k8s_json_patch", "k8s_log", "k8s_rollback", "k8s_scale", "k8s_service",
-)  # fmt: skip
-
 
 def _statement(name: str, *, sets_variables: bool = False, **columns: Any) -> ActionTraits:
     return ActionTraits(name, statement=True, text="free", sets_variables=sets_variables, **columns)
@@ -283,7 +278,6 @@ _WITHOUT_A_FILE = {
             named_by=("firewall", "service", "port"),
         ),
         ActionTraits("firewalld_info", POSIX_COLLECTION),
-        *(ActionTraits(name, "kubernetes.core", file="kubernetes", passes_async=True) for name in _KUBERNETES),
     )
 }
 """The rows of statements, and of modules that come from their collections."""

@@ -11,6 +11,7 @@ from jinja2.utils import missing
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, TemplateError, UndefinedError
+from pyplay.base.diagnostics.libraries import advice_for
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.diagnostic_text import source_line
@@ -113,7 +114,7 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
         return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])  # as in `map('nope')`
     if not isinstance(error, jinja2.TemplateError | MemoryError):
         message = f"{message} ({type(error).__name__})"
-    hint = str(getattr(error, "help", "") or "")
+    hint = str(getattr(error, "help", "") or "") or advice_for(message)
     return TemplateError.of("template-failed", f"in template {_quote_template(text)}: {message}", origin, help=hint)
 
 

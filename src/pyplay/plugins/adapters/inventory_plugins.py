@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError
+from pyplay.base.diagnostics.libraries import ABSENT, library_command
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
@@ -92,7 +93,9 @@ class InventoryLoader(VarsLoader):
         It holds templates if it is the source itself, if the plugin says so, or under `compat = 2.16`.
         """
         path = self.path_dwim(os.fsdecode(file_name))
-        is_trusted = path == self._source or options.get("trusted_as_template") or self.context.settings.gives_old_values
+        is_trusted = (
+            path == self._source or options.get("trusted_as_template") or self.context.settings.gives_old_values
+        )
         try:
             return self.opened(document(path, self.context) if is_trusted else super().load_from_file(path, *args))
         except AuthorError as error:
@@ -203,5 +206,13 @@ class PluginParser:
             if isinstance(error, AuthorError) and not isinstance(error, AnsibleError):
                 raise
             text = f"the inventory plugin '{self._file.name}' failed: {describe_exception(error)}"
-            hint = getattr(error, "help", "")
+            hint = getattr(error, "help", "") or self._requirements_hint(text)
             raise InventoryError([Diagnostic("inventory-plugin", text, Origin(source), help=hint)]) from error
+
+    def _requirements_hint(self, error: str) -> str:
+        """Return how to install what the plugin's collection requires, if its `error` may come from a lack of that."""
+        collection, is_in_one, _ = self._file.path.rpartition("/plugins/inventory/")
+        path = f"{collection}/requirements.txt"
+        if not (ABSENT and is_in_one and inputs.is_file(path)) or library_command() in error:
+            return ""
+        return f"{', '.join(ABSENT)} cannot be imported; if that is why, run {library_command(requirements=path)}"

@@ -148,7 +148,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 
         If it is broken, warn and return an empty dict.
         """
-        from pyplay.plugins.loading.class_plugins import PluginFile  # noqa: PLC0415  # only if there are plugins
+        from pyplay.plugins.loading.class_plugins import PluginFile, describe_exception  # noqa: PLC0415  # only if there are plugins
         from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415
 
         class_name = f"{self.kind.title()}Module"
@@ -163,7 +163,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
             return Instances(load).functions()
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
             lacks_class = isinstance(error, AttributeError) and error.name == class_name
-            why = f"it has no class {class_name}" if lacks_class else f"{type(error).__name__}: {error}"
+            why = f"it has no class {class_name}" if lacks_class else describe_exception(error)
             message = f"Skipping {self.kind} plugin '{os.path.basename(path).removesuffix('.py')}': {why}"  # noqa: PTH119
             message += " (on a worker, which needs the plugin's libraries)" * inputs.view().is_remote
             origin = PluginFile(self.kind, name, path).origin_of(error)

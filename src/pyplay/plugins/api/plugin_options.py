@@ -94,9 +94,9 @@ def _list(value: Any) -> list[Any]:
 
 
 def _dictionary(value: Any) -> Any:
+    mapping: Any = value
     if not isinstance(value, Mapping):
         raise TypeError("it must be a mapping")
-    mapping: Any = value
     return mapping if isinstance(value, dict) else dict(mapping)
 
 

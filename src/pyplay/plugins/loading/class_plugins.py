@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.libraries import advice_for
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
@@ -103,11 +104,12 @@ class LoadedPlugin:
 
 
 def describe_exception(error: BaseException) -> str:
-    """Describe a plugin's exception, for the end of a message."""
+    """Describe a plugin's exception, for the end of a message. If it lacks a library, say how to install that."""
     if isinstance(error, SystemExit):
         return f"it called exit({error.code!r})"
     kind = type(error).__name__
-    return str(error) if kind.startswith("Ansible") else f"{kind}: {error}"
+    text = str(error) if kind.startswith("Ansible") else f"{kind}: {error}"
+    return f"{text.rstrip('.')}; {advice}" if (advice := advice_for(text)) else text
 
 
 @contextmanager

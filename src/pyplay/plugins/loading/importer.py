@@ -21,6 +21,7 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.diagnostics.libraries import ABSENT
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
@@ -118,7 +119,11 @@ class Importer:
         full = importlib.util.resolve_name("." * level + name, package) if level and package else name
         root = full.partition(".")[0]
         if root not in ROOTS:
-            imported = builtins.__import__(name, globals, locals, fromlist or (), level)
+            try:
+                imported = builtins.__import__(name, globals, locals, fromlist or (), level)
+            except ModuleNotFoundError as error:
+                ABSENT.setdefault(str(error.name).partition(".")[0])
+                raise
             self._on_library(full)
             return self._importlib if imported is importlib else imported
         with self._lock:

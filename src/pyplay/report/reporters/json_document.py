@@ -49,7 +49,7 @@ class JsonReporter(QuietReporter):
 
     def __init__(self, output: Output, *, indent: int = 4, custom_stats: bool = False) -> None:
         super().__init__(output)
-        self._indent, self._custom_stats = indent, custom_stats
+        self._indent, self._custom_stats = indent or None, custom_stats
         self._plays: list[_Play] = []
         self._task: _Task | None = None
         self._labels = LoopLabels()
@@ -120,11 +120,12 @@ class JsonReporter(QuietReporter):
         return self._encode_container("[]", (("", value) for value in values))
 
     def _encode_container(self, brackets: str, entries: Iterable[tuple[str, Iterable[str]]]) -> Iterator[str]:
-        blanks, separator = " " * self._indent, "\n"
+        blanks, newline = (" " * self._indent, "\n") if self._indent else ("", "")
+        separator = newline
         yield brackets[0]
         for key, value in entries:
             yield f"{separator}{blanks}{key}"
-            separator = ",\n"
+            separator = f",{newline or ' '}"
             for chunk in value:
                 yield chunk.replace("\n", f"\n{blanks}")  # JSON strings contain no literal newlines
-        yield "\n" * (separator != "\n") + brackets[1]
+        yield newline * (separator != newline) + brackets[1]

@@ -27,9 +27,9 @@ if TYPE_CHECKING:
 class JsonLinesReporter(QuietReporter):
     """Writes events under the names and with the keys of Ansible's callback `jsonl`."""
 
-    def __init__(self, output: Output, *, custom_stats: bool = False) -> None:
+    def __init__(self, output: Output, *, indent: int = 0, custom_stats: bool = False) -> None:
         super().__init__(output)
-        self._custom_stats = custom_stats
+        self._indent, self._custom_stats = indent or None, custom_stats
         self._plays = 0
         self._tasks: dict[int, tuple[TaskStart, str]] = {}
         self._task_id = 0
@@ -85,4 +85,4 @@ class JsonLinesReporter(QuietReporter):
 
     def _write(self, event: Event, name: str, values: Mapping[str, Any]) -> None:
         line = {"_event": name, "_timestamp": utc_text(event.time), **values}
-        self.output.line(dump_utf8(line, separators=(",", ":")))
+        self.output.line(dump_utf8(line, indent=self._indent, separators=(",", ":")))

@@ -38,7 +38,7 @@ class JunitOptions:
     fail_on_ignore: bool = False
     facts: bool = True  # include tasks that gather facts
     hide_arguments: bool = False
-    prefix: str = ""  # include only tasks whose name starts with this prefix
+    prefix: str = ""  # include only failures, and tasks whose name starts with this prefix
 
 
 @dataclass(slots=True)
@@ -93,25 +93,35 @@ class JunitReporter(Reporter):
         if traits_of(event.action).shown == "facts" and not self._options.facts:
             return
         task, start_time = self._tasks.get(result.task_id, (self._task, self._start_time))
-        outcome, body = self._outcome(result, event.action)
         task = replace(task, private=True) if result.private else task  # `no_log` may differ between hosts
-        self._add_case(task, start_time, result.host, outcome, body)
+        self._add_case(task, start_time, result.host, *self._outcome(result, event.action, task))
 
-    def _outcome(self, result: TaskResult, action: str) -> tuple[str, str]:
+    def _outcome(self, result: TaskResult, action: str, task: TaskStart) -> tuple[str, str]:
+        """Return the outcome and its element. Words in the task's name or arguments can expect a failure."""
         values = censor(result.result, private=result.private, looped=result.looped)
         if result.skipped:
             reason = "" if result.private else str(values.get("skip_reason") or values.get("msg") or "")
             return "skipped", f"<skipped>{_text(reason or 'skipped')}</skipped>"
         shown = dump(clean(values, verbosity=self._output.verbosity, action=action), indent=1)
-        if (result.failed or result.unreachable) and (not result.ignored or self._options.fail_on_ignore):
+        arguments = "" if self._options.hide_arguments else arguments_text(task)
+        title = "" if result.unreachable else f"{task.name} {arguments}"  # such a task has not run
+        is_error = (result.failed or result.unreachable) and (not result.ignored or self._options.fail_on_ignore)
+        fails = is_error or (result.changed and self._options.fail_on_change)
+        if fails and "EXPECTED FAILURE" in title:
+            fails = False
+        elif "TOGGLE RESULT" in title:
+            fails = not fails
+        if not fails:
+            return "ok", _output_element(shown)
+        if is_error:
             message = CENSORED if result.private else failure_reason(result.result)
             return "error", f'<error message={_attribute(message)} type="error">{_text(shown)}</error>'
-        if result.changed and self._options.fail_on_change:
-            return "failure", f'<failure message="changed" type="failure">{_text(shown)}</failure>'
-        return "ok", _output_element(shown)
+        message = "changed" if result.changed and self._options.fail_on_change else "it was expected to fail"
+        return "failure", f'<failure message="{message}" type="failure">{_text(shown)}</failure>'
 
     def _add_case(self, task: TaskStart, start_time: float, host: str, outcome: str, body: str) -> None:
-        if not task.name.rpartition(" : ")[2].startswith(self._options.prefix):
+        is_chosen = any(name.startswith(self._options.prefix) for name in (task.name, task.name.rpartition(" : ")[2]))
+        if not is_chosen and outcome not in ("error", "failure"):
             return
         arguments = "" if self._options.hide_arguments else arguments_text(task)
         name = f"[{host}] {self._play}: {task.name}"

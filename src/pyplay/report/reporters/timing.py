@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import time
+from datetime import datetime
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
@@ -51,7 +52,7 @@ class Stopwatch:
 
 def time_line(elapsed: float, total: float, time_format: str = _TIME_FORMAT, width: int = 79) -> str:
     """Return the line with the time of day, and the durations of the last task and of the run."""
-    now = time.strftime(time_format)
+    now = datetime.now().astimezone().strftime("%Y-%m-%dT%H:%M:%S.%f" if time_format == "iso8601" else time_format)
     text = f"{now} ({_duration(elapsed)})       {_duration(total)}"
     return f"{text} {'*' * max(3, width - len(text) - 1)} "
 

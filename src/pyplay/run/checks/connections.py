@@ -9,10 +9,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.language.collections.ansible_package import programs_on_path
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template, is_template
-from pyplay.tasks.ansible_core.programs import programs_on_path
 from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.option_sources import PROGRAM, OptionSources, defined_names
 

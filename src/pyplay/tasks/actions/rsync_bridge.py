@@ -1,4 +1,4 @@
-"""Carry the controller's rsync to a host in a zone, over the connection that the host's worker has.
+"""Carry the controller's rsync over the connection that the host's worker has: into a zone, or after a password.
 
 rsync's remote shell is a script that only talks to two named pipes. A second script, which the worker has started on
 the controller, joins those to its own streams. The first message is the command for the host, ended by a zero byte.

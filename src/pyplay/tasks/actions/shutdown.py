@@ -32,16 +32,26 @@ OPTIONS = {
 }
 _OPTIONS = Options("community.general.shutdown", OPTIONS)
 
-_FIND_PROGRAM_SCRIPT = """echo "$(uname -s)"; for folder in {folders}; do
-    if [ -x "$folder/shutdown" ]; then echo "$folder/shutdown"; exit; fi
+_FIND_PROGRAM_SCRIPT = """system=$(uname -s) name=shutdown
+for id in alpine void; do grep -qs "^ID=.\\{{0,1\\}}$id" /etc/os-release && system=$id; done
+case $system in alpine) name=poweroff;; VMkernel) name=halt;; esac
+echo "$system"; for folder in {folders}; do
+    if [ -x "$folder/$name" ]; then echo "$folder/$name"; exit; fi
 done; command -v systemctl || command -v poweroff"""
-_MINUTE = 60
+_ARGUMENTS = {
+    **dict.fromkeys(("Darwin", "OpenBSD", "void"), "-h +{minutes} {msg}"),
+    "FreeBSD": "-p +{seconds}s {msg}",
+    "SunOS": "-y -g {seconds} -i 5 {msg}",
+    "VMkernel": "-d {seconds}",
+    "AIX": "-Fh",
+}
+"""The arguments of the program on the systems that differ from Linux."""
 
 
 async def run(call: ActionCall) -> Result:
     """Shut the host down, using systemd if it has no shutdown program. Raises ActionFailed."""
     args = _OPTIONS.check(call.args)
-    if await call.remote.is_local():
+    if await call.remote.is_local() and not call.check_mode:
         raise ActionFailed(
             "Running shutdown with local connection would shutdown the control node.", elapsed=0, shutdown=False
         )
@@ -66,10 +76,10 @@ async def _shutdown_command(call: ActionCall, args: dict[str, Any]) -> str:
     if program.endswith("poweroff"):
         return program
     delay: int = max(0, args["delay"])
-    when = f"-p +{delay}s" if system.strip() == "FreeBSD" else f"-h {delay // _MINUTE}"
-    if system.strip() in ("Darwin", "OpenBSD"):
-        when = f"-h +{delay // _MINUTE}"
-    return f"{shlex.quote(program)} {when} {shlex.quote(args['msg'])}"
+    arguments = _ARGUMENTS.get(system.strip(), "-h {minutes} {msg}")
+    return (
+        f"{shlex.quote(program)} {arguments.format(seconds=delay, minutes=delay // 60, msg=shlex.quote(args['msg']))}"
+    )
 
 
 async def _shut_down(call: ActionCall, command: str) -> None:

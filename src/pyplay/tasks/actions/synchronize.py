@@ -1,8 +1,8 @@
 """synchronize: run rsync on the controller or the delegate, with the task's host as rsync's remote side.
 
-rsync reaches the host over SSH, through a container engine (see `transport.connection.containers`), or through the
-worker of its zone (see `rsync_bridge`). In this file, `login` is a mapping that describes how to reach the host:
-`host`, and optionally `user`, `port`, `key` and `ssh_args`.
+rsync reaches the host over SSH, through a container engine (see `transport.connection.containers`), or, in a zone
+or with a password, over pyplay's own connection (see `rsync_bridge`). In this file, `login` is a mapping that describes
+how to reach the host: `host`, and optionally `user`, `port`, `key` and `ssh_args`.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ async def run(call: ActionCall) -> Result:
         raise ActionFailed(f"{call.host} is in a zone, which the controller cannot reach: remove delegate_to")
     if login:
         return await call.remote.module(module_name(call.task), _ssh_args(args, connection, become, login))
-    if is_far:
+    if is_far or (connection.kind in LOGIN_KINDS and connection.password and _is_for_host(args)):
         return await _run_through_worker(call, args, connection, become)
     if connection.kind in LOGIN_KINDS:
         return await _run_on_controller(call, _ssh_args(args, connection, become, {}))
@@ -89,6 +89,12 @@ async def source_on_controller(call: ActionCall) -> str:
     return _local_path(call, source, exists=True)
 
 
+def _is_for_host(args: ModuleOptions) -> bool:
+    """Whether rsync would log in to the task's host as pyplay does, so that pyplay's connection can stand in."""
+    is_own_login = args.get("private_key") or args.get("dest_port") or "--rsh" in str(args.get("rsync_opts"))
+    return not is_own_login and not any(_MACHINE.match(str(args[side])) for side in ("src", "dest"))
+
+
 def _needs_bridge(call: ActionCall) -> bool:
     """Whether rsync would log in to a host that only a cluster's worker can reach."""
     if not inputs.view().is_remote or any(str(call.args[side]).startswith(_DAEMON) for side in ("src", "dest")):
@@ -100,7 +106,7 @@ async def _run_through_worker(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
     """Make rsync start its remote side over this worker's connection."""
-    from pyplay.tasks.actions.rsync_bridge import open_bridge  # noqa: PLC0415  # only in a zone
+    from pyplay.tasks.actions.rsync_bridge import open_bridge  # noqa: PLC0415  # rarely needed
 
     module_args = _remote_args_with_become(args, {"host": connection.address}, become)
     async with open_bridge(call.remote, connection.shell_executable) as bridge:

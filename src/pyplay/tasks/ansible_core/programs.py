@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
 import subprocess
@@ -14,6 +13,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.blocking import require_thread
 from pyplay.base.source.reads import data_as_option_error
 from pyplay.base.source.text import origin_of
+from pyplay.language.collections.ansible_package import is_pyplay, programs_on_path
 from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.tasks.hosts.option_sources import PROGRAM
 
@@ -40,7 +40,7 @@ def setting_of(sources: OptionSources) -> object:
 def named_program(name: str, sources: OptionSources, *, for_python_2: bool) -> str:
     """Return the path of the program `name`. Raises OptionsError if it cannot serve."""
     program = shutil.which(inputs.expanduser(name))
-    if program is None or _is_ours(program):
+    if program is None or is_pyplay(program):
         problem = "is a link to pyplay" if program else "is not a program"
     elif Path(program).name == "ansible":
         problem = f"is not {_NAME}"
@@ -65,12 +65,6 @@ def install_advice(*, for_python_2: bool) -> str:
     return f"{_OLD if for_python_2 else _NEW}, or set {PROGRAM} to the path of its {_NAME}"
 
 
-def programs_on_path() -> list[str]:
-    """Return each `ansible-playbook` on PATH that is not a link to pyplay."""
-    found = (shutil.which(_NAME, path=folder) for folder in os.get_exec_path() if folder)
-    return [program for program in dict.fromkeys(found) if program and not _is_ours(program)]
-
-
 def program_on_path(*, for_python_2: bool, library: str) -> str | None:
     """Return the first ansible-core on PATH in a fitting version. One whose Python has `library` comes first."""
     fitting = (
@@ -82,10 +76,6 @@ def program_on_path(*, for_python_2: bool, library: str) -> str | None:
     if first is None or not library or _has_library(first, library):
         return first
     return next((program for program in fitting if _has_library(program, library)), first)
-
-
-def _is_ours(program: str) -> bool:
-    return Path(program).resolve().name == "pyplay"
 
 
 def _version_of(program: str) -> tuple[int, ...]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -21,6 +22,7 @@ _PERMISSION_ERROR = (
     r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
     r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
 )
+_MISSING_LIBRARY = r"required Python library \(([^)]{1,80})\)"
 _MESSAGE_KEYS = ("msg", "stderr", "module_stderr")
 
 
@@ -46,6 +48,15 @@ def add_become_hint(result: Result, login_user: Callable[[], str | None]) -> Non
         return
     who = f"as '{user}', " if user else ""
     result[HINT] = f"the task ran {who}without become: if it needs root, add `become: true` (or use -b for all tasks)"
+
+
+def add_library_hint(result: Result) -> None:
+    """If a module has failed for lack of a library in pyplay's own Python, add a hint to `result` (in place)."""
+    message = str(result.get("msg")) if result.get("failed") else ""
+    if f" Python {sys.executable}." in message and (match := re.search(_MISSING_LIBRARY, message)):
+        from pyplay.base.diagnostics.libraries import install_advice  # noqa: PLC0415  # only after a failure
+
+        result[HINT] = install_advice(match[1])
 
 
 def _is_denied(result: ResultView) -> bool:

@@ -72,10 +72,10 @@ def read_become(sources: OptionSources, kind: str) -> BecomeOptions | None:
 
 
 def _prompts(sources: OptionSources, method: str) -> tuple[str, ...]:
-    if method != "su":
+    if method not in ("su", "doas"):
         return ()
-    value = sources.variable("ansible_su_prompt_l10n")
-    return sources.settings.su_prompt_l10n if value is None else texts(value)
+    value = sources.variable(f"ansible_{method}_prompt_l10n")
+    return getattr(sources.settings, f"{method}_prompt_l10n") if value is None else texts(value)
 
 
 def _timeout(sources: OptionSources, kind: str) -> float | None:
@@ -88,7 +88,7 @@ def _timeout(sources: OptionSources, kind: str) -> float | None:
 def _method_setting(sources: OptionSources, method: str, name: str) -> Any:
     """Return the setting `name` for this become method, such as `sudo_user`. Fall back to `become_user` and the like.
 
-    Only sudo and su have settings of their own.
+    Only the built-in methods have settings of their own.
     """
-    specific = getattr(sources.settings, f"{method}_{name}", None) if method in ("sudo", "su") else None
+    specific = getattr(sources.settings, f"{method}_{name}", None) if method in BECOME_METHODS else None
     return specific or getattr(sources.settings, f"become_{name}")

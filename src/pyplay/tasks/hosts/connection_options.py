@@ -42,7 +42,7 @@ from pyplay.tasks.hosts.option_sources import (
 )
 from pyplay.transport.connection.base import DEFAULT_SHELL, ConnectionOptions
 from pyplay.transport.connection.become.start import method_of
-from pyplay.transport.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, LOGIN_KINDS, PARAMIKO_NAMES
+from pyplay.transport.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, LOGIN_KINDS, SSH_ALIASES
 from pyplay.transport.connection.login.names import check_login
 from pyplay.transport.connection.shells import shell_family
 from pyplay.transport.shipping.interpreter import CANDIDATES, is_candidate
@@ -54,21 +54,9 @@ if TYPE_CHECKING:
     from pyplay.base.config.settings import Settings
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
+    from pyplay.tasks.hosts.ssh_aliases import SshAlias
     from pyplay.transport.connection.base import BecomeOptions
 
-_PARAMIKO_OVERRIDES = {
-    "ansible_host": ("ansible_paramiko_host",),
-    "ansible_port": ("ansible_paramiko_port",),
-    "ansible_user": ("ansible_paramiko_user",),
-    "ansible_password": ("ansible_paramiko_pass", "ansible_paramiko_password"),
-    "ansible_private_key_file": ("ansible_paramiko_private_key_file",),
-    "ansible_host_key_checking": ("ansible_paramiko_host_key_checking",),
-    "ansible_timeout": ("ansible_paramiko_timeout",),
-}
-"""For each ssh variable, the variables that override it if the host's connection is `paramiko`.
-
-pyplay connects to such hosts with its own SSH client, but still honours these variables.
-"""
 
 _INTERPRETER = "ansible_python_interpreter"
 _AUTO = frozenset({"auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
@@ -136,7 +124,7 @@ class OptionReader:
         self._host, self._task, self.delegated = host, task, delegated
         self._options, self._settings = options, settings
         self._engines = engines or EngineSettings()
-        self._is_paramiko = False  # whether the user chose the connection `paramiko`
+        self._alias: SshAlias | None = None  # if the user chose the connection `paramiko` or `libssh`
         self._is_device = False
         # Set if the result may depend on variables other than `CONNECTION_VARIABLES`, so that it must not be cached.
         self.is_uncacheable = False
@@ -192,8 +180,12 @@ class OptionReader:
     def connection(self) -> ConnectionOptions:
         """Return the options of the connection."""
         configured = self._connection_name()
-        kind, self._is_paramiko = KINDS.get(str(configured)), configured in PARAMIKO_NAMES
-        self.is_uncacheable = self._is_paramiko or kind is None
+        kind = KINDS.get(str(configured))
+        if alias := SSH_ALIASES.get(str(configured)):
+            from pyplay.tasks.hosts.ssh_aliases import SshAlias  # noqa: PLC0415  # few hosts use one
+
+            self._alias = SshAlias(alias, self.sources, self._engines)
+        self.is_uncacheable = bool(alias) or kind is None
         shell = str(self.sources.variable("ansible_shell_executable") or self._settings.executable or DEFAULT_SHELL)
         if kind == "local":
             return self._local_options(shell)
@@ -244,7 +236,7 @@ class OptionReader:
             ssh_extra_args=str(
                 first(read("ansible_ssh_extra_args"), options.ssh_extra_args or None, settings.ssh_extra_args) or ""
             )
-            + self._paramiko_proxy_option(),
+            + (self._alias.ssh_arguments() if self._alias else ""),
             host_key_checking=settings.host_key_checking
             if checking is None
             else truth(checking, "ansible_host_key_checking"),
@@ -309,13 +301,8 @@ class OptionReader:
                      self._options.connection, self._settings.transport) or "ssh"  # fmt: skip
 
     def _read(self, *names: str) -> Any:
-        """Return an ssh variable by any of its names, including the paramiko names on paramiko hosts."""
-        more = _PARAMIKO_OVERRIDES.get(names[0], ()) if self._is_paramiko else ()
-        return self.sources.variable(*names, *more)
-
-    def _paramiko_proxy_option(self) -> str:
-        command = self.sources.variable("ansible_paramiko_proxy_command") if self._is_paramiko else None
-        return f" -o {shlex.quote(f'ProxyCommand={command}')}" if command else ""
+        """Return an ssh variable by any of its names, including those of `paramiko` or `libssh` on their hosts."""
+        return self._alias.read(*names) if self._alias else self.sources.variable(*names)
 
     def _timeout(self) -> float:
         value = self._read("ansible_timeout", "ansible_connection_timeout", "ansible_ssh_timeout")

@@ -51,7 +51,7 @@ def read_engine(
     for invalid settings and PlaybookError for invalid variables.
     """
     engine = ENGINES[kind]
-    settings = cache.of(engine)
+    settings = cache.of(engine.name, engine.options)
     values: dict[str, str] = {}
     for row in engine.options:
         value = sources.variable(*row.variables)

@@ -1,4 +1,4 @@
-"""The settings of container engines (docker, kubectl …), read from the environment and ansible.cfg on first use."""
+"""The settings of container engines and libssh, read from the environment and ansible.cfg on first use."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.base.config.setting import Setting
-    from pyplay.transport.connection.containers.base import Engine
 
 
 class EngineSettings:
@@ -21,15 +20,15 @@ class EngineSettings:
     def __init__(self) -> None:
         self._cache: dict[str, Mapping[str, Any]] = {}
 
-    def of(self, engine: Engine) -> Mapping[str, Any]:
-        """Return the configured options of `engine` by name; unset ones are None.
+    def of(self, connection: str, options: Sequence[Setting]) -> Mapping[str, Any]:
+        """Return the configured `options` of a connection by name; unset ones are None.
 
         Raises OptionsError for a bad value.
         """
-        values = self._cache.get(engine.name)
+        values = self._cache.get(connection)
         if values is None:
-            rows = tuple(row for row in engine.options if row.env or row.ini)
-            values = self._cache[engine.name] = inputs.on_controller(_read, rows) if rows else {}
+            rows = tuple(row for row in options if row.env or row.ini)
+            values = self._cache[connection] = inputs.on_controller(_read, rows) if rows else {}
         return values
 
 

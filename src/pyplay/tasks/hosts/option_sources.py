@@ -45,7 +45,7 @@ CONNECTION_VARIABLES = frozenset({
     "ansible_ssh_timeout", "ansible_ssh_user", "ansible_timeout", "ansible_user",
     "ansible_local_become_success_timeout", "ansible_private_key", "ansible_private_key_passphrase",
     "ansible_ssh_executable", "ansible_ssh_pkcs11_provider", "ansible_ssh_private_key",
-    "ansible_ssh_private_key_passphrase", "ansible_su_prompt_l10n",
+    "ansible_ssh_private_key_passphrase", "ansible_su_prompt_l10n", "ansible_doas_prompt_l10n",
     *(f"ansible_{method}_{option}" for method in BECOME_METHODS for option in _BECOME_OPTIONS),
     "ansible_shell_type", "ansible_sudo_chdir",
     "ansible_no_target_syslog", "ansible_pipelining", "ansible_remote_tmp", "ansible_ssh_pipelining",
@@ -137,7 +137,7 @@ def check_program(name: str, templar: Templar, value: Any, kind: str, host: str)
 
 def check_user_with_spaces(sources: OptionSources, user: str) -> None:
     """Raise OptionsError if the login `user` came from a host. As `%r` of a proxy command, each word is an argument."""
-    names = ("ansible_user", "ansible_ssh_user", "ansible_paramiko_user")
+    names = ("ansible_user", "ansible_ssh_user", "ansible_paramiko_user", "ansible_libssh_user")
     raws = (*map(sources.templar.scope.get, names), sources.task.remote_user)
     if any(isinstance(raw, str) and resolve_tracking_data(raw, sources.templar)[1] for raw in raws):
         raise OptionsError.of(

@@ -9,11 +9,14 @@ def _spellings(name: str) -> tuple[str, ...]:
     return (name, *(prefix + name for prefix in CORE_PREFIXES))
 
 
-PARAMIKO_NAMES = ("paramiko", *_spellings("paramiko_ssh"))
+SSH_ALIASES = {
+    **dict.fromkeys(("paramiko", *_spellings("paramiko_ssh")), "paramiko"),
+    "ansible.netcommon.libssh": "libssh",
+}
 """Aliases of ssh that also enable variables of their own, such as `ansible_paramiko_host`."""
 
 KINDS = {
-    **dict.fromkeys((*_spellings("ssh"), "smart", *PARAMIKO_NAMES, "ansible.netcommon.libssh"), "ssh"),
+    **dict.fromkeys((*_spellings("ssh"), "smart", *SSH_ALIASES), "ssh"),
     "openssh": "openssh",
     **dict.fromkeys(_spellings("local"), "local"),
 }

@@ -29,7 +29,7 @@ def shown(value):
 class InventoryModule(BaseFileInventoryPlugin, Constructable, Cacheable):
     NAME = "scripted"
 
-    def parse(self, inventory, loader, path, cache=True):
+    def parse(self, inventory, loader, path, cache):
         super().parse(inventory, loader, path, cache)
         config, seen = self._read_config_data(path), []
 
@@ -50,5 +50,7 @@ class InventoryModule(BaseFileInventoryPlugin, Constructable, Cacheable):
             self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, name, strict)
 
         names = {"self": self, "inventory": inventory, "loader": loader, "path": path, "cache": cache, "config": config}
-        exec(str(self.get_option("code")), {**globals(), **names, "see": see, "attempt": attempt, "construct": construct})
+        exec(
+            str(self.get_option("code")), {**globals(), **names, "see": see, "attempt": attempt, "construct": construct}
+        )
         inventory.set_variable("all", "seen", seen)

@@ -29,7 +29,7 @@ class Doas:
 
     def has_prompt(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # doas has its own prompt
         """Whether `output` ends in a prompt such as `doas (user@host) password:`, or in one from PAM."""
-        return re.search(rb"(?i)password: *$", output) is not None
+        return re.search(rb"(?i)(password|doas \(\S+\) [^\n]{1,40}): *$", output) is not None
 
     def refusal(self, output: bytes) -> str | None:
         """Return the reason if `output` contains a refusal, otherwise None."""

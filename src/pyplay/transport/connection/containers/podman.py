@@ -2,23 +2,48 @@
 
 from __future__ import annotations
 
+import json
 import shlex
+from typing import TYPE_CHECKING
 
 from pyplay.transport.connection.containers.base import CommandPrefix, Engine, EngineTarget, option
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.base.config.setting import Setting
+
+
+_ESCALATIONS = {"sudo": ("sudo", "-n"), "su": ("su", "root", "-c", 'exec "$0" "$@"')}
+
+
+def _command(target: EngineTarget, program: str, *words: str) -> CommandPrefix:
+    """Return `program` with its own arguments and `words`. The values of `extra_env` stay off the command line."""
+    options = target.options
+    extra: dict[str, object] = json.loads(options.get("extra_env") or "{}")
+    verb, *rest = words
+    argv = (
+        options.get("executable") or program,
+        *shlex.split(options.get("extra_args", "")),
+        verb,
+        *(word for name in extra for word in ("--env", name)),
+        *rest,
+    )
+    return CommandPrefix(argv=argv, environment={name: str(value) for name, value in extra.items()})
 
 
 def enter_podman(target: EngineTarget) -> CommandPrefix:
     """Return `podman … exec -i … CONTAINER`."""
-    return CommandPrefix(
-        argv=(
-            target.options.get("executable") or "podman",
-            *shlex.split(target.options.get("extra_args", "")),
-            "exec",
-            "-i",
-            *(["-t"] if target.pty else []),
-            *(["--user", target.user] if target.user else []),
-            target.address,
-        )
+    return _command(
+        target,
+        "podman",
+        "exec",
+        "-i",
+        *(["-t"] if target.pty else []),
+        *(["--user", target.user] if target.user else []),
+        *target.option_flags(working_directory="--workdir"),
+        target.address,
+        *_ESCALATIONS.get(target.options.get("privilege_escalation", ""), ()),
     )
 
 
@@ -27,32 +52,49 @@ def enter_buildah(target: EngineTarget) -> CommandPrefix:
 
     `--terminal` is always given, because buildah otherwise allocates a terminal whenever its own stdin is one.
     """
-    return CommandPrefix(
-        argv=(
-            "buildah",
-            "run",
-            f"--terminal={str(target.pty).lower()}",
-            *(["--user", target.user] if target.user else []),
-            target.address,
-            "--",
-        )
+    return _command(
+        target,
+        "buildah",
+        "run",
+        f"--terminal={str(target.pty).lower()}",
+        *(["--user", target.user] if target.user else []),
+        *target.option_flags(working_directory="--workingdir"),
+        target.address,
+        "--",
     )
 
 
-PODMAN = Engine(
-    name="podman",
-    names=frozenset({"podman", "containers.podman.podman"}),
-    prefix_for=enter_podman,
-    hosts=("ansible_podman_host",),
-    options=(
-        option("executable", "ansible_podman_executable", "The program to run.", env="ANSIBLE_PODMAN_EXECUTABLE"),
-        option(
-            "extra_args",
-            "ansible_podman_extra_args",
-            "Extra arguments for podman itself.",
-            env="ANSIBLE_PODMAN_EXTRA_ARGS",
-            ini="defaults.podman_extra_args",
+def _engine(name: str, enter: Callable[[EngineTarget], CommandPrefix], *own: Setting) -> Engine:
+    def configured(key: str, doc: str) -> Setting:
+        full = f"{name}_{key}"
+        return option(key, f"ansible_{full}", doc, env=f"ANSIBLE_{full.upper()}", ini=f"defaults.{full}")
+
+    return Engine(
+        name=name,
+        names=frozenset({name, f"containers.podman.{name}"}),
+        prefix_for=enter,
+        hosts=(f"ansible_{name}_host",),
+        mappings=frozenset({"extra_env"}),
+        options=(
+            configured("executable", "The program to run."),
+            configured("extra_args", f"Extra arguments for {name} itself."),
+            option("extra_env", f"ansible_{name}_extra_env", "Environment variables in the container, as a mapping."),
+            *own,
         ),
+    )
+
+
+_DIRECTORY = "The working directory in the container."
+PODMAN = _engine(
+    "podman",
+    enter_podman,
+    option("working_directory", "ansible_podman_working_directory", _DIRECTORY),
+    option("privilege_escalation", "ansible_podman_privilege_escalation", "Run every program through sudo or su."),
+)
+BUILDAH = _engine(
+    "buildah",
+    enter_buildah,
+    option(
+        "working_directory", "ansible_buildah_working_directory", _DIRECTORY, env="ANSIBLE_BUILDAH_WORKING_DIRECTORY"
     ),
 )
-BUILDAH = Engine(name="buildah", names=frozenset({"buildah", "containers.podman.buildah"}), prefix_for=enter_buildah)

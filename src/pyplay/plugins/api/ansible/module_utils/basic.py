@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from pyplay.base.diagnostics.libraries import install_advice
 from pyplay.plugins.api.ansible.module_utils.common.text.converters import *
 from pyplay.remote.ansible.module_utils.common.collections import is_iterable as is_iterable
 from pyplay.remote.ansible.module_utils.common.process import get_bin_path as get_bin_path
@@ -12,6 +13,6 @@ from pyplay.remote.ansible.module_utils.parsing.convert_bool import boolean as b
 
 def missing_required_lib(library: str, reason: str | None = None, url: str | None = None) -> str:
     """Return the message for a missing Python library."""
-    why = f" {reason}" if reason else ""
-    where = f" See {url}." if url else ""
-    return f"the Python library {library} is missing on the controller; it is needed{why}.{where}"
+    details = (f", which is needed {reason}" if reason else "") + (f" (see {url})" if url else "")
+    advice = install_advice(library)
+    return f"Failed to import the required Python library ({library}) on the controller{details}; {advice}"

@@ -65,6 +65,10 @@ class ActionBase(AnsiblePlugin):
             "ansible.plugins.loader"
         )
         self._display = self.__host.plugin_env.display
+        # Beyond ansible-core: these modules may run in the background, and `k8s_cp` needs no `state` to search `files/`.
+        self.__is_kubernetes = type(self).__module__.startswith("ansible_collections.kubernetes.core.")
+        if self.__is_kubernetes and str(task.action).endswith("k8s_cp"):
+            task.args.setdefault("state", "to_pod")
 
     def __setattr__(self, name: str, value: Any) -> None:
         """Set an attribute.
@@ -82,7 +86,7 @@ class ActionBase(AnsiblePlugin):
         Raises AnsibleActionFail or AnsibleActionSkip.
         """
         task = self._task
-        if task.async_val and not self._supports_async:
+        if task.async_val and not (self._supports_async or self.__is_kubernetes):
             raise AnsibleActionFail(f"{task.action} does not support async")
         if task.check_mode and not self._supports_check_mode:
             raise AnsibleActionSkip(f"{task.action} does not support check mode")
@@ -166,7 +170,8 @@ class ActionBase(AnsiblePlugin):
         ignore_unknown_opts: bool = False,
     ) -> dict[str, Any]:
         name, args = module_name or self._task.action, self._task.args if module_args is None else module_args
-        return self.__host.module(self._task, name, args, background=bool(wrap_async), lenient=ignore_unknown_opts)
+        background = bool(wrap_async or (self.__is_kubernetes and self._task.async_val))
+        return self.__host.module(self._task, name, args, background=background, lenient=ignore_unknown_opts)
 
     def _update_module_args(
         self, module_name: str, module_args: dict[str, Any], task_vars: Any, ignore_unknown_opts: bool = False
