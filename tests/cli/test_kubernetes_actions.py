@@ -63,7 +63,9 @@ def result_of(tree: CommandLine, task: str, *words: str) -> dict[str, Any]:
     ],
 )
 def test_templates_are_rendered_here(tree: CommandLine, template: str, text: str) -> None:
-    assert result_of(tree, f"kubernetes.core.k8s: {{template: {template}}}")["given"] ["definition"] == list(yaml.safe_load_all(text))
+    assert result_of(tree, f"kubernetes.core.k8s: {{template: {template}}}")["given"]["definition"] == list(
+        yaml.safe_load_all(text)
+    )
 
 
 @pytest.mark.parametrize(

@@ -150,3 +150,20 @@ def test_doc_and_config_know_installed_plugins(pyplay) -> None:
     assert (actions["motd"], "copy" in actions, "ansible.windows.win_copy" in actions) == ("Greets", True, True)
     dump = pyplay("config", "dump", "-t", "callback", "--only-changed", ANSIBLE_DISPLAY_OK_HOSTS="no").out
     assert "display_ok_hosts" in dump.partition("mine")[2]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", ["once", "ansible.legacy.once"])
+def test_of_two_callbacks_with_one_name_the_first_is_loaded_once(pyplay, name):
+    code = """
+        from ansible.plugins.callback import CallbackBase
+
+        class CallbackModule(CallbackBase):
+            CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "once"
+
+            def v2_playbook_on_stats(self, stats):
+                self._display.display("called back")
+    """
+    pyplay.write({"callback_plugins/once.py": code, "more/once.py": code})
+    done = pyplay.play("- debug:", ANSIBLE_CALLBACK_PLUGINS="more", ANSIBLE_CALLBACKS_ENABLED=name)
+    assert done.out.count("called back") == 1

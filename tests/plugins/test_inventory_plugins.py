@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from pyplay.base.source import vault
+
 if TYPE_CHECKING:
     from command_line import CommandLine
 
@@ -165,7 +167,7 @@ def test_other_inventory_caches_are_warned_about(pyplay: CommandLine) -> None:
     pyplay.write({"inventory_plugins/kept.py": CACHING, "kept.yml": "plugin: kept\n"})
     on = {"ANSIBLE_INVENTORY_CACHE": "yes", "ANSIBLE_INVENTORY_ENABLED": "kept"}
     done = pyplay("inventory", "-i", "kept.yml", "--graph", **on, ANSIBLE_CACHE_PLUGIN="community.general.redis")
-    assert ("h1" in done.out, "unknown cache_plugin 'redis'" in done.err) == (True, True)
+    assert ("h1" in done.out, "unknown cache_plugin 'community.general.redis'" in done.err) == (True, True)
     done = pyplay("inventory", "-i", "kept.yml", "--graph", **on, ANSIBLE_CACHE_PLUGIN="jsonfile")
     assert "needs a directory" in done.err
 
@@ -201,6 +203,60 @@ def test_plugin_variables_for_hosts_of_earlier_sources_are_kept(pyplay: CommandL
     found = json.loads(outcome.out)["_meta"]["hostvars"]
     assert {name: values["size"] for name, values in found.items()} == {"a": 1, "b": 2, "c": 3, "d": 4, "own": 5}
     assert found["c"]["x"] == 1
-    assert found["own"]["like"] == {"size": 1}
+    assert found["own"]["like"].keys() == {"size", "inventory_dir", "inventory_file"}
     pyplay.write({"site.yml": "- hosts: own\n  tasks:\n    - debug: {var: like}\n  gather_facts: false\n"})
     assert '"size": 1' in pyplay("-i", "a.ini", "-i", "b.yml", "site.yml", **settings).out
+
+
+CHANGER = """
+    DOCUMENTATION = "{options: {plugin: {}, secret: {}}, extends_documentation_fragment: [inventory_cache]}"
+    from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
+
+    class InventoryModule(BaseInventoryPlugin, Cacheable):
+        NAME = "changer"
+
+        def parse(self, inventory, loader, path, cache=True):
+            super().parse(inventory, loader, path, cache)
+            self._read_config_data(path)
+            inventory.remove_host(inventory.get_host("retired"))
+            if self.get_option("cache"):
+                kept = self._cache.get("key") or {"secret": self.get_option("secret")}
+                self._cache["key"] = kept
+                inventory.set_variable("all", "length", len(kept["secret"]))
+"""
+MARK = "- {hosts: all, connection: local, gather_facts: false, tasks: [copy: {content: '', dest: 'ROOT/{{ inventory_hostname }}.done'}]}"
+
+
+@pytest.mark.long
+def test_a_host_that_a_plugin_removes_stays_out_of_a_saved_plan(pyplay):
+    files = {"inventory/1.ini": "kept\nretired\n", "inventory/2.yml": "plugin: changer\n"}
+    pyplay.write({**files, "inventory_plugins/changer.py": CHANGER, "site.yml": MARK.replace("ROOT", str(pyplay.root))})
+    pyplay("plan", "-i", "inventory", "site.yml", "-o", "plan")
+    done = pyplay("apply", "plan")
+    assert [path.name for path in pyplay.root.glob("*.done")] == ["kept.done"], done.out + done.err
+
+
+@pytest.mark.long
+def test_a_vault_value_stays_encrypted_in_the_cache(pyplay):
+    secret = json.dumps(vault.encrypt(b"open sesame", vault.VaultSecret("default", b"word")))
+    config = (
+        f"{{plugin: changer, cache: true, cache_plugin: jsonfile, cache_connection: kept, secret: !vault {secret}}}"
+    )
+    pyplay.write({"1.ini": "h\nretired\n", "2.yml": config, "inventory_plugins/changer.py": CHANGER, "word": "word"})
+    for _ in "written", "read":
+        words = [
+            "inventory",
+            "-i",
+            "1.ini",
+            "-i",
+            "2.yml",
+            "--host",
+            "h",
+            "--playbook-dir",
+            ".",
+            "--vault-password-file",
+            "word",
+        ]
+        assert json.loads(pyplay(*words).out) == {"length": 11}
+    (cached,) = (pyplay.root / "kept").iterdir()
+    assert "sesame" not in cached.read_text()

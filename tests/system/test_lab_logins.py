@@ -144,3 +144,12 @@ def test_connection_variables_change_in_mid_play(lab) -> None:
     - debug: {msg: "{{ one.stdout }} {{ two.stdout }} {{ three.stdout }}"}
 """, "-e", "x=1", inventory=lab.inventory(hosts="h1"))  # fmt: skip
     assert '"msg": "deploy root plain"' in run.out, run.out + run.err
+
+
+@pytest.mark.needs("rsync")
+def test_synchronize_needs_no_key_and_no_sshpass(lab):
+    lab.write("tree/file", "sent")
+    inventory = lab.inventory("ops", key=False, hosts="h1", extra="ansible_password=ops-pass")
+    done = lab.play("- {hosts: all, tasks: [synchronize: {src: tree/, dest: /tmp/synced/}]}", inventory=inventory)
+    assert done.code == 0, done.out + done.err
+    assert lab.exec("h1", "cat /tmp/synced/file; rm -r /tmp/synced") == "sent"

@@ -39,3 +39,9 @@ def test_each_event_is_a_line() -> None:
     assert events[3]["hosts"] == {"h": {"action": "ping", "failed": True}}
     assert set(events[3]["task"]["duration"]) == {"start", "end"}
     assert events[7]["hosts"] == {"h": {"action": "include_tasks", "changed": False}}
+
+
+def test_a_set_indent_spreads_each_event():
+    out = []
+    Announcer(JsonLinesReporter(Output(out.append, out.append), indent=2)).run_ended({}, {})
+    assert out == [json.dumps(json.loads(out[0]), indent=2, separators=(",", ":")) + "\n"]

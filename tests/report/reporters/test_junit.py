@@ -99,9 +99,29 @@ def test_what_counts_as_a_failure(tmp_path: Path, options: dict[str, Any], expec
     assert expected.items() <= found.items()
 
 
-def test_only_tasks_of_a_prefix(tmp_path: Path) -> None:
+def test_only_failures_and_tasks_of_a_prefix(tmp_path: Path) -> None:
     names = list(cases(report(tmp_path, prefix="TEST", hide_arguments=True)))
-    assert names == ["[h] Play: TEST changes", "[h] Play: r : TEST ignored"]
+    assert names == ["[h] Play: TEST changes", "[h] Play: r : TEST ignored", "[h] Play: hides", "[h] Play: away"]
+
+
+@pytest.mark.parametrize(
+    ("name", "flags", "outcome"),
+    [
+        ("EXPECTED FAILURE", {"failed": True}, "system-out"),
+        ("EXPECTED FAILURE", {}, "system-out"),
+        ("EXPECTED FAILURE", {"unreachable": True}, "error"),
+        ("TOGGLE RESULT", {"failed": True}, "system-out"),
+        ("TOGGLE RESULT", {}, "failure"),
+    ],
+)
+def test_a_name_can_expect_a_failure(tmp_path, name, flags, outcome):
+    junit = Announcer(JunitReporter(Output(str, str), JunitOptions(directory=str(tmp_path)), lambda _: None))
+    junit.run_started(["site.yml"])
+    junit.play_started(PlayStart(name="Play"))
+    junit.task_started(0, name=f"a task, {name}", path="site.yml:1:1")
+    junit.host_ended(TaskResult(host="h", task_id=0, result={}, **flags), action="ping")
+    junit.run_ended({}, {})
+    assert outcomes(ET.parse(next(tmp_path.iterdir())).getroot()) == [outcome]
 
 
 def test_facts_may_be_left_out(tmp_path: Path) -> None:

@@ -75,7 +75,7 @@ def test_the_host_is_shut_down(folder: Path, given: dict[str, Any], words: list[
 )
 def test_what_is_refused(args: dict[str, Any], message: str, *, local: bool) -> None:
     with pytest.raises(ActionFailed) as failed:
-        shut_down(args, check_mode=True, local=local)
+        shut_down(args, check_mode=not local, local=local)
     assert message in failed.value.msg
 
 
@@ -84,3 +84,8 @@ def test_a_shutdown_that_fails_is_reported(folder: Path) -> None:
     with pytest.raises(ActionFailed) as failed:
         shut_down({"search_paths": [str(folder)]})
     assert "Shutdown command failed" in failed.value.msg
+
+
+def test_check_mode_passes_on_the_controller(folder):
+    assert shut_down({"search_paths": [str(folder)]}, check_mode=True, local=True)["changed"]
+    assert not (folder / "said").exists()

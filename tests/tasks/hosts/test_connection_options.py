@@ -107,7 +107,7 @@ def test_connection_options_have_their_precedence(
         ("private_key_file", "/p", "private_key_file", "/p"),
         ("host_key_checking", "no", "host_key_checking", False),
         ("timeout", 7, "timeout", 7.0),
-        ("proxy_command", "nc %h %p", "ssh_extra_args", " -o 'ProxyCommand=nc %h %p'"),
+        ("proxy_command", "nc %h %p", "ssh_extra_args", " '-oProxyCommand=nc %h %p'"),
     ],
 )
 @pytest.mark.parametrize("kind", ["paramiko", "paramiko_ssh", "ansible.builtin.paramiko_ssh"])
@@ -117,6 +117,29 @@ def test_ssh_replaces_paramiko_and_reads_its_variables(
     usual = {"ansible_host": "h", "ansible_port": 1, "ansible_user": "u", "ansible_password": "w", "ansible_timeout": 2}
     found = read(bench, ansible_connection=kind, **usual, **{f"ansible_paramiko_{name}": value}).connection
     assert (found.kind, getattr(found, field)) == ("ssh", expected)
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "field", "expected"),
+    [
+        ("host", "10.0.0.9", "address", "10.0.0.9"),
+        ("user", "l", "user", "l"),
+        ("password", "p", "password", "p"),
+        ("host_key_checking", "no", "host_key_checking", False),
+        ("config_file", "/c", "ssh_extra_args", " -F/c"),
+        ("hostkeys", "ssh-rsa", "ssh_extra_args", " -oHostKeyAlgorithms=ssh-rsa"),
+    ],
+)
+def test_ssh_replaces_libssh_and_reads_its_variables(bench, name, value, field, expected):
+    given = {"ansible_connection": "ansible.netcommon.libssh", f"ansible_libssh_{name}": value}
+    assert getattr(read(bench, ansible_user="u", **given).connection, field) == expected
+
+
+def test_doas_has_settings_and_prompts_of_its_own(bench):
+    environ = {"ANSIBLE_DOAS_EXE": "/opt/doas", "ANSIBLE_DOAS_USER": "bob", "ANSIBLE_DOAS_FLAGS": "-L"}
+    text = "ping:\nbecome: true\nbecome_method: community.general.doas"
+    found = read(bench, text=text, environ=environ, ansible_doas_prompt_l10n=["Losung"]).become
+    assert (found.exe, found.user, found.flags, found.prompts) == ("/opt/doas", "bob", "-L", ("Losung",))
 
 
 @pytest.mark.parametrize(

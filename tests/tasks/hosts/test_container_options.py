@@ -26,15 +26,19 @@ if TYPE_CHECKING:
     from pyplay.transport.connection.containers.base import CommandPrefix, Engine
 
 KNOWN: list[dict[str, Any]] = json.loads((Path(__file__).parents[1] / "ansible_container_options.json").read_text())
-"""The plugins' options and the names that set each, according to `ansible-doc` of the package `ansible` 14."""
+"""The plugins' options and the names that set each, according to `ansible-doc` of the package `ansible` 14 or 15."""
 
 COMMON = {
     *("inventory_hostname", "ansible_host", "ansible_user", "ANSIBLE_REMOTE_USER", "defaults.remote_user"),
     *("ANSIBLE_TIMEOUT", "defaults.timeout", "ANSIBLE_EXECUTABLE", "defaults.executable"),
+    *("ANSIBLE_PODMAN_HOST", "ANSIBLE_BUILDAH_HOST", "defaults.remote_addr"),  # `inventory_hostname` always beats them
 }
 """Names that every connection has, or that `engine_options` gets from the others."""
 
-IDLE = ("tls_hostname", "disable_root_check")
+IDLE = (
+    *("tls_hostname", "disable_root_check", "mount_detection", "ignore_mount_errors", "user_id_command"),
+    *("podman_timeout", "buildah_timeout", "auto_commit"),
+)
 """Options that have no effect in pyplay, as the documentation says."""
 
 DOCS = (Path(__file__).parents[3] / "docs/reference/connections.md").read_text("utf-8")
@@ -80,6 +84,11 @@ WORDS: list[tuple[str, dict[str, Any], str]] = [
         "containers.podman.podman",
         {"ansible_podman_executable": "/opt/podman", "ansible_podman_extra_args": "--log-level debug"},
         "/opt/podman --log-level debug exec -i h1",
+    ),
+    (
+        "podman",
+        {"ansible_podman_extra_env": {"A": "b c"}, "ansible_podman_working_directory": "/w"},
+        "podman exec --env A -i --workdir=/w h1",
     ),
     ("containers.podman.buildah", {"ansible_user": "bob"}, "buildah run --terminal=false --user bob h1 --"),
     ("community.general.lxd", {}, "lxc exec --force-noninteractive local:h1 --"),
@@ -316,7 +325,7 @@ def test_every_name_takes_effect_or_says_why_not(
         assert idle in DOCS
         return
     plain = _state(read(bench, ansible_connection=plugin, ansible_user="bob").connection)
-    for text in ("yes", "no", "9", '{"a": "b"}'):
+    for text in ("yes", "no", "9", "sudo", '{"a": "b"}'):
         value = json.loads(text) if text.startswith("{") else text
         given = {}
         if way == "vars":

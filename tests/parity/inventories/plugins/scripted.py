@@ -29,7 +29,7 @@ def shown(value):
 class InventoryModule(BaseFileInventoryPlugin, Constructable, Cacheable):
     NAME = "scripted"
 
-    def parse(self, inventory, loader, path, cache):
+    def parse(self, inventory, loader, path, *, cache=True):
         super().parse(inventory, loader, path, cache)
         config, seen = self._read_config_data(path), []
 

@@ -65,7 +65,7 @@ class ActionBase(AnsiblePlugin):
             "ansible.plugins.loader"
         )
         self._display = self.__host.plugin_env.display
-        # Beyond ansible-core: these modules may run in the background, and `k8s_cp` needs no `state` to search `files/`.
+        # Beyond ansible-core: these modules take `async`, and `k8s_cp` needs no `state` to search `files/`.
         self.__is_kubernetes = type(self).__module__.startswith("ansible_collections.kubernetes.core.")
         if self.__is_kubernetes and str(task.action).endswith("k8s_cp"):
             task.args.setdefault("state", "to_pod")
