@@ -99,6 +99,17 @@ localhost is listed:
     inventory.add_host("localhost")
     see(inventory.localhost, inventory.get_host("::1"), inventory.get_host("localhost").implicit)
 
+hosts without a source, and the implicit one in groups:
+  code: |
+    inventory.current_source = None
+    host = inventory.get_host(inventory.add_host("h", inventory.add_group("g")))
+    see(host.vars["inventory_file"], host.vars["inventory_dir"])
+    inventory.reconcile_inventory()
+    host.populate_ancestors()
+    see(set(host.get_groups()))
+    inventory.groups["g"].set_priority(3)
+    see(inventory.groups["g"].priority)
+
 a plugin reconciles:
   before: *hosts
   code: |
@@ -234,7 +245,7 @@ a plugin calls another:
     inventory_loader.get("scripted").parse(inventory, loader, os.path.abspath("other.yml"))
 
 a configuration is wrong:
-  files: {empty.yml: "", list.yml: "[a]", other.yml: "plugin: other", broken.yml: "a: ["}
+  files: {empty.yml: "", other.yml: "plugin: other", broken.yml: "a: ["}
   code: |
     for name in "empty.yml", "other.yml", "broken.yml", "missing.yml":
         attempt(self._read_config_data, name)
@@ -407,7 +418,7 @@ the cache is a mapping:
     attempt(c.__getitem__, "a")
     c.update({"a": {"x": 1}, "b": {"y": 2}, "c": {}, "with/slash": {"z": 3}})
     del c["b"]
-    see(c.pop("c"), c.pop("none", 0), len(c), sorted(c), sorted(c.keys()), len(c.items()), len(c.values()))
+    see(repr(c).count("x"), c.pop("c"), c.pop("none", 0), len(c), sorted(c), sorted(c.keys()), len(c.items()), len(c.values()))
 
 the cache is cleared:
   runs: 2
@@ -500,6 +511,32 @@ a cache of files:
     attempt(opened, place=None)
     attempt(opened, place="files/other/below")
 
+files of a cache cannot be used:
+  only: "2.22"
+  environment: {ANSIBLE_CACHE_PLUGIN_CONNECTION: files}
+  code: |
+    import contextlib, os
+    from ansible.plugins.cache import BaseFileCacheModule
+    class CacheModule(BaseFileCacheModule):
+        def get_option(self, name, hostvars=None):
+            raise KeyError(name)
+        def set_options(self, *args, **named):
+            pass
+        def _get_cache_file_name(self, key):
+            return f"{self._cache_dir}/{key}"
+        def _load(self, path):
+            raise RuntimeError("unreadable")
+        def _dump(self, value, path):
+            open(path if value else "/dev/null/file", "w").close()
+    cache = CacheModule(_uri="files")
+    os.makedirs("files/directory/below")
+    os.symlink("loop", "files/loop")
+    for key, value in ("directory", 1), ("unwritten", 0), ("a", 1):
+        with contextlib.suppress(OSError):  # which both programs turn into a warning
+            cache.set(key, value)
+    see(bool(cache.contains("loop")), cache.has_expired("loop"), os.listdir("files/directory"))
+    attempt(CacheModule(_uri="files").get, "a")
+
 # -- options
 
 options have types:
@@ -581,6 +618,24 @@ the options of other plugins:
     see(C.config.get_config_value("a", plugin_type="inventory", plugin_name="optional", direct={"a": "3"}))
     see(C.config.get_configuration_definition("a", "inventory", "optional")["default"], C.config.get_config_value("DEFAULT_TIMEOUT"))
     attempt(C.config.get_config_value, "none", plugin_type="inventory", plugin_name="optional")
+
+the definitions of options:
+  options: |
+    {a: {vars: [{name: v}, {name: w}], cli: [{name: none}]}, b: {vars: [{name: w}], default: "{{ 1 }}"}, c: {choices: abc},
+     d: {type: dict}, hidden: {type: list, secret: true}}
+  only: "2.22"
+  code: |
+    import types
+    from ansible import constants as C
+    see(optional.has_option("a"), optional._check_required(), optional.extras_prefix)
+    see(C.config.get_plugin_vars("inventory", "optional"), C.config.get_plugin_options_from_var("inventory", "optional", "w"))
+    see(list(C.config.get_configuration_definitions("inventory", "optional", ignore_private=True)["d"]))
+    see(C.config.get_configuration_definition("optional", "inventory")["d"]["type"], "optional" in repr(optional))
+    for name, value in ("c", "z"), ("d", types.MappingProxyType({"a": 1})), ("hidden", ["dummy-secret"]):
+        attempt(lambda: (optional.set_option(name, value), len(optional.get_option(name))))
+    optional.allow_extras = True
+    optional.set_options(var_options={"_extras": {"e": 1}})
+    see(optional.get_option("_extras"))
 
 # -- lookups
 

@@ -55,6 +55,18 @@ class PluginConfig:
         """Whether the plugin `name` was loaded."""
         return (plugin_type, name) in self._definitions
 
+    def get_plugin_vars(self, plugin_type: str, name: str) -> list[str]:
+        """Return the variables that set a plugin's options."""
+        return [variable for _, variable in self._variables(plugin_type, name)]
+
+    def get_plugin_options_from_var(self, plugin_type: str, name: str, variable: str) -> list[str]:
+        """Return the options of a plugin that `variable` sets."""
+        return [option for option, each in self._variables(plugin_type, name) if each == variable]
+
+    def _variables(self, plugin_type: str, name: str) -> list[tuple[str, str]]:
+        definitions = self.get_configuration_definitions(plugin_type, name)
+        return [(option, entry["name"]) for option, each in definitions.items() for entry in each.get("vars") or ()]
+
     def get_plugin_options(
         self, plugin_type: str, name: str, keys: Any = None, variables: Any = None,
         direct: Mapping[str, Any] | None = None,

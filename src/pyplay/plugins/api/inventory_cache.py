@@ -78,6 +78,9 @@ class InventoryCache(MutableMapping[str, Any]):
     def __len__(self) -> int:
         return len(self._values)
 
+    def __repr__(self) -> str:
+        return repr(self._values)
+
     def flush(self) -> None:
         """Remove the entries that the plugin has used, and those that it asks for later."""
         for key in self:

@@ -158,6 +158,9 @@ class Host(_Member):
 
     groups = property(get_groups)
 
+    def populate_ancestors(self, additions: Any = None) -> None:
+        """Do nothing, since `get_groups` always includes them."""
+
     def add_group(self, group: Group) -> bool:
         """Join a group. Return whether the host is new in it."""
         return group.add_host(self)

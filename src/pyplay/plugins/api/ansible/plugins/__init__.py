@@ -17,6 +17,18 @@ class AnsiblePlugin:
 
     _load_name = ""
     _display: Any = None
+    allow_extras = False
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({self._load_name!r})"
+
+    @property
+    def extras_prefix(self) -> str:
+        """The plugin's name without its collection."""
+        return self._load_name.rpartition(".")[2]
+
+    def _check_required(self) -> None:
+        """Do nothing: `set_options` has checked that."""
 
     @cached_property
     def _options(self) -> dict[str, Any]:
@@ -38,6 +50,8 @@ class AnsiblePlugin:
         values = self._pyplay_options.use(direct, var_options, task_keys).values()
         self._pyplay_values().clear()
         self._pyplay_values().update(values)
+        if self.allow_extras and var_options and "_extras" in var_options:
+            self._pyplay_values()["_extras"] = var_options["_extras"]
         if self._display is not None:
             for deprecation in self._pyplay_options.deprecations():
                 self._display.deprecated(deprecation)

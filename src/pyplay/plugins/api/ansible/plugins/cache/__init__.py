@@ -47,7 +47,7 @@ class BaseFileCacheModule(BaseCacheModule):
             raise AnsibleError(f"cannot create the directory {self._cache_dir}: {error.strerror}") from error
 
     def get(self, key: str) -> Any:
-        """Return the value of `key`. Raises KeyError, and AnsibleError for a damaged file, which is removed."""
+        """Return the value of `key`. Raises KeyError, and AnsibleError. A damaged file is removed."""
         if not self.contains(key):
             raise KeyError(key)
         try:
@@ -55,6 +55,8 @@ class BaseFileCacheModule(BaseCacheModule):
         except ValueError as error:
             self.delete(key)
             raise AnsibleError(f"{self._get_cache_file_name(key)} was damaged, and has been removed") from error
+        except Exception as error:
+            raise AnsibleError(f"cannot read {self._get_cache_file_name(key)}: {error}") from error
 
     def set(self, key: str, value: Any) -> None:
         """Replace the value of `key` atomically."""
