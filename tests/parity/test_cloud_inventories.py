@@ -65,10 +65,13 @@ def project(home, plugin, number, option=None, form=None):
         environment[name := f"VALUE_{len(environment)}"] = value
         return f"{{{{ lookup('env', '{name}') }}}}"
 
+    def vaulted(value):
+        return value if "{{" in str(value) else Vaulted(value)  # neither program renders a vault value
+
     config = each_scalar(configurations(plugin)[number], lambda each: placed(each) if isinstance(each, str) else each)
     config.pop("fails", None)
     if form:
-        config[option] = each_scalar(config[option], {"template": as_template, "vaulted": Vaulted, "text": str}[form])
+        config[option] = each_scalar(config[option], {"template": as_template, "vaulted": vaulted, "text": str}[form])
     file = PLUGINS[plugin]["file"]
     return Project({file: as_yaml({"plugin": plugin, **config})}, ["-i", file, "-e", "team=shop"], environment)
 
@@ -110,7 +113,10 @@ def test_an_option_in_another_form(world, home, tmp_path, plugin, option, form, 
     if found and form == "vaulted":
         in_clear = project(home, plugin, FIRST_USES[plugin, option], option, "text")
         _, found, said = compare(world, tmp_path, core, drawn, in_clear)
-    assert not found, "\n".join([*found, said])
+    if (option, form) == ("cache_plugin", "template") and found:  # ansible-core gives up, and pyplay does without
+        assert "results are not cached" in said
+    else:
+        assert not found, "\n".join([*found, said])
 
 
 @pytest.mark.sample(8)

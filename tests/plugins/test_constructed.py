@@ -127,3 +127,11 @@ def test_extra_vars_and_vars_files_are_used_on_request(pyplay):
     assert build(pyplay, plain, "-e", "e=1").groups == {}
     built = build(pyplay, plain + "use_extra_vars: true\nuse_vars_plugins: true\n", "-e", "e=1")
     assert built.groups == {"a": ["w1", "w2", "d-1"], "b": ["w1", "w2", "d-1"]}
+
+
+@pytest.mark.long
+def test_a_variable_of_all_is_used_with_a_warning_that_names_the_hosts(pyplay):
+    pyplay.write({"group_vars/all": "env: prod\n"})
+    built = build(pyplay, "use_vars_plugins: true\ngroups: {prod: env == 'prod'}\n")
+    assert built.groups == {"prod": ["w1", "w2", "d-1"]}
+    assert "leave out the group 'prod' for w1 and 2 more" in built.said

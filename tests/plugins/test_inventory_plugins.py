@@ -260,3 +260,19 @@ def test_a_vault_value_stays_encrypted_in_the_cache(pyplay):
         assert json.loads(pyplay(*words).out) == {"length": 11}
     (cached,) = (pyplay.root / "kept").iterdir()
     assert "sesame" not in cached.read_text()
+
+
+def test_an_error_may_set_its_message_and_shows_its_cause(pyplay):
+    plugin = """
+        from ansible.errors import AnsibleError
+        from ansible.plugins.inventory import BaseInventoryPlugin
+
+        class InventoryModule(BaseInventoryPlugin):
+            def parse(self, *args, **options):
+                error = AnsibleError()
+                error.message = "cannot list the machines"
+                raise error from OSError("the key has expired")
+    """
+    pyplay.write({"inventory_plugins/down.py": plugin, "down.yml": "plugin: down\n"})
+    done = pyplay("inventory", "-i", "down.yml", "--graph", "--playbook-dir", ".")
+    assert "cannot list the machines: the key has expired" in done.err

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from pyplay.base.config.options import RunOptions
 from pyplay.base.diagnostics.model import Origin
 from pyplay.language.playbook.model import Block, Play, TaskKind
@@ -72,3 +74,11 @@ def test_tags_choose_what_is_listed(stage: Any) -> None:
     (listed,) = list_plays([play], stage.inventory, stage.context().variables, RunOptions(tags=("x",)))
     assert [task.name for task in listed.tasks] == ["one"]
     assert listed.name == "localhost"
+
+
+@pytest.mark.long
+def test_the_list_of_hosts_warns_of_patterns_as_a_run_does(pyplay):
+    pyplay.write({"site.yml": "- hosts: 'a:!frozn'\n- hosts: 'a:!b,c'\n"})
+    said = pyplay("-i", "a,b,c", "site.yml", "--list-hosts").err
+    assert ("unmatched-pattern" in said, "mixed-pattern" in said) == (True, True)
+    assert "is read as" in pyplay("doctor", "-i", "a,b,c", "site.yml").out

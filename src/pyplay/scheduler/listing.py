@@ -9,12 +9,13 @@ from pyplay.language.inventory.patterns import select as select_hosts
 from pyplay.language.playbook.compile import compile_play
 from pyplay.language.playbook.tags import matches
 from pyplay.language.playbook.walk import walk
-from pyplay.scheduler.render import Renderer, flattened
+from pyplay.scheduler.render import Renderer, flattened, host_pattern
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
     from pyplay.base.config.options import RunOptions
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.inventory.model import Inventory
     from pyplay.language.playbook.model import Play
     from pyplay.scheduler.context import TemplarSource
@@ -67,12 +68,17 @@ def check_plays(plays: Iterable[Play], variables: TemplarSource) -> None:
 
 
 def list_plays(
-    plays: Iterable[Play], inventory: Inventory, variables: TemplarSource, options: RunOptions
+    plays: Iterable[Play],
+    inventory: Inventory,
+    variables: TemplarSource,
+    options: RunOptions,
+    on_warning: Callable[[Diagnostic], None] | None = None,
 ) -> Iterator[ListedPlay]:
     """Yield the listing of each play. Raises InventoryError for an invalid pattern."""
     for number, play in enumerate(plays, 1):
         renderer = Renderer(variables, play)
         pattern = tuple(str(part) for part in flattened(renderer.value(play.hosts)))
+        hosts = select_hosts(inventory, host_pattern(pattern), limit=options.limit, on_warning=on_warning)
         tasks = tuple(_tasks(play, renderer, options))
         own_tags = {tag for raw in play.tags for tag in renderer.tag_names(raw)}
         yield ListedPlay(
@@ -80,7 +86,7 @@ def list_plays(
             pattern=pattern,
             name=renderer.play_name() or "None",
             tags=tuple(sorted(own_tags)),
-            hosts=tuple(host.name for host in select_hosts(inventory, ",".join(pattern), limit=options.limit)),
+            hosts=tuple(host.name for host in hosts),
             tasks=tasks,
             task_tags=tuple(sorted(own_tags.union(*(task.tags for task in tasks)))),
         )

@@ -8,7 +8,7 @@ from pyplay.base.config.settings import SETTINGS
 
 SOURCE = Path(pyplay.__file__).parent
 # The code assembles these names: from a colour, a become method, a kind of plugin, or an option of a cache.
-ASSEMBLED = re.compile(r"color_\w+|(sudo|su)_(exe|flags|pass|user)|\w+_plugins|inventory_cache_\w+")
+ASSEMBLED = re.compile(r"color_\w+|(sudo|su|doas)_(exe|flags|pass|user|prompt_l10n)|\w+_plugins|inventory_cache_\w+")
 
 
 def test_a_setting_without_a_reason_is_read_outside_its_table():

@@ -20,8 +20,8 @@ from pyplay.base.source import reads
 from pyplay.base.source.reads import SetBy, check_user_written, is_data, who_may_set
 from pyplay.base.source.text import SourceList, SourceMap, Trusted
 from pyplay.language.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC, may_be_injected
-from pyplay.tasks.hosts.connection_options import _PARAMIKO_OVERRIDES  # pyright: ignore[reportPrivateUsage]
 from pyplay.tasks.hosts.option_sources import CONNECTION_VARIABLES
+from pyplay.tasks.hosts.ssh_aliases import _OPTIONS as ALIAS_OPTIONS
 from pyplay.transport.connection.containers.registry import ALL_ENGINES
 from pyplay.transport.connection.kinds import BECOME_METHODS
 
@@ -56,7 +56,8 @@ GENERAL = {
     "language/templating/environment.py": "what templates name",
     "language/variables/magic.py": "the other name of the same thing",
     "language/templating/own_variables.py": "the accessor itself",
-    "tasks/hosts/connection_options.py": "hands on what its callers name, and the table of paramiko",
+    "tasks/hosts/connection_options.py": "hands on what its callers name",
+    "tasks/hosts/ssh_aliases.py": "the tables of paramiko and libssh",
     "tasks/hosts/destinations.py": "the names of option_sources.CONNECTION_VARIABLES",
     "tasks/hosts/container_options.py": "the tables of engines",
     "planning/calls/secrecy.py": "the answers to private prompts, to encrypt them",
@@ -139,7 +140,7 @@ def test_reads_by_computed_names_are_known() -> None:
 def test_calls_are_seen() -> None:
     assert {
         *("ansible_facts_modules", "ansible_async_dir", "ansible_inject_invocation", "ansible_ssh_executable"),
-        *("ansible_become_exe", "ansible_sudo_flags", "ansible_paramiko_proxy_command"),
+        *("ansible_become_exe", "ansible_sudo_flags"),
         *("ansible_interpreter_python_fallback", "ansible_pkg_mgr", "ansible_service_mgr"),
     } <= {name for _, name in READ_BY_NAME}
 
@@ -152,8 +153,9 @@ def test_every_read_is_in_the_table(place: str, name: str) -> None:
 def option_names() -> Iterator[str]:
     """Yield every variable that is an option of something: of ours, or of Ansible's plugins."""
     yield from CONNECTION_VARIABLES
-    for names_of_paramiko in _PARAMIKO_OVERRIDES.values():
-        yield from names_of_paramiko
+    for rows in ALIAS_OPTIONS.values():
+        for row in rows:
+            yield from row.variables
     for engine in ALL_ENGINES:
         yield from (*engine.hosts, *engine.users, *engine.shells)
         for row in engine.options:

@@ -15,18 +15,18 @@ BEFORE_ANY_HOST = re.compile(r"language/inventory/|run/(?!history/|resume/)")
 REASONS = {
     "the user's own files or input": {
         "scheduler/interactive/debugger.py": 1, "scheduler/interactive/prompts.py": 2, "tasks/contract/value_types.py": 1,
-        "language/playbook/arguments.py": 6, "plugins/callbacks/base.py": 1, "base/source/vault.py": 2, "base/source/yaml.py": 1,
-        "language/templating/file_variables.py": 1, "plugins/adapters/vars_plugins.py": 1, "scheduler/graph/profiles.py": 1,
+        "language/playbook/arguments.py": 6, "base/source/vault.py": 2, "base/source/yaml.py": 1,
+        "language/templating/file_variables.py": 1, "plugins/adapters/vars_plugins.py": 1, "plugins/api/plugin_options.py": 1, "scheduler/graph/profiles.py": 1,
     },
     "a part or a rewriting of text that the user wrote": {
         "tasks/actions/local/set_stats.py": 1, "scheduler/batch.py": 1, "commands/explain/assignments.py": 1, "scheduler/render.py": 2, "scheduler/graph/preview.py": 1,
         "base/source/splitter.py": 1, "language/templating/conditional.py": 4, "tasks/actions/local/debug.py": 1, "language/templating/functions.py": 1, "language/templating/lazy.py": 1,
-        "plugins/api/ansible/plugins/inventory/__init__.py": 1, "language/variables/magic.py": 1, "tasks/projections.py": 2,
+        "plugins/api/construct.py": 4, "language/variables/magic.py": 1, "tasks/projections.py": 2,
     },
     "a constant, a number or the name of a variable": {
         "playset/project.py": 1, "language/playbook/fields.py": 1, "language/playbook/taskparse.py": 1,
         "language/templating/lookups/variables.py": 1, "language/templating/text_files.py": 1,
-        "planning/lifecycle/triggers.py": 1, "plugins/api/templar.py": 2, "commands/explain/place.py": 1,
+        "planning/lifecycle/triggers.py": 1, "plugins/api/templar.py": 2, "plugins/api/ansible/inventory/data.py": 1, "commands/explain/place.py": 1,
     },
     "a host's name, but only as a quoted string": {"tasks/delegate_vars.py": 3, "tasks/keywords.py": 1},
     "a playbook or a plugin asks for it": {

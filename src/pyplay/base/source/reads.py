@@ -79,7 +79,8 @@ READS = (
         SetBy.USERS,
     ),
     VariableRead(
-        "ansible_private_key ansible_ssh_private_key ansible_private_key_passphrase ansible_ssh_private_key_passphrase",
+        "ansible_private_key ansible_ssh_private_key ansible_private_key_passphrase ansible_ssh_private_key_passphrase "
+        "ansible_private_key_password",
         "tasks.hosts.connection_options: the content of a key",
         SetBy.PLAYBOOKS,
     ),

@@ -41,6 +41,7 @@ def _lines(project: Project, params: Mapping[str, Any], plays: Sequence[LoadedPl
     for playbook, playbook_plays in plays:
         yield f"\nplaybook: {playbook}\n"
         if any(sections.values()):
-            for listed in list_plays(playbook_plays, project.inventory, variables, project.options):
+            warn = project.warn if params["list_hosts"] else None
+            for listed in list_plays(playbook_plays, project.inventory, variables, project.options, warn):
                 addresses = project.options.verbosity > 0 and not project.caller.core_form
                 yield "\n" + as_text(listed, **sections, addresses=addresses)

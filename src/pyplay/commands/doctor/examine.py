@@ -277,7 +277,13 @@ class _Examination(Reachable):
     def _hosts(self, play: Play) -> Sequence[str]:
         pattern = host_pattern(play.hosts)
         pattern = "all" if has_template(pattern) else pattern
-        return select_names(self.project.inventory, pattern, limit=self.project.options.limit)
+        return select_names(
+            self.project.inventory, pattern, limit=self.project.options.limit, on_warning=self._warn_of_pattern
+        )
+
+    def _warn_of_pattern(self, warning: Diagnostic) -> None:
+        if warning.code == "mixed-pattern":  # a group that matches nothing may come from `add_host` or `group_by`
+            self._warn(warning)
 
     def _is_handed_over(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> bool:
         """Report the hosts whose tasks go to ansible-core. Return whether `task` does so wherever it runs."""

@@ -198,7 +198,9 @@ def _parse_auto(source: str, context: ParseContext) -> Fragment:
     origin = origin_of_key(data, "plugin", source)
     parser = find_parser(str(name), context)
     if parser is None:
-        raise _error(f"inventory plugin '{name}' not found", origin, home_hint("inventory", str(name)))
+        home = home_hint("inventory", str(name))
+        hint = f"{home}, unless the name is wrong: `pyplay doc -t inventory -l` lists those here" if home else ""
+        raise _error(f"inventory plugin '{name}' not found", origin, hint)
     if not parser.accepts(source, context):
         hint = f"most plugins demand an ending of the file's name: see `pyplay doc -t inventory {name}`"
         raise _error(f"the inventory plugin '{name}' does not accept this file", origin, hint)

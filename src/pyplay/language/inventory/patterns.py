@@ -248,7 +248,7 @@ class _Matcher:
     def __call__(self, part: str) -> list[str]:
         """Return the names of the hosts that match `part`. The caller has already removed any leading `!` or `&`."""
         if not part:
-            raise self.error("a host pattern ends in '&' or '!'")
+            raise self.error("a host pattern has an '&' or '!' without a name directly after it")
         expression, start, end = self.subscript(part)
         names = self.expression(expression)
         if start is None:

@@ -50,7 +50,7 @@ class Constructor:
         self.drops = 0
         self.unseen: Variables = {}
         self._errors: dict[_Entry, str | None] = {}  # None once the entry has worked for a host
-        self._rescued: dict[_Entry, str] = {}
+        self._rescued: dict[_Entry, dict[str, str]] = {}  # the errors without those variables, by host
 
     def warnings(self) -> Iterator[Diagnostic]:
         """Yield a warning for each entry that has failed for every host, or that has needed unseen variables."""
@@ -58,10 +58,13 @@ class Constructor:
             if error is not None:
                 message = f"{what} is left out, since its expression fails for every host"
                 yield Diagnostic("dropped-expression", message, origin, notes=(error,), severity=Severity.WARNING)
-        for (what, origin), error in self._rescued.items():
-            message = f"{what} uses a variable that ansible-core does not show to it, and would be left out there"
-            hint = "write the variable's value or definition into the expression"
-            yield Diagnostic("unseen-variable", message, origin, help=hint, notes=(error,), severity=Severity.WARNING)
+        for (what, origin), errors in self._rescued.items():
+            (host, error), *others = errors.items()
+            hosts = f"{host} and {len(others)} more" if others else host
+            message = f"ansible-core would leave out {what} for {hosts}, since it hides a variable from the expression"
+            hint = "to get one result from both, write the variable's value or definition into the expression"
+            notes = (f"under ansible-core: {error}",)
+            yield Diagnostic("unseen-variable", message, origin, help=hint, notes=notes, severity=Severity.WARNING)
 
     def evaluate(self, expression: Any, variables: Variables) -> Any:
         """Return the value of an expression that is written without `{{ }}`. Raises AnsibleError."""
@@ -116,7 +119,7 @@ class Constructor:
                 if not (unseen or self.unseen):
                     raise
                 value = evaluate(expression, {**self.unseen, **variables, **unseen})
-                self._rescued.setdefault(entry, str(error))
+                self._rescued.setdefault(entry, {})[host] = str(error)
         except Exception as error:  # `_compose` may be the plugin's own
             if strict:
                 message = f"cannot construct {entry.what} for host '{host}': {error}"

@@ -109,6 +109,8 @@ def describe_exception(error: BaseException) -> str:
         return f"it called exit({error.code!r})"
     kind = type(error).__name__
     text = str(error) if kind.startswith("Ansible") else f"{kind}: {error}"
+    if kind.startswith("Ansible") and (cause := str(error.__cause__ or "")) not in text:
+        text = f"{text.rstrip('.')}: {cause}"
     return f"{text.rstrip('.')}; {advice}" if (advice := advice_for(text)) else text
 
 

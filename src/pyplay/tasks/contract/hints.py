@@ -23,6 +23,7 @@ _PERMISSION_ERROR = (
     r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
 )
 _MISSING_LIBRARY = r"required Python library \(([^)]{1,80})\)"
+_OWN_PYTHON = 'ansible_python_interpreter: "{{ ansible_playbook_python }}"'
 _MESSAGE_KEYS = ("msg", "stderr", "module_stderr")
 
 
@@ -51,12 +52,13 @@ def add_become_hint(result: Result, login_user: Callable[[], str | None]) -> Non
 
 
 def add_library_hint(result: Result) -> None:
-    """If a module has failed for lack of a library in pyplay's own Python, add a hint to `result` (in place)."""
+    """If a module has failed for lack of a library on the controller, add a hint to `result` (in place)."""
     message = str(result.get("msg")) if result.get("failed") else ""
-    if f" Python {sys.executable}." in message and (match := re.search(_MISSING_LIBRARY, message)):
+    if match := re.search(_MISSING_LIBRARY, message):
         from pyplay.base.diagnostics.libraries import install_advice  # noqa: PLC0415  # only after a failure
 
-        result[HINT] = install_advice(match[1])
+        other = "" if f" Python {sys.executable}." in message else f", and set {_OWN_PYTHON} for this host"
+        result[HINT] = install_advice(match[1]) + other
 
 
 def _is_denied(result: ResultView) -> bool:

@@ -32,6 +32,15 @@ class AnsibleError(FilterError):
         self.obj = obj
         self.orig_exc = orig_exc
 
+    @property
+    def message(self) -> str:
+        """The text of the error. Subclasses set it."""
+        return str(self.args[0])
+
+    @message.setter
+    def message(self, value: Any) -> None:
+        self.args = (str(value),) if value else self.args
+
 
 class AnsibleOptionsError(AnsibleError):
     """Wrong options."""
