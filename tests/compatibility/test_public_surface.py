@@ -11,6 +11,7 @@ import pytest
 from stored_data import can_mount
 
 RELEASED = public_surface.parse("".join(map(Path.read_text, Path(__file__).with_name("surface").glob("*.txt"))))
+del RELEASED["plugins ansible.plugins.inventory.Constructor"]  # merely imported there: no plugin could make or get one
 
 
 def test_a_format_whose_content_has_changed_has_a_new_number() -> None:

@@ -14,7 +14,7 @@ from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.inventory_values import closed
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Mapping
 
 _TYPE = "__pyplay_type"
 """`{_TYPE: "date", "value": "2020-01-02"}` stands for a value of a type that JSON lacks."""
@@ -94,6 +94,14 @@ class InventoryCache(MutableMapping[str, Any]):
         for key in sorted(self._assigned) if self._backend is not None else ():
             if (value := _encoded(closed(self._values[key]))) != self._stored.get(key):
                 self._save(key, value)
+
+    write = update_cache_if_changed
+
+    def replace(self, values: Mapping[str, Any]) -> None:
+        """Replace all entries with `values`."""
+        for key in self:
+            del self[key]
+        self.update(values)
 
     def set_cache(self) -> None:
         """Save all entries. Raises AnsibleError."""

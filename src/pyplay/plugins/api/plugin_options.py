@@ -141,6 +141,10 @@ class PluginOptions:
         self.direct, self.variables, self.keywords = dict(direct or {}), variables, keywords or {}
         return self
 
+    def names(self) -> list[str]:
+        """Return the names of the documented options."""
+        return list(self.definitions)
+
     def values(self) -> dict[str, Any]:
         """Return the value of each documented option. Raises AnsibleError if one is missing or invalid."""
         values: dict[str, Any] = {}

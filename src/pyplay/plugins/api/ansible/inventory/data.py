@@ -14,6 +14,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.inventory import members
 from pyplay.language.inventory.fragment import Fragment, GroupPart, check_host_count
+from pyplay.language.inventory.members import short_hostname as short_hostname
 from pyplay.language.inventory.model import LOCALHOST_NAMES, Inventory
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.inventory_values import closed
@@ -21,6 +22,8 @@ from pyplay.plugins.api.members import PRIORITY, Group, Host
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
+
+PluginHost, PluginHosts, EarlierVars = Host, dict, dict  # names of earlier releases
 
 
 def _unchanged(value: Any) -> Any:
@@ -34,6 +37,9 @@ class InventoryData:
     As in ansible-core, groups get their place below `all`, and hosts theirs in `ungrouped`, only after the last source.
     """
 
+    hosts: dict[str, Host] = {}  # noqa: RUF012  # each instance has its own
+    groups: dict[str, Group] = {}  # noqa: RUF012
+
     def __init__(
         self, earlier: Inventory | None = None, source: str | None = None, *,
         show: Callable[[Any], Any] = dict, accept: Callable[[Any], Any] = _unchanged,
@@ -41,11 +47,11 @@ class InventoryData:
         self._earlier = earlier = earlier or Inventory()
         self._accept, self.current_source = accept, source
         self.processed_sources = [path for path, was_read in earlier.parsed.items() if was_read]
-        self.hosts: dict[str, Host] = {
+        self.hosts = {
             name: Host(name, read_vars=partial(_shown_vars, earlier, name, show), merging=earlier.merging)
             for name in earlier.hosts
         }
-        self.groups: dict[str, Group] = {
+        self.groups = {
             name: Group(name, read_vars=partial(show, group.vars), merging=earlier.merging)
             for name, group in earlier.groups.items()
         }
