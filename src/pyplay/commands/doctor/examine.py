@@ -30,6 +30,7 @@ from pyplay.commands.doctor.installs import add_installs
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.commands.doctor.plugins import PluginCheck
 from pyplay.commands.doctor.portable import PortableCheck
+from pyplay.language.collections.ansible_package import package_directories
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.model import TaskKind
@@ -52,7 +53,7 @@ from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.graph.expressions import analyze_text
 from pyplay.scheduler.graph.variables import templates_in
-from pyplay.scheduler.render import comma_joined, flattened
+from pyplay.scheduler.render import flattened, host_pattern
 from pyplay.scheduler.strategy.registry import find_strategy
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.ansible_core.programs import install_advice
@@ -165,6 +166,9 @@ class _Examination(Reachable):
             self._findings.add("not_checked", "the cluster, since --executor was not given")
         for name, place in differences.of_project(project):
             self._findings.add("difference", differences.DIFFERENCES[name], place)
+        for name, path in project.collections.used().items():
+            for directory in filter(path.startswith, package_directories()):
+                self._findings.add("found", f"collections in {directory}", name)
         for warning in unused_plugins({*project.directories, *(role.path for role in project.loader.roles.values())}):
             project.warn(warning)
         if project.request.playbooks:
@@ -271,9 +275,15 @@ class _Examination(Reachable):
             check_syntax(project, plays, variables)
 
     def _hosts(self, play: Play) -> Sequence[str]:
-        pattern = comma_joined(play.hosts)
+        pattern = host_pattern(play.hosts)
         pattern = "all" if has_template(pattern) else pattern
-        return select_names(self.project.inventory, pattern, limit=self.project.options.limit)
+        return select_names(
+            self.project.inventory, pattern, limit=self.project.options.limit, on_warning=self._warn_of_pattern
+        )
+
+    def _warn_of_pattern(self, warning: Diagnostic) -> None:
+        if warning.code == "mixed-pattern":  # a group that matches nothing may come from `add_host` or `group_by`
+            self._warn(warning)
 
     def _is_handed_over(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> bool:
         """Report the hosts whose tasks go to ansible-core. Return whether `task` does so wherever it runs."""
