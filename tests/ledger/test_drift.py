@@ -77,7 +77,7 @@ def test_what_a_report_leaves_to_watch(reported, watched):
     [({"home": "/a"}, {"moved": 1}, True), ({"home": "/a"}, {}, False), ({}, {"moved": 1}, False)],
 )
 def test_a_home_moves_back_only_if_it_was_moved(former, undo_data, moves):
-    assert kind_of("user").restoring(former, undo_data) == former | ({"move_home": True} if moves else {})
+    assert kind_of("user").restoring(former, former, undo_data) == former | ({"move_home": True} if moves else {})
 
 
 @pytest.mark.parametrize(

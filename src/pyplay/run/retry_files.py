@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import shell_word
+from pyplay.language.inventory.patterns import split_pattern
+from pyplay.language.inventory.ranges import split_port
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -55,9 +57,5 @@ class RetryFiles:
 
 def _is_literal(name: str) -> bool:
     """Whether `name`, as a line of a limit file, selects only the host of that name."""
-    return (
-        name == name.strip()
-        and name.isprintable()
-        and not name.startswith(("~", "!", "&"))
-        and set(name).isdisjoint("*?[")
-    )
+    is_whole = split_pattern(name) == [name] and split_port(name)[1] is None
+    return is_whole and not name.startswith(("~", "!", "&")) and set(name).isdisjoint("*?[#")

@@ -194,7 +194,8 @@ def test_a_retry_file_selects_no_other_hosts(tmp_path: Path) -> None:
     warnings: list[Any] = []
     files = RetryFiles(Settings().changed(retry_files_enabled=True), str, warnings.append)
     files.write(
-        f"{tmp_path}/site.yml", ["web-1.example", "::1", "vm-a,db", "vm-a:db", "vm db", "d*", "~.", "db#", "!a"]
+        f"{tmp_path}/site.yml",
+        ["web-1.example", "::1", "vm-a,db", "vm-a:db", "vm db", "d*", "~.", "db#", "!a", "db:22"],
     )
     assert (tmp_path / "site.retry").read_text().split() == ["web-1.example", "::1"]
     assert len(warnings) == 1

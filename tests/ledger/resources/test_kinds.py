@@ -37,4 +37,4 @@ def test_which_attributes_a_call_manages(key, names, module, args, managed):
 @pytest.mark.parametrize(("name", "moved", "moves_back"), [("home", True, True), ("home", False, False), ("shell", True, False)])  # fmt: skip
 def test_a_home_moves_back_only_if_it_was_moved(name, moved, moves_back):
     expected = {name: "/a", "move_home": True} if moves_back else {name: "/a"}
-    assert kind_of("user").restoring({name: "/a"}, {"moved": moved}) == expected
+    assert kind_of("user").restoring({name: "/a"}, {name: "/a"}, {"moved": moved}) == expected
