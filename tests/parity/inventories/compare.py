@@ -68,7 +68,8 @@ class Project(NamedTuple):
         outcomes, said = [], ""
         while len(outcomes) < runs and all(outcome.inventory for outcome in outcomes):
             done = world.run(program, directory, words, environment)
-            assert program != "pyplay" or (done["code"] != 250 and "Traceback" not in done["stderr"]), done["stderr"]
+            has_crashed = done["code"] == 250 or re.search(r'File ".*/pyplay/', done["stderr"])  # not a plugin's thread
+            assert program != "pyplay" or not has_crashed, done["stderr"]
             inventory = None if done["code"] else json.loads(done["stdout"], object_hook=_comparable)
             outcomes.append(Outcome(inventory, done["requests"]))
             said += done["stderr"]
