@@ -189,3 +189,4 @@ class ApplyOptions(CommonOptions, total=False):
     allow_newer: bool
     allow_unplanned_commands: bool
     lock_timeout: float
+    on_lockout: str

@@ -19,6 +19,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import (
     conclude,
     confirm,
@@ -77,7 +78,7 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
             probed = selection.without_heirs(probed)
             code = confirm(remover, _orphans(remover, stack, probed, notes), "destroy", ask=not auto_approve)
             if code is None:
-                code = _carry_out_destroy(remover, probed, stack)
+                code = _carry_out_destroy(remover, probed, stack, auto_approve=auto_approve)
             code = code or _report_not_reverted(remover, selection.not_reverted(probed, force=request.force_removal))
             unsettled_code = report_unsettled(remover, stack)
             return end_command(history, code or unsettled_code)
@@ -164,18 +165,19 @@ def _nothing_to_destroy(stack: str) -> str:
     return f"Nothing to destroy: the ledger has no resources for the stack {stack}."
 
 
-def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str) -> int:
+def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str, *, auto_approve: bool) -> int:
     """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
     if not removals:
         return 0
     handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
-    with remover.as_run(stack, "destroy", removals):
-        handlers.around(removals)
-    trim(remover.ledger, stack, remover.project.settings.undo_runs)
-    code = conclude(remover, removals, "destroy")
-    if not code and not remover.project.request.only:
-        handlers.drop_all(hosts)
-    handlers.report_debts(hosts)
+    with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as remover.guard:
+        with remover.as_run(stack, "destroy", removals):
+            handlers.around(removals)
+        trim(remover.ledger, stack, remover.project.settings.undo_runs)
+        code = conclude(remover, removals, "destroy")
+        if not code and not remover.project.request.only:
+            handlers.drop_all(hosts)
+        handlers.report_debts(hosts)
     return code
 
 
@@ -223,7 +225,7 @@ def plan_destroy(project: Project, console: Console) -> Plan:
     return Plan(hosts={}, ledger=basis, orphans=orphans, destroys=True)
 
 
-def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) -> int:
+def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis, *, auto_approve: bool) -> int:
     """Carry out the removals of `plan`, and return the exit code.
 
     Raises StaleError, and changes nothing, unless a new plan would have the same removals.
@@ -235,7 +237,7 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis) 
             current = with_actions(probe(remover, remover.spare_shared(decided)))
             _refuse(_differences(plan.orphans.removals, current))
             _refuse(outdated_removals(plan, ledger))
-            code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack)
+            code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack, auto_approve=auto_approve)
             return code or report_unsettled(remover, basis.stack)
 
 

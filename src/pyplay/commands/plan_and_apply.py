@@ -224,6 +224,7 @@ def carry_out(
 
     If the proposal was made by the same command, pass its project as `earlier` and its ledger locks as `locks`.
     """
+    from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
     from pyplay.planning.apply.applying import apply_plan  # noqa: PLC0415
     from pyplay.planning.apply.task_checks import ApplyOptions  # noqa: PLC0415
 
@@ -242,13 +243,13 @@ def carry_out(
         if proposal.plan.destroys and proposal.plan.ledger is not None:
             from pyplay.commands.destroy import apply_destroy  # noqa: PLC0415
 
-            return apply_destroy(project, console, proposal.plan, proposal.plan.ledger)
-        return apply_plan(
-            project,
-            console,
-            load(project),
-            proposal.plan,
-            options,
-            locks=locks,
-            fingerprint=proposal.fingerprint,
-        )
+            return apply_destroy(
+                project, console, proposal.plan, proposal.plan.ledger, auto_approve=request.auto_approve
+            )
+        playbooks, plan = load(project), proposal.plan
+        with guarding_logins(
+            project, console, "apply", playbooks, auto_approve=request.auto_approve, is_locked=bool(locks)
+        ) as guard:
+            return apply_plan(
+                project, console, playbooks, plan, options, guard=guard, locks=locks, fingerprint=proposal.fingerprint
+            )

@@ -27,6 +27,7 @@ from pyplay.commands.undo_choice import check_can_be_undone, check_own_run, find
 from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import RunRecord, moves_since
+from pyplay.planning.calls.login_guard import LoginGuard
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.debts import loaded_tasks
 from pyplay.planning.record.opening import open_ledger
@@ -66,10 +67,14 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
         run = check_can_be_undone(ledger, run.name, is_last=name == "last")  # it may have ended meanwhile
         moves = moves_since(ledger, run.name)  # it is undone under the new names
         changes = RunUndo(ledger, run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
-        remover = Remover(project, console, ledger, changes.entry_after_undo)
-        with lock_scopes(remover, changes.scopes, changes.claims_in, stack, "undo", takes=not request.check) as covered:
+        guard = LoginGuard(project, console, "undo", auto_approve=auto_approve)
+        remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
+        with (
+            guard,
+            lock_scopes(remover, changes.scopes, changes.claims_in, stack, "undo", takes=not request.check) as covered,
+        ):
             check_can_be_undone(ledger, run.name, is_last=False)  # it may have been trimmed
-            undoing = _Undoing(remover, run, stack, changes, covered, playbooks=playbooks)
+            undoing = Undoing(remover, run, stack, changes, covered, playbooks=playbooks)
             code = undoing.confirm(ask=not auto_approve)
             if code is None:
                 return end_command(history, undoing.carry_out())
@@ -77,7 +82,7 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             return end_command(history, code or unsettled_code)
 
 
-class _Undoing:
+class Undoing:
     """The undo of `run` in the locked `scopes`. Making it probes the hosts. With `playbooks`, it runs handlers."""
 
     def __init__(

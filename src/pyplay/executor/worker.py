@@ -40,7 +40,7 @@ from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.executor import Notice, Progress
-from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import HeldRound, TaskResult
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.evaluate import Evaluator
 from pyplay.tasks.hand_over import HandOver
@@ -61,6 +61,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.executor import StoppedTask
     from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round
     from pyplay.tasks.remote import TaskPlugins
+    from pyplay.tasks.run_mode import RunMode
 
 _READ_SIZE = 1 << 18
 _BUG_EXIT_STATUS = 70
@@ -331,7 +332,10 @@ class Worker:
     async def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)
         self._setup.before_round(work)
-        self._setup.mode.begin(work)
+        mode: RunMode = self._setup.mode
+        if isinstance(work, HeldRound):
+            mode, self._access.visits.held = work.mode, work.held
+        mode.begin(work)
         task = self._setup.shared_tasks.tasks[work.task_id]
         is_synchronous = may_run_synchronously(task, self._context.settings)
         for host in work.hosts:
@@ -341,15 +345,16 @@ class Worker:
                 return
             if self._setup.progress:
                 self._outbox.put(Progress(host, task.id))
-            if (task.when or is_synchronous) and (result := self._run_now(task, host, is_synchronous=is_synchronous)):
+            may_end_now = task.when or is_synchronous
+            if may_end_now and (result := self._run_now(mode, task, host, is_synchronous=is_synchronous)):
                 self._outbox.put(result)
             else:
-                self._spawn(self._run(task, host, work), (host, task.id))
+                self._spawn(self._run(mode, task, host, work), (host, task.id))
 
-    def _run_now(self, task: Task, host: str, *, is_synchronous: bool) -> TaskResult | None:
+    def _run_now(self, mode: RunMode, task: Task, host: str, *, is_synchronous: bool) -> TaskResult | None:
         """Return the result of a task that is skipped or need not wait, which saves creating an asyncio task."""
         try:
-            run = self._setup.mode.task_run(self._context, task, host)
+            run = mode.task_run(self._context, task, host)
             result = run.skipped()
             if result is None and is_synchronous:
                 with running_ahead():  # makes lookups raise NotAhead, because they may block
@@ -358,11 +363,11 @@ class Worker:
             return None
         return result
 
-    async def _run(self, task: Task, host: str, work: Round) -> None:
+    async def _run(self, mode: RunMode, task: Task, host: str, work: Round) -> None:
         """Run `task` on `host`, and send its result."""
         gate = getattr(work, "gate", self._gate)  # a `finished_items.ResumedRound` has its own
         try:
-            self._outbox.put(await self._setup.mode.task_run(self._context, task, host, gate).run())
+            self._outbox.put(await mode.task_run(self._context, task, host, gate).run())
         except AuthorError as error:  # one of the host's vars files cannot be read
             self._outbox.put(TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True))
 

@@ -76,7 +76,7 @@ class Project:
         environ = dict(os.environ) if inputs.view().is_live else inputs.environ()  # a dict is faster to query
         self.settings: Settings = caller.settings or load_settings(environ, inputs.getcwd())
         if not inputs.view().is_live:
-            self.settings = _with_current_filters(self.settings)
+            self.settings = _with_current_safeguards(self.settings)
         limits.install(self.settings)
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self.warned: set[tuple[str, str]] = set(earlier.warned if earlier else ())
@@ -472,11 +472,13 @@ def _missing_playbook_error(path: str) -> Diagnostic:
     return Diagnostic("missing-playbook", f"the playbook {path} {'is not a file' if path_exists else 'was not found'}")
 
 
-def _with_current_filters(settings: Settings) -> Settings:
-    """Return a plan's `settings` with today's `plugin_filters_cfg`, so that a block also holds for an older plan."""
+def _with_current_safeguards(settings: Settings) -> Settings:
+    """Return a plan's `settings` with today's `plugin_filters_cfg` and `on_lockout`, so that they hold for it too."""
     snapshot_view = inputs.install(inputs.InputView())
     try:
-        current = load_settings(os.environ, inputs.getcwd()).plugin_filters_cfg
+        current = load_settings(os.environ, inputs.getcwd())
     finally:
         inputs.install(snapshot_view)
-    return settings if current in (None, settings.plugin_filters_cfg) else settings.changed(plugin_filters_cfg=current)
+    values = {name: getattr(current, name) for name in ("plugin_filters_cfg", "on_lockout")}
+    changes = {name: value for name, value in values.items() if value not in (None, getattr(settings, name))}
+    return settings.changed(**changes) if changes else settings

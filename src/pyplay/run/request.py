@@ -82,6 +82,7 @@ class RunRequest:
     replace: Sequence[str] = ()
     only: Sequence[str] = ()
     force_removal: bool = False
+    on_lockout: str | None = None
     # set by `planning`: the run makes a plan, and that plan will not be applied
     planning: bool = False
     only_shown: bool = False

@@ -8,8 +8,8 @@ while the controller is still parsing.
 from __future__ import annotations
 
 import gc
-from contextlib import nullcontext
-from typing import TYPE_CHECKING, Any
+from contextlib import closing, nullcontext
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.executor.inputs import WorkerInputs
@@ -40,11 +40,23 @@ if TYPE_CHECKING:
     Tracking = Callable[[RunContext], AbstractContextManager[RunContext]]
 
 
+class Workers(NamedTuple):
+    """The pool of a run, and the `log` from which its workers learn of changed variables."""
+
+    pool: WorkerPool
+    log: LogWriter
+
+    def close(self) -> None:
+        """End the workers."""
+        self.pool.close()
+        self.log.close()
+
+
 def run_playbooks(
     project: Project,
     console: Console,
     playbooks: Sequence[LoadedPlaybook],
-    early_zygote: Zygote | None = None,
+    zygote: Zygote | None = None,
     *,
     mode: RunMode | Callable[[], RunMode],
     needs_addresses: bool = True,
@@ -54,12 +66,29 @@ def run_playbooks(
 ) -> int:
     """Run the plays of `playbooks` and return the exit code. Raises AuthorError for errors found at run time.
 
-    - `early_zygote` is the zygote that `cli.main` forked at start-up, if any.
+    - `zygote` is the one that `cli.main` forked at start-up, if any.
     - `mode` says how the workers run tasks. `WorkerInputs` explains it and `needs_addresses`.
     - `observer` receives the scheduler's results.
     - `observing` surrounds the scheduler's run. It gets `observer`, and yields the observer to use in its place.
     - `tracking` does the same with the scheduler's whole context, inside `observing`.
     """
+    workers = start_workers(project, console, playbooks, zygote, mode=mode, needs_addresses=needs_addresses)
+    with closing(workers):
+        return run_plays(
+            project, console, playbooks, workers, observer=observer, observing=observing, tracking=tracking
+        )
+
+
+def start_workers(
+    project: Project,
+    console: Console,
+    playbooks: Sequence[LoadedPlaybook],
+    early_zygote: Zygote | None,
+    *,
+    mode: RunMode | Callable[[], RunMode],
+    needs_addresses: bool = True,
+) -> Workers:
+    """The first half of `run_playbooks`. Raises AuthorError."""
     _check_settings(project)
     if project.vars_plugins is not None:
         preload_vars_plugins(project, [play for _, plays in playbooks for play in plays])
@@ -100,15 +129,8 @@ def run_playbooks(
     gc.freeze()  # freeze + unfreeze moves all objects to the oldest generation, which is rarely scanned
     gc.unfreeze()
     relax_garbage_collection()
-    try:
-        pool.start(zygote)
-        return _run_plays(
-            project, console, playbooks, log, pool, observer=observer, observing=observing, tracking=tracking
-        )
-    finally:
-        pool.close()
-        log.close()
-        console.close()
+    pool.start(zygote)
+    return Workers(pool, log)
 
 
 def _check_settings(project: Project) -> None:
@@ -121,18 +143,17 @@ def _check_settings(project: Project) -> None:
         _ = project.environment
 
 
-def _run_plays(
+def run_plays(
     project: Project,
     console: Console,
     playbooks: Sequence[LoadedPlaybook],
-    log: LogWriter,
-    pool: WorkerPool,
+    workers: Workers,
     *,
-    observer: Observer | None,
-    observing: Observing,
-    tracking: Tracking,
+    observer: Observer | None = None,
+    observing: Observing = nullcontext,
+    tracking: Tracking = nullcontext,
 ) -> int:
-    """Check the plays, run them in the scheduler, and return the exit code.
+    """The second half of `run_playbooks`: check the plays, run them in the scheduler, and return the exit code.
 
     The scheduler is imported only here, so that this import runs in parallel with the zygote's import of the workers'
     code.
@@ -151,7 +172,7 @@ def _run_plays(
     from pyplay.tasks.actions.tables import OptionTables  # noqa: PLC0415  # see the docstring
 
     plays = [play for _, playbook_plays in playbooks for play in playbook_plays]
-    variables = LazyVariables(project, plays)
+    variables, (pool, log) = LazyVariables(project, plays), workers
     if any(is_template(task.name) for task in project.loader.tasks.values()):
         variables.load()  # the banners need the template engine
     callbacks = _add_callbacks(project, console, playbooks, variables, log)
@@ -187,6 +208,7 @@ def _run_plays(
         project.caller.on_start(project.run_id)
 
     with (
+        closing(console),
         unwinding_on_signals(console.before_dying) as defer_signals,
         deferrable_ctrl_c(),
         RenderWatch(project.settings.template_timeout).watching(),

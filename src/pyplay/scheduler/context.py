@@ -155,6 +155,8 @@ class RunContext:
         encrypt: Hashes the answer to a `vars_prompt`.
         read_file: Loads a YAML file, once per run. Raises PlaybookError.
         playbook_ended: Called with each finished playbook and the hosts that have failed or are unreachable.
+        may_leave: Called with the hosts of a batch before the next one, and with those whose connections are about to
+            be closed. Returns whether the run continues.
         finishes: Returns whether a task's module is marked `finish`, which means that it must not be interrupted. Only
             the graph strategy uses it.
         targeted: Returns whether --target selects a task. None without that option.
@@ -178,6 +180,7 @@ class RunContext:
     encrypt: Callable[[str, Mapping[str, Any]], str]
     read_file: Callable[[str], Any]
     playbook_ended: Callable[[str, Sequence[str]], object]
+    may_leave: Callable[[Collection[str]], bool] = lambda _: True
     finishes: Callable[[Task], bool] = lambda _: False
     targeted: Callable[[Task], bool] | None = None
     add_vars_plugins: Callable[[str], None] = lambda _: None

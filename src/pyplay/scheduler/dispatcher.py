@@ -13,10 +13,14 @@ from pyplay.tasks.contract.executor import Notice, Progress, WorkerLost
 from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
+    from pyplay.base.source.shapes import ResultView
     from pyplay.language.playbook.model import Task
     from pyplay.scheduler.context import RunContext
+
+LOST = "worker_lost"
+"""The key that marks a result of `run_quietly` for a host whose worker has died."""
 
 
 class Dispatcher:
@@ -128,3 +132,22 @@ class Dispatcher:
             if (task := self.in_flight.pop(host, None)) is not None:
                 self._before_answer(task, host)
                 self._on_lost(task, lost, host)
+
+
+def run_quietly(context: RunContext, rounds: Iterable[Round]) -> Iterator[tuple[str, ResultView]]:
+    """Run `rounds`, each for one host, and yield their hosts and results. Reporters see only warnings."""
+    waiting, running = deque(rounds), set[tuple[str, int]]()
+    while waiting or running:
+        while waiting and len(running) < max(1, context.options.forks):
+            work = waiting.popleft()
+            running.add((work.hosts[0], work.task_id))
+            context.pool.dispatch(work)
+        for answer in context.pool.receive():
+            if isinstance(answer, Notice):
+                context.reporter.warn(answer.diagnostic)
+            elif isinstance(answer, WorkerLost):
+                lost, running = running.intersection(answer.hosts), running.difference(answer.hosts)
+                yield from ((host, {"failed": True, "msg": answer.reason, LOST: True}) for host, _ in lost)
+            elif isinstance(answer, TaskResult) and (answer.host, answer.task_id) in running:
+                running.remove((answer.host, answer.task_id))
+                yield answer.host, answer.result

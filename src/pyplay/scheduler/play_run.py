@@ -147,9 +147,12 @@ class PlayRun:
 
             check = argspec_task(play, renderer, context.loader, context.read_file)
         present = set(matched)  # the order of a resumed run may name hosts that are gone
+        active_hosts: Sequence[str] = ()
         for places in batches(in_order, serial, play.origin):
             if not (batch_hosts := [host for host in places if host in present]):
                 continue
+            if not context.may_leave(active_hosts):
+                return False
             active_hosts = without(batch_hosts, context.failed_hosts.out_of_run)
             context.reporter.play_started(replace(start_event, hosts=tuple(active_hosts)), play.id)
             if not active_hosts:

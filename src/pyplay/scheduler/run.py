@@ -99,6 +99,8 @@ class PlaybookRun:
             return False
         done = [host for host, last in last_use.items() if last == number]
         if done and number < max(last_use.values()):
+            if not self._context.may_leave(done):
+                return False
             self._context.pool.release(done)
         return True
 

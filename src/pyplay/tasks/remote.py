@@ -15,6 +15,8 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import (
     AuthorError,
+    BecomeError,
+    HostUnreachable,
     OldPythonError,
     OptionsError,
     PyplayError,
@@ -148,7 +150,7 @@ class TaskRemote:
         module = self.build(name, is_carrier=is_carrier)
         if keeps_files := self._context.settings.keep_remote_files and not is_carrier:
             refuse_ahead()
-        destination = await self._resolver.resolve()
+        destination = await self.resolve()
         module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         runs_command = module.builtin and module.name == "command" and self._request.background is None
         if live := self._live_output() if runs_command else None:
@@ -200,6 +202,7 @@ class TaskRemote:
                 terminal=destination.start.use_tty and not destination.start.pipelining,
                 quota=self.quota,
                 changes=self._context.changes.get(self._request.target, 0),
+                keeps_login=self._is_held,
             )
             if runs_command:  # the next item may be sent before this one's result is here
                 self._count_change()
@@ -229,10 +232,29 @@ class TaskRemote:
                 live or nullcontext(),
             ):
                 answer = await self._request.gate.call(runner, call)
+        except BecomeError as error:  # the Runner was to be renewed
+            self._access.visits.note(self._request, destination).error = error
+            raise
         except RunnerEnded as error:
             raise await self._diagnose_ended_runner(error, destination) from error
         call.status.result = None  # only an interrupt needs it, and the status outlives the call
         return await parse_answer(answer, self._secrets, self._context.evaluator)
+
+    @property
+    def _is_held(self) -> bool:
+        return self._request.target in self._access.visits.held
+
+    async def resolve(self) -> Destination:
+        """Return where and as whom calls run. A machine that refuses new logins is reached as it was before."""
+        destination, access = await self._resolver.resolve(), self._access
+        if not self._is_held:
+            return destination
+        return access.visits.open_instead(self._request.target, destination, access.connections.is_open)
+
+    @property
+    def access(self) -> HostAccess:
+        """The worker's connections."""
+        return self._access
 
     def _core(self) -> CoreRemote:
         from pyplay.tasks.ansible_core.remote import CoreRemote  # noqa: PLC0415  # few tasks are handed over
@@ -242,14 +264,19 @@ class TaskRemote:
 
     async def _runner(self, destination: Destination) -> RunnerClient:
         """Return the Runner. Raises StartOver if its start shows that the task is for ansible-core."""
+        visit = self._access.visits.note(self._request, destination)
         try:
             runner = await self._access.connections.runner(destination, self._request.owner)
+        except (BecomeError, HostUnreachable) as error:
+            visit.error = error
+            raise
         except OldPythonError as error:
             try:
                 await self._note_login(OLD_PYTHON)
             except OptionsError as no_core:
                 raise OldPythonError(f"{error}. Or else: {explain(no_core)}") from error
             raise
+        visit.has_worked = True
         if runner.interpreter.system != LINUX:
             await self._note_login(runner.interpreter.system)
         return runner
@@ -266,7 +293,7 @@ class TaskRemote:
 
     def _login_for_call(self, destination: Destination) -> AbstractAsyncContextManager[Result]:
         """Return the block in which a call uses its connection. See `FreshLogins.for_call`."""
-        if not destination.start.has_own_login:
+        if not destination.start.has_own_login or self._is_held:
             return nullcontext({})
         return self._access.fresh_logins.for_call(destination.connection, self._request.owner)
 
@@ -440,7 +467,7 @@ class TaskRemote:
         Over SSH, the user's login shell normally runs the line, as with `ssh host 'line'`. The configured shell is used
         instead if it is not the default, or if the task uses become. `terminal` asks for one, if `use_tty` allows it.
         """
-        destination = await self._resolver.resolve()
+        destination = await self.resolve()
         self._check_lost()
         async with self._login_for_call(destination):
             connection = await self._connect(destination)

@@ -8,6 +8,8 @@
     │   └── TemplateError      in a template or an expression (often found only on a host)
     │       └── UndefinedError a variable or attribute is not defined
     ├── HostUnreachable        no connection to a host, or it was lost
+    │   ├── NoAnswer           no server has answered, so no key or password was sent
+    │   ├── UntrustedHost      its host key is unknown or has changed
     │   └── RunnerEnded        the Runner (pyplay's process on the host) exited; the host may still be up
     ├── BecomeError            becoming another user was refused
     ├── RunnerError            a host was reached but could not run our code (no usable Python, …)
@@ -94,6 +96,14 @@ class HostUnreachable(PyplayError):  # noqa: N818  # "unreachable" is Ansible's 
     def __init__(self, host: str, address: str, reason: str) -> None:
         self.host, self.address, self.reason = host, address, reason
         super().__init__(f"{host} ({address}): {reason}" if address != host else f"{host}: {reason}")
+
+
+class NoAnswer(HostUnreachable):
+    """No SSH server has answered. No key or password was sent, so it does no harm to try again."""
+
+
+class UntrustedHost(HostUnreachable):
+    """The host's key is unknown, or has changed."""
 
 
 class RunnerEnded(HostUnreachable):

@@ -9,7 +9,13 @@ WORKSPACE = (option("--workspace", metavar="NAME", help="Use this workspace of t
 STACK = (option("--stack", metavar="NAME", help="The stack name in the ledger (default: the playbook's path)."),)
 OF_STACK = (option("--stack", metavar="NAME", help="Only the resources of this stack."),)
 LOCK = (option("--lock-timeout", type=Seconds(), metavar="SECONDS", help="Wait this long for the ledger's locks."),)
-
+LOCKOUT = (
+    option(
+        "--on-lockout",
+        type=click.Choice(("ask", "undo", "warn", "ignore")),
+        help="What follows if a changed host refuses a new login (default: ask; with --auto-approve, warn).",
+    ),
+)
 
 _WITH_DATA = o.option("--with-data", is_flag=True, help="Also remove home directories, databases and package data.")
 PRUNE = (
@@ -29,6 +35,7 @@ REVERT_OPTIONS = (
     _CONFIRMATION_OPTIONS,
     WORKSPACE,
     LOCK,
+    LOCKOUT,
     o.INVENTORY,
     o.FORKS,
     o.PROJECT,

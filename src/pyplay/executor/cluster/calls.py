@@ -249,12 +249,15 @@ def outcome_of(reply: bytes) -> Any:
 def dumps(value: Any) -> bytes:
     """Return `value` pickled for the other side. A ledger, its key and the `counterparts` stay here."""
     stream = io.BytesIO()
-    _Pickler(stream, pickle.HIGHEST_PROTOCOL).dump(value)
+    CallPickler(stream, pickle.HIGHEST_PROTOCOL).dump(value)
     return stream.getvalue()
 
 
-class _Pickler(PluginPickler):
+class CallPickler(PluginPickler):
+    """Sends references to what stays on the controller, such as the ledger."""
+
     def reducer_override(self, obj: Any) -> Any:
+        """Return how to rebuild `obj` on the other side."""
         if isinstance(obj, Ledger):
             return Shared(obj, codec=obj.codec, workspace=obj.workspace).__reduce__()
         if isinstance(obj, LedgerKey):

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import asyncssh
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable, UntrustedHost
 from pyplay.executor.cluster.calls import Shared
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, check_worker_can_log_in
 from pyplay.transport.connection.login.table import NeedsSsh
@@ -150,7 +150,7 @@ class LoginService:
             f"the host key is not known ({describe_key(parsed)}, as the worker sees it). "
             f"If you trust it, run on the controller: echo {shlex.quote(line)} >> {file}"
         )
-        raise HostUnreachable(options.host, target.address, reason)
+        raise UntrustedHost(options.host, target.address, reason)
 
 
 class _Signer:

@@ -25,7 +25,7 @@ from pyplay.base.source.vault import VaultSecrets
 from pyplay.executor.cluster import tunnels
 from pyplay.executor.cluster.actions import ActionService
 from pyplay.executor.cluster.bundles import Bundle, Bundler, NotingView, noting
-from pyplay.executor.cluster.calls import Peer, Shared, compressed, dumps, expanded, reduce_vault
+from pyplay.executor.cluster.calls import CallPickler, Peer, Shared, compressed, dumps, expanded, reduce_vault
 from pyplay.executor.cluster.environment import outline
 from pyplay.executor.cluster.files import is_installed
 from pyplay.executor.cluster.lookups import LookupService
@@ -41,6 +41,7 @@ from pyplay.executor.worker import RemotePrompter, run_worker
 from pyplay.executor.worker_setup import fork_server_for, load_for_hosts, setup_of
 from pyplay.language.variables import codec
 from pyplay.tasks.contract.executor import Notice
+from pyplay.tasks.contract.messages import HeldRound
 from pyplay.tasks.hosts.host_keys import host_key_asker
 from pyplay.tasks.hosts.passphrases import passphrase_asker
 from pyplay.tasks.run_mode import PLAIN_MODE
@@ -196,7 +197,8 @@ class Relay:
                 play = shared.plays[(task := shared.tasks[work.task_id]).play_id]
                 self._basedir, bundle = play.basedir, self._bundler.answer(certain_reads(play, task))
                 variables, self._rounds = frame(shared.codec.encode(self._feed.before(work))), self._rounds + 1
-                payload = shared.codec.encode(message) if HOLDS_VAULT in payload else payload
+                if HOLDS_VAULT in payload or isinstance(work, HeldRound):  # the mode of that may have the ledger
+                    payload = shared.codec.encode(message, CallPickler)
                 self.requests.begin_round(f"round={self._rounds}, hosts={len(work.hosts)}")
             case _:
                 pass

@@ -34,25 +34,25 @@ from pyplay.planning.record.pending_handlers import PendingNotifications, handle
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
-from pyplay.planning.remove.remover import Remover
+from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files
 from pyplay.report.shown import one_line
 from pyplay.run.resume.pending_handlers import handler_key
 from pyplay.run.resume.unfinished import unfinished_hosts
-from pyplay.run.runs import run_playbooks
 from pyplay.run.stack_names import playbook_name
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Iterator, Sequence
+    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Sequence
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.apply.task_checks import ApplyOptions
+    from pyplay.planning.calls.login_guard import LoginGuard
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.run.console import Console
@@ -85,6 +85,7 @@ def apply_plan(
     plan: Plan,
     options: ApplyOptions,
     *,
+    guard: LoginGuard,
     locks: Locks | None = None,
     fingerprint: str = "",
 ) -> int:
@@ -112,7 +113,7 @@ def apply_plan(
 
         try:
             try:
-                code = run_playbooks(
+                code = guard.run_playbooks(
                     project,
                     console,
                     playbooks,
@@ -124,6 +125,7 @@ def apply_plan(
                 )
             finally:
                 progress.write()  # the pending handlers must survive an error, too
+            code = code if code == INTERRUPTED or guard.check() else code or FAILED
         except LedgerError as error:
             console.write_note("The ledger has stopped the apply. A task that was running may have finished since.\n")
             _write_summary(project, console, applier, error.exit_code)
@@ -151,7 +153,8 @@ def apply_plan(
         progress.end(finished=() if is_partial_run else plan.hosts)
         are_removals_due = code == 0
         if recording is not None:
-            code = _run_removals(project, console, playbooks, recording, applier, code=code)
+            new_remover = partial(Remover, project, console, recording.ledger, guard)
+            code = _run_removals(new_remover, playbooks, recording, applier, code=code)
             # This comes last, because a removal refuses an entry that has changed since the plan.
             recording.recorder.taint_watchers(applier.reached_watchers)
         if are_removals_due and code != INTERRUPTED:
@@ -160,8 +163,7 @@ def apply_plan(
 
 
 def _run_removals(
-    project: Project,
-    console: Console,
+    new_remover: Callable[[], Remover],
     playbooks: Sequence[LoadedPlaybook],
     recording: ApplyRecording,
     applier: Applier,
@@ -171,11 +173,10 @@ def _run_removals(
     """Remove the replaced resources, and then the *orphans*, which no task manages any more. Return the exit code."""
     plan = applier.plan
     if any(plan.replacements):
-        remover = Remover(project, console, recording.ledger)
-        code = _remove_old_resources(remover, applier, recording.stack, recording.run, code=code)
+        code = _remove_old_resources(new_remover(), applier, recording.stack, recording.run, code=code)
     unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
     return prune(
-        project, console, playbooks, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
+        new_remover(), playbooks, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
     )
 
 

@@ -13,7 +13,7 @@ task to the workers, and a step's `scope` names its machine, if that is not the 
 
 from __future__ import annotations
 
-from collections import defaultdict, deque
+from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -26,9 +26,8 @@ from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.forecast import OPAQUE, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Verdict
 from pyplay.planning.record.attachments import steps_of
+from pyplay.scheduler.dispatcher import LOST, run_quietly
 from pyplay.tasks.contract.comparison import COMPARISON, Comparison, ComparisonRound, Mismatch
-from pyplay.tasks.contract.executor import Notice, WorkerLost
-from pyplay.tasks.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -38,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.steps import Plan
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import Round
+    from pyplay.tasks.contract.messages import Round, TaskResult
 
 NAME = "Compare the host with the plan"
 _MAX_SHOWN = 10  # resources in one message
@@ -85,8 +84,9 @@ class FirstCheck:
         position = context.recorder.position
         machines_by_host = new_hosts | later_hosts
         requests = (self._request(task, host, machines, position) for host, machines in machines_by_host.items())
-        for host, comparison in _run_quietly(context, (work for work in requests if work.machines)):
-            self._note_comparison(host, comparison, new_hosts)
+        for host, result in run_quietly(context, (work for work in requests if work.machines)):
+            if comparison := _NOT_COMPARED if LOST in result else result.get(COMPARISON):
+                self._note_comparison(host, comparison, new_hosts)
         self._awaited = {self._place(machine) for machines in self._waiting.values() for machine in machines}
         if differing := [host for host in hosts if self._mismatches.get(host)]:
             iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))  # each runs the block's task 0
@@ -182,22 +182,3 @@ def _places(plan: Plan) -> Mapping[str, str]:
     identities: Mapping[str, Mapping[str, Any]] = plan.ledger.machines if plan.ledger else {}
     machine_ids = {name: identity["id"] for name, identity in identities.items() if identity.get("id")}
     return {**plan.locations, **machine_ids}
-
-
-def _run_quietly(context: RunContext, rounds: Iterable[Round]) -> Iterable[tuple[str, Comparison]]:
-    """Run `rounds`, each for one host, and yield what they find. Reporters see only warnings."""
-    waiting, running = deque(rounds), 0
-    while waiting or running:
-        while waiting and running < max(1, context.options.forks):
-            context.pool.dispatch(waiting.popleft())
-            running += 1
-        for answer in context.pool.receive():
-            if isinstance(answer, Notice):
-                context.reporter.warn(answer.diagnostic)
-            elif isinstance(answer, WorkerLost):
-                running -= len(answer.hosts)
-                yield from ((host, _NOT_COMPARED) for host, _ in answer.hosts)
-            elif isinstance(answer, TaskResult):
-                running -= 1
-                if comparison := answer.result.get(COMPARISON):
-                    yield answer.host, comparison

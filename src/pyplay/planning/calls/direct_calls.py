@@ -9,13 +9,14 @@ from __future__ import annotations
 
 import copy
 import json
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.documents import MACHINE
-from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options
+from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options, on_held_machines
 from pyplay.planning.calls.routes import EXECUTOR
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
@@ -24,12 +25,13 @@ from pyplay.tasks.contract.exit_codes import INTERRUPTED
 from pyplay.tasks.contract.values import variable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.executor.zygote import Zygote
     from pyplay.language.playbook.model import Task
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.calls.login_guard import LoginGuard
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.iterator import PlayIterator
@@ -53,6 +55,7 @@ def call_hosts(
     *,
     on_answer: Callable[[str, Any], None] | None = None,
     zygote: Zygote | None = None,
+    guard: LoginGuard | None = None,
 ) -> dict[str, Any]:
     """Run each host's direct call in a worker, and return the results by host.
 
@@ -60,17 +63,37 @@ def call_hosts(
     so the caller must apply it.
 
     Hosts outside the inventory are reached with the variables that `ledger` has for them. `on_answer` is called
-    with the host's name and result as each direct call ends.
+    with the host's name and result as each direct call ends. Calls that change their hosts run under a `guard`.
 
     Raises AuthorError as a run does, and KeyboardInterrupt.
     """
+    if guard is not None and guard.held:
+        return _call_held(guard, direct_calls, on_answer)
     by_executor: dict[str, dict[str, DirectCall]] = {}
     for name, call in direct_calls.items():
         by_executor.setdefault(_executor_for(project, ledger, name), {})[name] = call
     answers: dict[str, Any] = {}
     for calls in by_executor.values():
-        answers |= _call_on_one_executor(project, ledger, calls, on_answer, zygote if len(by_executor) == 1 else None)
+        run = partial(guard.run_playbooks if guard else run_playbooks, zygote=zygote if len(by_executor) == 1 else None)
+        answers |= _call_on_one_executor(project, ledger, calls, on_answer, run)
     return {name: answers[name] for name in direct_calls}
+
+
+def _call_held(
+    guard: LoginGuard, direct_calls: Mapping[str, DirectCall], on_answer: Callable[[str, Any], None] | None
+) -> dict[str, Any]:
+    """Make the calls in the workers that hold their machines."""
+
+    def mode_for(machines: Sequence[str]) -> DirectMode:
+        host = guard.held[machines[0]].host
+        return DirectMode({host: partial(on_held_machines, {name: direct_calls[name] for name in machines})})
+
+    answers: dict[str, Any] = {}
+    for machines, result in guard.ask({name: guard.held[name] for name in direct_calls}, mode_for):
+        answers |= result.get(ANSWER) or dict.fromkeys(machines, DirectCallFailure(str(result.get("msg"))))
+        for name in machines if on_answer else ():
+            on_answer(name, answers[name])
+    return answers
 
 
 def follow_recorded_way(
@@ -111,7 +134,7 @@ def _call_on_one_executor(
     ledger: Ledger,
     direct_calls: Mapping[str, DirectCall],
     on_answer: Callable[[str, Any], None] | None,
-    zygote: Zygote | None,
+    run: Callable[..., int],
 ) -> dict[str, Any]:
     direct_project, console = _quiet_project(project)
     names = {_add_host(direct_project, ledger, name): name for name in direct_calls}  # by name in the inventory
@@ -120,7 +143,7 @@ def _call_on_one_executor(
     plays = direct_project.loader.load_text(_dummy_playbook(names), AD_HOC, basedir=basedir)
     collector = _AnswerCollector(names, on_answer)
     mode = DirectMode({host: direct_calls[name] for host, name in names.items()})
-    if run_playbooks(direct_project, console, [("", plays)], zygote, mode=mode, observer=collector) == INTERRUPTED:
+    if run(direct_project, console, [("", plays)], mode=mode, observer=collector) == INTERRUPTED:
         raise KeyboardInterrupt
     return {name: collector.answers.get(name, DirectCallFailure("the host did not answer")) for name in direct_calls}
 

@@ -82,6 +82,11 @@ class DirectMode(RunMode):
         return _DirectTask(TaskRun(context, task, host, gate), self._direct_calls[host])
 
 
+async def on_held_machines(calls: Mapping[str, DirectCall], connect: DirectAccess) -> dict[str, Any]:
+    """The direct call that makes `calls` on machines which refuse new logins. It returns their answers by machine."""
+    return {machine: await call(connect.held(machine)) for machine, call in calls.items()}
+
+
 class _DirectTask(TaskHooks):
     """The placeholder task on one host. It runs as usual, but `calls` takes the place of its module."""
 
@@ -155,6 +160,8 @@ class DirectAccess:
         self._identified: dict[str, Mapping[str, Any]] = {}  # by route
         self._host_keys: dict[str, HostKey | None] = {}  # see `_DirectGate`
         self.keeps_login = False  # set once a new login or sudo may be refused
+        self.is_held = False
+        self._login: dict[str, str] = {}  # for the routes that name no user
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -169,6 +176,13 @@ class DirectAccess:
             include_params=task.include_params,
             search_dirs=task.search_dirs,
         )
+
+    def held(self, machine: str) -> DirectAccess:
+        """Return the access to `machine`, which refuses new logins. The playbook may have moved on to another user."""
+        access = DirectAccess(self._context, self._task, self._host, machine)
+        first = next(iter(self.probing({}).access.visits.of(machine))).connection
+        access.is_held, access._login = True, {"ansible_user": first.user} if first.user else {}
+        return access
 
     async def identify(self, route: JsonObject) -> Mapping[str, Any]:
         """Return the identity of the machine that `route` leads to. Nothing from the ledger is sent for this.
@@ -213,7 +227,7 @@ class DirectAccess:
             task=task,
             play=play,
             templar=self._context.variables.templar(self._host, play, self._task),
-            overlay=as_options(route),
+            overlay=as_options({**self._login, **route}),
             check_mode=check_mode,
             diff=False,
             private=True,  # recorded arguments may be secret, and must not reach the host's syslog

@@ -1,7 +1,7 @@
 """Find the removals that may end pyplay's own login or its sudo.
 
-They get a warning and come last, but are still made: only the user knows whether there is another way in, and a key
-that is being retired has to go.
+They get a warning before the approval, but are still made: only the user knows whether there is another way in, and a
+key that is being retired has to go.
 """
 
 from __future__ import annotations

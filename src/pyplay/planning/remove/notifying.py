@@ -251,6 +251,7 @@ class RemovalHandlers(Observer):
     def _flush(self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str]) -> int:
         """Run the plays that have the handlers of `removals`, and return the exit code."""
         project, recorder = self._remover.project, self._recording and self._recording.recorder
+        guard = self._remover.guard
         addresses = {play for removal in removals for _, play, _ in removal.handlers}
         plays = [play for play in project.loader.plays.values() if self._earlier or addresses & {play.address, ""}]
         follow_recorded_way(project, self._remover.ledger, {*hosts, *(removal.claim.host for removal in removals)})
@@ -258,7 +259,7 @@ class RemovalHandlers(Observer):
             project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
         )
         try:
-            code = run_playbooks(
+            code = (guard.run_playbooks if guard else run_playbooks)(
                 project,
                 console,
                 [("", plays)],

@@ -43,7 +43,6 @@ class Edge(IntEnum):
     STAGE = auto()  # a step, before those of the later `Stage`s
     DEPENDS_ON = auto()  # the resources of a task, before those of the tasks that it depends on
     ENDPOINT = auto()  # a step at a server or in a cloud, before those on the machine that makes the call
-    LOCKOUT = auto()  # any step, before those that may end pyplay's own login
     SERVER = auto()  # a database before its service stops or after that starts, and a service before packages go
     NEEDS = auto()  # a resource goes before what it needs, and comes back after that
     COVERS = auto()  # what was written onto a mount, or over a line, before that mount or line
@@ -66,7 +65,7 @@ class Graph:
         self._add_needs()
         self._add_links_and_mounts()
         self._add_servers()
-        self._add_access()
+        self._add_endpoints()
         self._add_tasks(depends_on)
 
     def sorted(self, weakest: Edge = Edge.CAME_WITH) -> list[Removal]:
@@ -202,16 +201,10 @@ class Graph:
                     )
                     self._add(number, packages_go, Edge.SERVER)
 
-    def _add_access(self) -> None:
-        """A user is never put last, since it has to leave a group before that goes."""
-        risky_files: set[str] = set()  # the later steps in these files keep their place behind the risky ones
+    def _add_endpoints(self) -> None:
+        hub = self._hub("endpoints are done")
         for number, step in enumerate(self._steps):
-            if step.may_lock_out and step.key.kind != "user":
-                risky_files.add(step.key.id.file)
-            is_local, is_risky = step.key.scope == step.machine, step.key.id.file in risky_files
-            for edge, is_late in (Edge.ENDPOINT, is_local), (Edge.LOCKOUT, is_risky):
-                hub = self._hub("access", edge)
-                self._add(*((hub, number) if is_late else (number, hub)), edge)
+            self._add(*((hub, number) if step.key.scope == step.machine else (number, hub)), Edge.ENDPOINT)
 
     def _add_tasks(self, depends_on: Iterable[tuple[str, str]]) -> None:
         """Each task has a hub before its steps and one after them, so an edge also leads through a task without any."""

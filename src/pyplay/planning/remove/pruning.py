@@ -152,8 +152,7 @@ def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
 
 
 def prune(
-    project: Project,
-    console: Console,
+    remover: Remover,
     playbooks: Sequence[LoadedPlaybook],
     recording: Recording,
     orphans: Orphans,
@@ -168,7 +167,6 @@ def prune(
     hosts, on which the apply has not made all planned changes, for example because a failure was rescued. `answers` are
     those that the apply has got for `vars_prompt`.
     """
-    remover = Remover(project, console, recording.ledger)
     if code:
         if orphans.has_work:
             remover.print_line("Nothing was pruned, because not all tasks were applied.")
@@ -193,8 +191,8 @@ def prune(
         code = handlers.around(removals)
         handlers.report_debts({claim.host for removal in remover.done for claim in removal.claims})
     remover.print_line(f"Pruned: {remover.totals}.")
-    if remover.done:
-        remover.print_line(f"To take it back: {undo_command(project.request, recording.run)}")
+    if remover.done and not (remover.guard and remover.guard.locked_out):
+        remover.print_line(f"To take it back: {undo_command(remover.project.request, recording.run)}")
     return code or remover.code
 
 

@@ -14,6 +14,7 @@ A claim's *route* has the variables that chose the task's user, such as `ansible
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from functools import partial
 from itertools import chain, groupby, takewhile
 from typing import TYPE_CHECKING, Any
@@ -21,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.base.source.shapes import is_list
+from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
@@ -108,9 +110,12 @@ class RemovalCall:
 
     async def __call__(self, connect: DirectAccess) -> list[RemovalAnswer]:
         """Return the outcomes in order. There are fewer than removals if the machine had to stop."""
+        if any(removal.may_lock_out for removal in self._removals):
+            await self._log_in_ahead(connect)
         outcomes = await self._attempt(connect, self._removals)
         if self._check:
-            outcomes = await with_lockouts(connect, self._removals, _with_undecided(self._removals, outcomes))
+            outcomes = _with_undecided(self._removals, outcomes)
+            outcomes = outcomes if connect.is_held else await with_lockouts(connect, self._removals, outcomes)
             return outcomes if self._diff else [replace(outcome, diff=None) for outcome in outcomes]
         self._is_retrying, has_progressed = True, len(outcomes) == len(self._removals)
         while has_progressed:
@@ -120,6 +125,13 @@ class RemovalCall:
                 outcomes[number] = answer
             has_progressed = any(answer.is_complete for answer in answers)
         return outcomes
+
+    async def _log_in_ahead(self, connect: DirectAccess) -> None:
+        """Become each user that the removals need while that still works, and keep those sessions."""
+        connect.keeps_login = True
+        for route in {dumps(removal.claim.route): removal.claim.route for removal in self._removals}.values():
+            with suppress(AuthorError, BecomeError, HostUnreachable, RunnerError):  # its removals report that
+                await connect.identify(route)
 
     async def _attempt(self, connect: DirectAccess, due: Sequence[Removal]) -> list[RemovalAnswer]:
         outcomes: list[RemovalAnswer] = []
@@ -171,7 +183,6 @@ class RemovalCall:
         if halts:
             return [RemovalAnswer(Status.FAILED, "it is not removed", complaints=complaints, halts=True)]
 
-        connect.keeps_login |= any(removal.may_lock_out for removal in removals)
         if items and self._run:
             answers = await self._save_and_remove(connect(route), route, removals, items)
         elif items:

@@ -46,6 +46,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.undo import UndoRule
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.calls.login_guard import LoginGuard
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -67,9 +68,11 @@ def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
 class Remover:
     """Carries out the removals of one command.
 
-    `settle` is a function that computes what a ledger entry becomes after its removal. The attribute `unknown_hosts`
-    collects the hosts that have claims in the ledger but are not in the inventory, and `done` the removals that have
-    changed a host. `code` is the exit code so far, and `waiting_hosts` are those whose handlers are still pending.
+    One that changes hosts needs the command's `guard`. `settle` computes what a ledger entry becomes after its removal.
+
+    The attribute `unknown_hosts` collects the hosts that have claims in the ledger but are not in the inventory, and
+    `done` the removals that have changed a host. `code` is the exit code so far, and `waiting_hosts` are those whose
+    handlers are still pending.
     """
 
     def __init__(
@@ -77,9 +80,11 @@ class Remover:
         project: Project,
         console: Console,
         ledger: Ledger,
+        guard: LoginGuard | None = None,
         settle: Callable[[LedgerEntry, Removal], LedgerEntry] = without_claims,
     ) -> None:
         self.project, self.console, self.ledger, self._settle = project, console, ledger, settle
+        self.guard = guard
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[str] = Counter()  # by verb
         self._run = ""  # the one among whose changes the removals are recorded
@@ -121,6 +126,8 @@ class Remover:
         A host that is not in the inventory is skipped, because it may belong to another inventory that shares the
         ledger.
         """
+        if self.guard and self.guard.held:
+            return (claim.machine or claim.host) in self.guard.held
         if self.project.options.limit:
             return claim.host in self._selected_hosts
         if self.project.inventory.get_host(claim.host):
@@ -176,22 +183,27 @@ class Remover:
         early, there are fewer outcomes than removals.
         """
         changing = by_machine(removal for removal in removals if removal.changes)
-        # Only now are the scopes of a machine together, and the probe has told what may lock pyplay out.
+        # Only now are the scopes of a machine together.
         requested = {machine: Graph(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
         from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.planning.remove.removal_calls import RemovalCall  # noqa: PLC0415
 
+        guard = self.guard if self.guard and (self.guard.held or not check) else None
+
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
             answers = [RemovalAnswer(Status.FAILED, answer.reason)] if isinstance(answer, DirectCallFailure) else answer
+            made = zip(requested[machine], answers, strict=False)
+            if guard and (changed := [each for each, answer in made if answer.status is Status.DONE]):
+                guard.changed(machine, machine, f"that of {describe(changed[-1].entry)}")
             on_outcomes(requested[machine], answers)
 
         calls = {
             name: RemovalCall(self.ledger, group, self._run, check=check, diff=diff)
             for name, group in requested.items()
         }
-        call_hosts(self.project, self.ledger, calls, on_answer=on_answer)
+        call_hosts(self.project, self.ledger, calls, on_answer=on_answer, guard=guard)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, RemovalAnswer] | None = None) -> None:
         """Record in the ledger that `removals` were carried out. Raises LedgerError."""
@@ -234,13 +246,15 @@ class Remover:
             )
             with in_history if name else nullcontext():
                 yield
+                if self.guard and not self.guard.check():
+                    self.code = max(self.code, FAILED)
         except KeyboardInterrupt:
             self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")
             self.print_line("To finish it, repeat the command. A saved plan must be made again.")
             raise
         changed = self._counts["removed"] + self._counts["restored"]
         kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
-        is_limited = project.options.limit or self.unknown_hosts
+        is_limited = project.options.limit or self.unknown_hosts or (self.guard and self.guard.held)
         is_unfinished = self.code or self.waiting_hosts or is_limited or any(not each.is_action for each in kept)
         left = undoes if undoes and is_unfinished else None
         amend(self.ledger, run.name, ended=now(), seen={}, changed=changed, partly_undoes=left)

@@ -17,6 +17,7 @@ The log states the others as they are, in its `notes`:
 - `DRIFT`: the number of resources that have drifted;
 - `DRIFTED` and a task's address: 1 until a run has looked at the task's drifted resource. The result says if it loops;
 - `PROBE`: 1 if a check for drift could not reach the host;
+- `LOGIN`: 1 if the host has refused a new login after a change, with the reason as the result;
 - `HANDLER` and the key of a handler or a `Debt`: its name as the result, and a count of 1 while it is owed;
 - `UPDATE`: 1 while a `pull` cannot update its checkout;
 - `IDLE`: a `pull` has found nothing new;
@@ -50,7 +51,7 @@ if TYPE_CHECKING:
 START, RUN, SUCCESS, FAILURE, ERROR, CHECK = "start", "run", "success", "failure", "error", "check"
 DRIFT, HANDLER, UPDATE, IDLE, RETIRED, MOVED = "drift", "handler ", "update", "idle", "retired", "moved"
 UNDO, PROBE, SELECTS, EXPECTS, STACK, SHARED = "undo", "probe", "selects", "expects", "stack", "shared"
-DRIFTED, IN_LOOP, UNDOING = "drifted ", "item", "undoing "
+DRIFTED, IN_LOOP, UNDOING, LOGIN = "drifted ", "item", "undoing ", "login"
 NOT_REACHED, UNREAD = "not reached", "unread source"
 _BAD_RESULTS = ("unreachable", "failed", "interrupted")
 _STAGES = (BEGUN, INTENDED, UNTOLD, REVERTED, FINISHED, WITHDRAWN)

@@ -14,6 +14,7 @@ from pyplay.run.history.findings import (
     FAILURE,
     HANDLER,
     IDLE,
+    LOGIN,
     NOT_REACHED,
     PROBE,
     RETIRED,
@@ -128,13 +129,14 @@ def row_document(
     pending = _pending(aspects, succeeded)
     reported, probe = _newest(aspects, *pending), _newest(aspects, PROBE, RUN)
     unprobed = probe if probe and probe["aspect"] == PROBE and probe["number"] else None
+    refused = aspects[LOGIN] if LOGIN in aspects and aspects[LOGIN]["number"] else None
     error, confirmed = _open_error(aspects), _confirmed_at(aspects)
     unmended = error or failure
     result = last["result"] if last else "retired" if retired else "never"
     is_undone = undo and last and undo["id"] == last["id"]
     is_deployed = last and (result != "reverted" or is_undone)
     conditions = {
-        "unreachable": unprobed,
+        "unreachable": unprobed or refused,
         **({failure["result"]: True} if failure and is_undone else {}),
         result: result not in ("ok", "partial"),
         "error": error,
@@ -155,6 +157,7 @@ def row_document(
         "owed": sorted({debt.text for debt in pending.values() if debt}),
         "pending": reported and run_document(reported),
         "unprobed": unprobed and run_document(unprobed),
+        "locked_out": refused and run_document(refused),
         "retired": retired and run_document(retired),
         "left": None,
         "planned": planned and run_document(planned),

@@ -14,6 +14,7 @@ from pyplay.run.history.causes import Causes
 from pyplay.run.history.findings import (
     ERROR,
     EXPECTS,
+    LOGIN,
     RUN,
     SELECTS,
     SHARED,
@@ -80,6 +81,10 @@ class _RowChoice:
         selecting = (name for name, selection in self._selected.items() if host in selection.hosts)
         expected = [name for name in selecting if name in self._expected and host in self._expected[name].hosts]
         rows = self._chosen(host, expected) or self._chosen(host, self._findings.planned(host))
+        reached = max((aspects[RUN]["began"] for aspects in rows.values() if RUN in aspects), default=0)
+        for aspects in rows.values():  # a later run of any playbook says whether the login works
+            if LOGIN in aspects and aspects[LOGIN]["began"] < reached:
+                del aspects[LOGIN]
         return rows if rows or self._are_all_hosts_known else {("", ""): self._findings.without_playbook(host)}
 
     def _chosen(self, host: str, expected: Collection[Playbook]) -> dict[Playbook, Aspects]:

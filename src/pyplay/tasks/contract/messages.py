@@ -32,6 +32,17 @@ class Round:
 
 
 @dataclass(frozen=True, slots=True)
+class HeldRound(Round):
+    """A round that brings its own `RunMode`, for workers that were started for something else.
+
+    The machines in `held` refuse new logins, so calls go to the Runners that are open.
+    """
+
+    mode: Any
+    held: frozenset[str]
+
+
+@dataclass(frozen=True, slots=True)
 class LoopStart:
     """The `loop_progress.digest` of each item of a loop that is about to run. It precedes the loop's results."""
 

@@ -6,16 +6,18 @@ imported and created on first use, because some runs never contact a host.
 
 from __future__ import annotations
 
+from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.tasks.hosts.open_calls import OpenCalls
 from pyplay.tasks.hosts.silence import SilenceWatch
+from pyplay.tasks.hosts.visits import Visits
 from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Collection
+    from collections.abc import AsyncGenerator, Awaitable, Callable, Collection
 
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
@@ -70,7 +72,10 @@ class HostAccess:
         self.before_call: Callable[[], None] = lambda: None
         self.sessions: Sessions | None = None
         self.cores: Sessions | None = None
+        self.visits = Visits()
         self._connections: Connections | None = None
+        self._separate: Connections | None = None
+        self._separate_users = 0
 
     @cached_property
     def builder(self) -> ModuleBuilder:
@@ -92,6 +97,20 @@ class HostAccess:
         from pyplay.tasks.hosts.fresh_logins import FreshLogins  # noqa: PLC0415  # imported on first use
 
         return FreshLogins(self.connections)
+
+    @asynccontextmanager
+    async def separate_connections(self, owner: str) -> AsyncGenerator[Connections]:
+        """Yield connections for `owner` that share nothing with those of the tasks, not even a jump host."""
+        connections = self._separate = self._separate or self._create_connections()
+        self._separate_users += 1
+        try:
+            yield connections
+        finally:
+            await connections.release([owner])
+            self._separate_users -= 1
+            if not self._separate_users:
+                self._separate = None
+                await connections.close()
 
     def _create_connections(self) -> Connections:
         from pyplay.tasks.hosts.connections import Connections  # noqa: PLC0415

@@ -98,6 +98,11 @@ class Destination:
     start: StartOptions = field(default_factory=StartOptions, compare=False)
     is_device: bool = field(default=False, compare=False)
 
+    @property
+    def user(self) -> str:
+        """The user that modules run as, or "" if the options do not say."""
+        return self.connection.user or "" if self.become is None else self.become.user
+
 
 class OptionReader:
     """Reads the connection and become options of one task on one host.

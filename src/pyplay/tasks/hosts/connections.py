@@ -95,6 +95,15 @@ class Connections:
             self._become_errors[destination] = error
             raise
 
+    def has_kept(self, destination: Destination) -> bool:
+        """Whether `destination` has a Runner that nobody here has closed. It may have died."""
+        return destination in self._runners
+
+    def is_open(self, destination: Destination) -> bool:
+        """Whether `destination` has a Runner that is believed to be alive."""
+        starting = self._runners.get(destination)
+        return starting is not None and starting.done() and _is_usable(starting)
+
     def should_report_interpreter(self, host: str, task_id: int, known: Callable[[], bool]) -> bool:
         """Whether this task should report the interpreter discovered on `host` as a fact.
 
@@ -116,9 +125,7 @@ class Connections:
         """
         on_host = [key for key in self._runners if _is_same_host(key.connection, own.connection)]
         logins = {key.connection for key in on_host if is_blocking_user(key.connection.user or "")} - {own.connection}
-        blocking = [
-            key for key in on_host if key != own and (is_blocking_user(_user_of(key)) or key.connection in logins)
-        ]
+        blocking = [key for key in on_host if key != own and (is_blocking_user(key.user) or key.connection in logins)]
         idle = [key for key in blocking if _is_idle(self._runners[key])]
         removed = [self._runners.pop(key) for key in idle]
         await asyncio.gather(*(_close_runner(starting) for starting in removed), return_exceptions=True)
@@ -311,11 +318,6 @@ def _is_usable(starting: asyncio.Task[RunnerClient]) -> bool:
 def _is_idle(starting: asyncio.Task[RunnerClient]) -> bool:
     """Whether a Runner has started and is idle."""
     return _is_started(starting) and starting.result().idle
-
-
-def _user_of(destination: Destination) -> str:
-    """Return the user that a Runner runs as, according to its options."""
-    return destination.connection.user or "" if destination.become is None else destination.become.user
 
 
 def _is_same_host(one: ConnectionOptions, other: ConnectionOptions) -> bool:

@@ -187,6 +187,7 @@ class RunnerClient:
         quota: Quota | None = None,
         terminal: bool = False,
         changes: int = 0,
+        keeps_login: bool = False,
     ) -> ModuleCall:
         """Encode a call of `module`, ready to be sent.
 
@@ -204,6 +205,7 @@ class RunnerClient:
             quota: Counts the module's output. The call fails if the output does not fit.
             terminal: Whether the programs that the module starts get a terminal. Those of an async job never do.
             changes: How many changes the host's tasks have reported. After one, the Runner checks its login closely.
+            keeps_login: Whether this Runner takes the call even if a new login would differ, since that may be refused.
         """
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
@@ -232,6 +234,8 @@ class RunnerClient:
                 options["plain_check"] = plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
         if changes:
             options["changes"] = changes
+        if keeps_login:
+            options["keeps_login"] = True
         if interpreters:
             options["interpreters"] = dict(interpreters)
         if job is not None:

@@ -9,6 +9,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer, UntrustedHost
 from pyplay.transport.connection.login.certificates import read_blobs, validity_notes
 from pyplay.transport.connection.login.host_key_texts import changed_key_message, unknown_key_message
 from pyplay.transport.connection.login.texts import DEFAULT_IDENTITIES, DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
@@ -36,12 +37,13 @@ class LoginFailure:
     """Why a login failed.
 
     `transient` is whether trying again may help. `before_banner` is whether the server closed the connection before it
-    sent its banner.
+    sent its banner. `kind` is the error to raise.
     """
 
     reason: str
     transient: bool = False
     before_banner: bool = False
+    kind: type[HostUnreachable] = HostUnreachable
 
 
 def relevant_lines(lines: Sequence[str]) -> list[str]:
@@ -68,7 +70,8 @@ def _explain_changed_key(match: re.Match[str], answers: PromptAnswerer) -> Login
     key = re.search(r"(SHA256:\S+?|MD5:\S+?)\.?$", match.string, re.MULTILINE)
     kind = re.search(r"for the (\S+) key", match.string)
     key_text = " ".join(part[1] for part in (kind, key) if part) or match[0]
-    return LoginFailure(changed_key_message(answers.target, offending[1] if offending else "known_hosts", key_text))
+    place = offending[1] if offending else "known_hosts"
+    return LoginFailure(changed_key_message(answers.target, place, key_text), kind=UntrustedHost)
 
 
 def _explain_unknown_key(match: re.Match[str], answers: PromptAnswerer) -> LoginFailure:
@@ -76,7 +79,7 @@ def _explain_unknown_key(match: re.Match[str], answers: PromptAnswerer) -> Login
         return LoginFailure("the host key was REVOKED: someone may be intercepting the connection")
     if "Certificate invalid: expired" in match.string:
         return LoginFailure("the host's certificate has expired: sign its key again")
-    return LoginFailure(unknown_key_message(answers.target, answers.key))
+    return LoginFailure(unknown_key_message(answers.target, answers.key), kind=UntrustedHost)
 
 
 def _explain_denied(match: re.Match[str], answers: PromptAnswerer) -> LoginFailure:
@@ -96,8 +99,10 @@ def _explain_connect_error(match: re.Match[str], answers: PromptAnswerer) -> Log
     reason = match["why"].strip()
     port = match["port"]
     if "timed out" in reason:
-        return LoginFailure(f"no answer from port {port} within {answers.target.connect_timeout:g} s", transient=True)
-    return LoginFailure(f"port {port}: {reason}", transient=True)
+        return LoginFailure(
+            f"no answer from port {port} within {answers.target.connect_timeout:g} s", transient=True, kind=NoAnswer
+        )
+    return LoginFailure(f"port {port}: {reason}", transient=True, kind=NoAnswer)
 
 
 def _explain_unresolved_name(match: re.Match[str], _: PromptAnswerer) -> LoginFailure:
@@ -106,7 +111,8 @@ def _explain_unresolved_name(match: re.Match[str], _: PromptAnswerer) -> LoginFa
 
 def _explain_dropped(match: re.Match[str], _: PromptAnswerer) -> LoginFailure:
     before_banner = "kex_exchange_identification" in match[0] and ("closed" in match[0] or "reset" in match[0])
-    return LoginFailure(match[0].strip(), transient=True, before_banner=before_banner)
+    kind = NoAnswer if "kex_exchange_identification" in match.string else HostUnreachable
+    return LoginFailure(match[0].strip(), transient=True, before_banner=before_banner, kind=kind)
 
 
 def _explain_too_many_keys(match: re.Match[str], _: PromptAnswerer) -> LoginFailure:

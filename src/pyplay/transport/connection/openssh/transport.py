@@ -17,7 +17,7 @@ from itertools import count
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer
 from pyplay.base.source.paths import is_socket
 from pyplay.transport.connection.base import SUBSYSTEM
 from pyplay.transport.connection.login.config import SshConfigError
@@ -200,7 +200,7 @@ class OpensshConnection:
                 self._running.add(outcome)
                 return outcome
             if not outcome.transient or attempt == self._options.retries:
-                raise self._unreachable(outcome.reason)
+                raise self._unreachable(outcome.reason, outcome.kind)
             await asyncio.sleep(min(2**attempt, 30) * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
         raise AssertionError
 
@@ -221,7 +221,7 @@ class OpensshConnection:
             and not target.proxy_command
         ):
             cause = DroppedBeforeBanner()
-            raise self._unreachable(f"port {target.port}: {cause}") from cause
+            raise self._unreachable(f"port {target.port}: {cause}", NoAnswer) from cause
         return outcome
 
     @property
@@ -240,9 +240,9 @@ class OpensshConnection:
     def _lost(self, lines: Sequence[str]) -> HostUnreachable:
         return self._unreachable(f"the connection was lost: {'; '.join(lines[-SHOWN_LINES:])}")
 
-    def _unreachable(self, reason: str) -> HostUnreachable:
+    def _unreachable(self, reason: str, kind: type[HostUnreachable] = HostUnreachable) -> HostUnreachable:
         because = f" (through ssh, since {self._fallback_reason})" if self._fallback_reason else ""
-        return HostUnreachable(self._options.host, self._plan.target.address, reason + because)
+        return kind(self._options.host, self._plan.target.address, reason + because)
 
 
 class _Login:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 import asyncssh
 
-from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer, UntrustedHost
 from pyplay.base.source.paths import is_socket
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.login.config import SshConfigError
@@ -131,7 +131,7 @@ class SshTransport:
             return await self._handshake(options, target)
         except _UnknownKey as unknown:
             if not await self._credentials.decide_trust(options, target, unknown.key):
-                raise HostUnreachable(
+                raise UntrustedHost(
                     options.host, target.address, unknown_key_message(target, describe_key(unknown.key))
                 ) from None
         return await self._handshake(options, target)
@@ -360,8 +360,10 @@ def _login_error(
         return NeedsSsh(unused)
     if isinstance(error, asyncssh.HostKeyNotVerifiable) and client and client.ssh_may_accept_host:
         return NeedsSsh(f"the built-in client cannot accept the host's certificate: {error.reason}")
-    reason = str(client.key_error) if client and client.key_error else explain_login(error, target, offered, options)
-    return HostUnreachable(options.host, target.address, reason)
+    if client and client.key_error:
+        return UntrustedHost(options.host, target.address, str(client.key_error))
+    kind = HostUnreachable if client and client.keys_exchanged else NoAnswer
+    return kind(options.host, target.address, explain_login(error, target, offered, options))
 
 
 def _is_transient(error: BaseException | None) -> bool:

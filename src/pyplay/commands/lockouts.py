@@ -1,0 +1,84 @@
+"""Take an apply or a destroy back on the machines that it has locked pyplay out of, over the open connections."""
+
+from __future__ import annotations
+
+from contextlib import closing, contextmanager
+from copy import copy
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.source.state import timed_name
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.runs import read_run
+from pyplay.planning.calls.login_guard import UNDO, LoginGuard
+from pyplay.planning.record.opening import open_ledger, uses_ledger
+from pyplay.report.shown import join_names
+from pyplay.run.remembering import Remembering
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Sequence
+
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.scheduler.run import LoadedPlaybook
+
+
+@contextmanager
+def guarding_logins(
+    project: Project,
+    console: Console,
+    operation: str,
+    playbooks: Sequence[LoadedPlaybook] = (),
+    *,
+    auto_approve: bool,
+    is_locked: bool = True,
+) -> Generator[LoginGuard]:
+    """Yield the guard of `operation`. After the block, undo that where the guard asks for it. Raises AuthorError.
+
+    `playbooks` have the handlers. `is_locked` says that the caller still holds the ledger's locks then.
+    """
+    with LoginGuard(project, console, operation, auto_approve=auto_approve) as guard:
+        guard.can_undo = operation == "destroy" or uses_ledger(project)
+        if guard.choice == UNDO and not guard.can_undo:
+            hint = "choose warn, or change the setting `ledger`"
+            raise OptionsError.of("plan-option", "--on-lockout undo needs the ledger, which is off", help=hint)
+        try:
+            yield guard
+        except AuthorError as error:
+            guard.can_undo &= not isinstance(error, LedgerError)
+            guard.check()
+            _take_back(project, console, guard, playbooks, is_locked=is_locked)
+            raise
+        _take_back(project, console, guard, playbooks, is_locked=is_locked)
+
+
+def _take_back(
+    project: Project, console: Console, guard: LoginGuard, playbooks: Sequence[LoadedPlaybook], *, is_locked: bool
+) -> None:
+    """Undo the run of `project` on the machines that are locked out. That is a run of its own."""
+    if not guard.locked_out:
+        return
+    from pyplay.commands.reverting import lock_scopes  # noqa: PLC0415  # few applies need these
+    from pyplay.commands.undo import Undoing  # noqa: PLC0415
+    from pyplay.planning.remove.remover import Remover  # noqa: PLC0415
+    from pyplay.planning.remove.undoing import RunUndo  # noqa: PLC0415
+
+    guard.hold()
+    name, project = project.run_id, _for_undo(project)
+    console.write_note(f"Undoing run {name} on {join_names(sorted(guard.held))}, over the open connection.\n")
+    with Remembering() as history, closing(open_ledger(project)) as ledger:
+        history.watch(project, console, "undo", ("undo", name))
+        run, changes = read_run(ledger, name), RunUndo(ledger, name, ledger.changes(name))
+        remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
+        with lock_scopes(remover, changes.scopes, changes.claims_in, run.stack, "undo", takes=not is_locked) as scopes:
+            history.ended(Undoing(remover, run, run.stack, changes, scopes, playbooks=playbooks).carry_out())
+
+
+def _for_undo(project: Project) -> Project:
+    """Return `project` with a new run id, and without the options that choose tasks or let data go."""
+    undoing = copy(project)
+    undoing.run_id = timed_name()
+    undoing.request = replace(project.request, with_data=False)
+    undoing.options = replace(project.options, tags=("all",), skip_tags=(), targets=(), start_at_task=None, step=False)
+    return undoing

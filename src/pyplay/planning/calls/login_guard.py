@@ -1,0 +1,267 @@
+"""Notice that a command has locked pyplay out of a machine, while the connection to that is still open.
+
+The runs that change machines go through a `LoginGuard`. It keeps their workers until it has had each changed machine
+logged in to afresh (see `tasks.login_check`). If one refuses, the command may take its changes back through those
+workers: the machine is then *held*.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import ExitStack, closing, contextmanager, nullcontext
+from functools import partial
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.planning.modes import plain_mode
+from pyplay.report.shown import join_names, one_line
+from pyplay.run.history.findings import LOGIN, Finding
+from pyplay.run.runs import run_playbooks, start_workers
+from pyplay.scheduler.forwarding import ForwardingObserver
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Generator, Iterator, Mapping, Sequence
+
+    from pyplay.base.source.shapes import ResultView
+    from pyplay.executor.zygote import Zygote
+    from pyplay.language.playbook.model import Task
+    from pyplay.planning.calls.held_runs import HeldRun
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.run.runs import Tracking
+    from pyplay.scheduler.context import Observer, RunContext
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.tasks.contract.messages import TaskResult
+    from pyplay.tasks.login_check import LoginOutcome
+    from pyplay.tasks.run_mode import RunMode
+
+ASK, UNDO, WARN, IGNORE = "ask", "undo", "warn", "ignore"
+_AGAIN = "again"
+_MAX_REASON_LENGTH = 500
+_OTHER_WAY = "if that is an accident, log in as another user or at the machine's console"
+_IF_GONE = "if the playbook has not shut it down or removed it, use the machine's console"
+
+
+class _Change(NamedTuple):
+    """The tasks of `host` in `run` have changed a machine. `last` names the latest change."""
+
+    run: HeldRun
+    host: str
+    last: str
+
+
+class LoginGuard(ExitStack):
+    """Guards the logins during the `operation` of one command. It closes the workers at the end of its block.
+
+    Attributes:
+        can_undo: Whether the ledger has what is needed to take the operation back.
+        locked_out: The machines whose changes the command is to take back, unless they are `held` for that already.
+        has_stopped: Whether a lockout has ended the operation, which then fails.
+        failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
+    """
+
+    def __init__(self, project: Project, console: Console, operation: str, *, auto_approve: bool) -> None:
+        super().__init__()
+        self._project, self._console, self._operation = project, console, operation
+        choice = project.request.on_lockout or project.settings.on_lockout or (WARN if auto_approve else ASK)
+        self.choice = WARN if choice == ASK and not console.terminal.interactive else choice
+        self.can_undo = operation != "undo"
+        self.locked_out: dict[str, _Change] = {}
+        self.held: Mapping[str, _Change] = {}
+        self.has_stopped = False
+        self.failed: set[str] = set()
+        self._runs: list[HeldRun] = []
+        self._unchecked: dict[str, _Change] = {}  # by machine
+        self._refusing: set[str] = set()  # the machines whose last check has failed
+        self._untested: dict[str, str] = {}  # the reason, by machine
+
+    def run_playbooks(
+        self,
+        project: Project,
+        console: Console,
+        playbooks: Sequence[LoadedPlaybook],
+        zygote: Zygote | None = None,
+        *,
+        mode: RunMode | Callable[[], RunMode],
+        tracking: Tracking = nullcontext,
+        **options: Any,
+    ) -> int:
+        """Like the function `run_playbooks`, but check the login of each changed machine that the run lets go of.
+
+        The others are left to `check`. While machines are held, plays run in the workers that have them open.
+        """
+        if self.choice == IGNORE:
+            return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
+        from pyplay.planning.calls.held_runs import HeldRun  # noqa: PLC0415  # after the zygote has been forked
+
+        run = next((run for run in self._runs if self.held and run.project.loader is project.loader), None)
+        if run is None:
+            workers = self.enter_context(closing(start_workers(project, console, playbooks, zygote, mode=mode)))
+            self._runs.append(run := HeldRun(project, workers))
+
+        @contextmanager
+        def guarding(context: RunContext) -> Generator[RunContext]:
+            with tracking(context) as tracked:
+                observer = _ChangeObserver(tracked.observer, self)
+                yield tracked if self.held else replace(tracked, observer=observer, may_leave=self._may_leave)
+
+        return run.run(project, console, playbooks, guarding, **options)
+
+    def changed(self, machine: str, host: str, name: str) -> None:
+        """Note that the latest run has made the change `name` on `machine`, for a task of `host`."""
+        if self._runs and not self.held:
+            change = self._unchecked.get(machine) or _Change(self._runs[-1], host, name)
+            self._unchecked[machine] = change._replace(last=name)
+
+    def shut_down(self, machine: str) -> None:
+        """Note that a task has shut `machine` down."""
+        self._unchecked.pop(machine, None)
+
+    def _may_leave(self, hosts: Collection[str]) -> bool:
+        leaving = set(hosts)
+        self._check([machine for machine, change in self._unchecked.items() if change.host in leaving])
+        return not self.has_stopped
+
+    def check(self) -> bool:
+        """Check all machines that are due, and let go of them unless one is `locked_out`. Return whether to go on."""
+        self._check(list(self._unchecked))
+        self._name_untested()
+        if not self.locked_out:
+            self._runs.clear()
+            self.close()
+        return not self.has_stopped
+
+    def hold(self) -> None:
+        """Begin to take back the changes of the machines that are `locked_out`. The next `check` is about those."""
+        self.held, self._unchecked, self.locked_out = self.locked_out, dict(self.locked_out), {}
+        self.can_undo = self.has_stopped = False
+        for run in self._runs:
+            run.hold(self.held, plain_mode())
+
+    def ask(
+        self, changes: Mapping[str, _Change], mode_for: Callable[[Sequence[str]], RunMode]
+    ) -> Iterator[tuple[Sequence[str], ResultView]]:
+        """Like `HeldRun.ask`, with the runs that have made `changes` on their machines."""
+        for run in (run for run in self._runs if run.is_usable):
+            if hosts := {machine: change.host for machine, change in changes.items() if change.run is run}:
+                yield from run.ask(hosts, mode_for)
+
+    def _check(self, machines: Collection[str]) -> None:
+        changes = {machine: self._unchecked.pop(machine) for machine in machines}
+        while refusing := self._refusals(changes):
+            changes = {machine: changes[machine] for machine in refusing}
+            mendable = [machine for machine in refusing if self.can_undo and refusing[machine].is_connected]
+            choice = self._ask_user(refusing, mendable) if self.choice == ASK else self.choice
+            if choice == _AGAIN:
+                continue
+            self.has_stopped |= choice == UNDO
+            for machine in mendable if choice == UNDO else ():
+                self.locked_out[machine] = changes[machine]
+                if self._console.history is not None:
+                    failure = f"locked out of {machine}: {refusing[machine].reason}"
+                    self._console.history().reverted(changes[machine].host, "Log in afresh", "", (), failure)
+            return
+
+    def _refusals(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:
+        """Log in to the machines of `changes`, report what fails, and return the outcomes of those that refuse."""
+        if not changes:
+            return {}
+        from pyplay.tasks.login_check import LoginCheckMode, LoginOutcome, Verdict  # noqa: PLC0415  # it loads the workers' code
+
+        by_verdict: dict[Verdict, dict[str, LoginOutcome]] = {verdict: {} for verdict in Verdict}
+        for machines, result in self.ask(changes, partial(LoginCheckMode, as_at_first=bool(self.held))):
+            lost = LoginOutcome(Verdict.UNTESTED, str(result.get("msg")))
+            for machine in machines:
+                outcome = result[machine] if isinstance(result.get(machine), LoginOutcome) else lost
+                by_verdict[outcome.verdict][machine] = outcome._replace(reason=self._shown(outcome.reason))
+        working, refusing, gone = (by_verdict[each] for each in (Verdict.WORKS, Verdict.REFUSED, Verdict.GONE))
+        self._untested |= {machine: outcome.reason for machine, outcome in by_verdict[Verdict.UNTESTED].items()}
+        self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)
+        if mended := sorted(self._refusing.intersection(working)):
+            self._console.write_note(f"The login to {join_names(mended)} works again.\n")
+        self._refusing = self._refusing.difference(working).union(refusing)
+        for machine in (*mended, *refusing):
+            self._note_in_status(machine, refusing[machine].reason if machine in refusing else "")
+        for names, outcome, notes in self._grouped(gone, changes):
+            message = f"{names} no longer answers, and the open connection is lost too: {outcome.reason}"
+            self._console.warn(Diagnostic("host-gone", message, notes=notes, help=_IF_GONE, severity=Severity.WARNING))
+        for names, outcome, notes in self._grouped(refusing, changes):
+            lost = "" if outcome.is_connected else ", and the open connection is lost too"
+            message = f"the {self._operation} has locked you out of {names}{lost}: {outcome.reason}"
+            if self.held:
+                message = f"the undo has not mended the login; you are still locked out of {names}: {outcome.reason}"
+            hint = self._advice(outcome)
+            self._console.warn(Diagnostic("locked-out", message, notes=notes, help=hint, severity=Severity.WARNING))
+        return refusing
+
+    def _grouped(
+        self, outcomes: Mapping[str, LoginOutcome], changes: Mapping[str, _Change]
+    ) -> Iterator[tuple[str, LoginOutcome, tuple[str, ...]]]:
+        """Yield the names of the machines that have failed alike, their outcome, and notes about the first."""
+        groups: defaultdict[tuple[LoginOutcome, str], list[str]] = defaultdict(list)
+        for machine, outcome in sorted(outcomes.items()):
+            groups[outcome._replace(log=()), changes[machine].last].append(machine)
+        for (outcome, last), machines in groups.items():
+            log = (f"{machines[0]} has logged: {line}" for line in outcomes[machines[0]].log)
+            yield join_names(machines), outcome, tuple(map(self._shown, (*log, f"the last change was {last}")))
+
+    def _advice(self, outcome: LoginOutcome) -> str:
+        if self._operation == "undo":
+            return f"an undo cannot be taken back; {_OTHER_WAY}"
+        if not (self.can_undo and outcome.is_connected):
+            return _OTHER_WAY
+        return f"{_OTHER_WAY}; next time, --on-lockout undo takes it back at once" if self.choice == WARN else ""
+
+    def _ask_user(self, refusing: Collection[str], mendable: Sequence[str]) -> str:
+        answers = ({"u": UNDO} if mendable else {}) | {"t": _AGAIN, "g": WARN}
+        offer = f"The connection is still open. [u]ndo the {self._operation} there, " if mendable else ""
+        question = f"Locked out of {join_names(sorted(refusing))}. {offer}[t]ry again, or [g]o on? "
+        while (typed := self._console.terminal.ask(question, echo=True)) is not None:
+            if choice := answers.get(typed.strip().lower()[:1]):
+                return choice
+        return WARN
+
+    def _name_untested(self) -> None:
+        groups: defaultdict[str, list[str]] = defaultdict(list)
+        for machine, reason in sorted(self._untested.items()):
+            groups[reason].append(machine)
+        self._untested = {}
+        for reason, machines in groups.items():
+            why = reason or "pyplay keeps no session of its own there"
+            self._console.write_note(f"Not tested with a new login: {join_names(machines)} ({why}).\n")
+
+    def _shown(self, text: str) -> str:
+        return one_line(self._project.secrets.mask(text))[:_MAX_REASON_LENGTH]
+
+    def _note_in_status(self, machine: str, reason: str) -> None:
+        """Tell the status why `machine` refuses the login, or without a `reason` that it no longer does."""
+        if self._console.history is not None:
+            address = str(self._project.identities.of(machine))
+            self._console.history().add_finding(Finding("", "", machine, address, LOGIN, reason, bool(reason)))
+
+
+class _ChangeObserver(ForwardingObserver):
+    """Tells `guard` of each task that has changed a machine, or may have."""
+
+    def __init__(self, observer: Observer, guard: LoginGuard) -> None:
+        super().__init__(observer)
+        self._guard = guard
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        traits, machine = traits_of(task.resolved_action), result.delegate or result.host
+        has_failed = (
+            result.failed and not (result.ignored or result.halts) and (traits.may_manage or traits.runs_command)
+        )
+        has_changed = result.changed and not result.check_mode and traits.contacts_host and not traits.reads
+        if has_changed or has_failed or result.in_doubt:
+            name = f"'{task.titled(result.name or task.action)}'"
+            for changed in {place for place, _, _ in result.touched} or [machine]:
+                self._guard.changed(changed, result.host, name)
+        if (result.failed or result.unreachable) and not result.ignored:
+            self._guard.failed.add(machine)
+        if result.result.get("shutdown") is True:
+            self._guard.shut_down(machine)
+        super().result_received(iterator, task, result)

@@ -1,0 +1,229 @@
+"""After an apply, pyplay logs in afresh. If that fails, it takes the apply back over the connection that is open."""
+
+import json
+import os
+
+import pytest
+
+pytestmark = [pytest.mark.lab, pytest.mark.long]
+HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+APPLY, UNDOING = ("apply", "site.yml", "--auto-approve"), ("--on-lockout", "undo")
+LOCKED_OUT, MENDED = f"has locked you out of {HOST}: ", f"The login to {HOST} works again."
+OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
+HANDLERS = [
+    {"name": "Restart sshd", "service": {"name": "ssh", "state": "restarted"}},
+    {"name": "Load rules", "command": "nft -f /etc/nftables.conf"},
+]
+RULES = "flush ruleset\ntable inet f { chain in { type filter hook input priority 0; ct state new %s; }; }\n"
+SETTINGS = "/etc/ssh/sshd_config.d/10-test.conf"
+
+
+def sshd(text):
+    return {"name": "Settings", "copy": {"dest": SETTINGS, "content": text + "\n"}, "notify": "Restart sshd"}
+
+
+def firewall(verdict):
+    return {"copy": {"dest": "/etc/nftables.conf", "content": RULES % verdict}, "notify": "Load rules"}
+
+
+DENY = sshd("DenyUsers deploy")
+NO_SUDO = {"name": "Rule", "copy": {"dest": "/etc/sudoers.d/zz", "content": "deploy ALL=(ALL) !ALL\n"}}
+ACCIDENTS = {
+    "setting": ([DENY], "listed in DenyUsers"),
+    "invalid setting": ([sshd("NoSuchOption yes")], "Connection refused"),
+    "port": ([sshd("Port 2222")], "Connection refused"),
+    "key": ([{"authorized_key": {"user": "deploy", "key": OTHER_KEY, "exclusive": True}}], "was refused"),
+    "account": ([{"user": {"name": "deploy", "expires": 86400}}], "expired"),
+    "shell": ([{"user": {"name": "deploy", "shell": "/usr/sbin/nologin"}}], "not available"),
+    "sudo": ([NO_SUDO], "sudo to root"),
+    "sudo, and a later task": ([NO_SUDO, {"file": {"path": "/etc/later", "state": "touch"}}], "sudo to root"),
+    "PAM": (
+        [{"lineinfile": {"path": "/etc/pam.d/sshd", "line": "account requisite pam_deny.so", "insertbefore": "BOF"}}],
+        "PAM",
+    ),
+    "firewall": ([firewall("reject with tcp reset")], "Connection refused"),
+    "followed to a closed port": (
+        [sshd("Port 2222"), {"meta": "flush_handlers"}, {"set_fact": {"ansible_port": 2223}}],
+        "port 2223",
+    ),
+}
+
+
+class Site:
+    def __init__(self, lab):
+        self.lab, self.inventory = lab, lab.inventory(hosts=HOST)
+
+    def write(self, *plays):
+        play = {"hosts": "all", "become": True, "gather_facts": False, "handlers": HANDLERS}
+        self.lab.write(
+            "site.yml", json.dumps([play | (each if "tasks" in each else {"tasks": each}) for each in plays])
+        )
+
+    def run(self, *words, code=0):
+        done = self.lab.pyplay(*words, "-i", self.inventory)
+        assert done.code == code, done.out + done.err
+        return " ".join((done.out + done.err).split())
+
+    def gets_in(self):
+        return self.lab.pyplay("adhoc", HOST, "-b", "-m", "ping", "-i", self.inventory).code == 0
+
+    def status(self):
+        return json.loads(self.lab.pyplay("status", "site.yml", "--json", "-i", self.inventory).out)["rows"]
+
+    def logins(self):
+        return int(self.lab.exec(HOST, "journalctl --sync; journalctl -t sshd | grep -c Accepted"))
+
+
+@pytest.fixture
+def site(lab):
+    lab("reset", HOST)
+    yield Site(lab)
+    lab("reset", HOST)
+
+
+@pytest.mark.parametrize("connection", ["ssh", "openssh"])
+@pytest.mark.parametrize("accident", ACCIDENTS)
+def test_an_undo_brings_the_login_back(lab, site, accident, connection):
+    tasks, reason = ACCIDENTS[accident]
+    if accident == "firewall":
+        lab.bring(HOST, ["nftables", "libnftables1", "libnftnl11", "libjansson4", "libxtables12", "libedit2"])
+        lab.exec(HOST, "echo flush ruleset >/etc/nftables.conf")
+    site.write([{"copy": {"dest": "/etc/harmless", "content": "x"}}, *tasks])
+    said = site.run(*APPLY, *UNDOING, "-c", connection, code=2)
+    assert LOCKED_OUT in said
+    assert reason in said
+    assert MENDED in said
+    assert site.gets_in()
+    assert lab.exec(HOST, f"ls /etc/harmless {SETTINGS}") == ""
+    assert [(row["state"], row["pending_handlers"]) for row in site.status()] == [("reverted", [])]
+
+
+def test_a_warning_keeps_the_exit_code_and_stands_in_the_status_until_a_run_gets_in(lab, site):
+    site.write([DENY])
+    said = site.run(*APPLY)
+    assert LOCKED_OUT in said
+    assert "the last change was 'Restart sshd'" in said
+    assert f"locked out by run {site.status()[0]['locked_out']['id']}: Permission denied" in site.run("status")
+    assert site.status()[0]["state"] == "unreachable"
+    lab.exec(HOST, f"rm {SETTINGS}; systemctl restart ssh")
+    site.write([{"ping": {}}])
+    site.run("site.yml")
+    assert [(row["state"], row["locked_out"]) for row in site.status()] == [("ok", None)]
+
+
+@pytest.mark.parametrize("connection", ["ssh", "openssh"])
+def test_only_a_changed_host_gets_one_more_login(site, connection):
+    def logins(content, *words):
+        site.write([{"copy": {"dest": "/etc/harmless", "content": content}}])
+        before = site.logins()
+        site.run(*words, "-c", connection)
+        return site.logins() - before
+
+    unguarded = logins("a", *APPLY, "--on-lockout", "ignore")
+    assert (logins("b", *APPLY), logins("b", *APPLY), logins("c", "site.yml")) == (unguarded + 1, unguarded, 1)
+
+
+def test_no_further_batch_starts(lab, site):
+    address = lab.address(HOST)
+    site.inventory = lab.inventory(hosts=HOST, extra=f"[ungrouped]\nsecond ansible_host={address} ansible_user=root")
+    site.write({"serial": 1, "order": "sorted", "tasks": [DENY]})
+    said = site.run(*APPLY, *UNDOING, code=2)
+    assert MENDED in said
+    assert "Not applied on second: Settings" in said
+
+
+CLOSE_ROOT = [
+    {"user": {"name": "new", "groups": "sudo"}},
+    {"authorized_key": {"user": "new", "key": "{{ lookup('file', ansible_ssh_private_key_file ~ '.pub') }}"}},
+    {"copy": {"dest": "/etc/sudoers.d/new", "content": "new ALL=(ALL) NOPASSWD: ALL\n"}},
+    sshd("PermitRootLogin no"),
+]
+AS_ROOT, AS_NEW = {"vars": {"ansible_user": "root"}}, {"vars": {"ansible_user": "new"}}
+MOVE = [{"meta": "flush_handlers"}, {"set_fact": {"ansible_user": "new"}}]
+HARMLESS = {
+    "a fact names the new user": [AS_ROOT | {"tasks": [*CLOSE_ROOT, *MOVE]}],
+    "a fact names the new port": [[sshd("Port 2222"), MOVE[0], {"set_fact": {"ansible_port": 2222}}]],
+    "one task has a login of its own": [
+        [{"copy": {"dest": "/etc/harmless", "content": "x"}}, {"ping": {}, "become": False, "vars": {"ansible_user": "plain"}}]
+    ],
+    "a user that was become is removed": [
+        [{"ping": {}, "become_user": "plain"}, {"user": {"name": "plain", "state": "absent", "force": True}}]
+    ],
+    "sshd needs some seconds": [[{"shell": "systemctl stop ssh; systemd-run --on-active=3 --timer-property=AccuracySec=1 systemctl start ssh"}]],
+    "a shutdown is due": [[{"command": "shutdown -h +2"}]],
+    "the host is shut down": [[{"community.general.shutdown": {}}]],
+    "the host has new keys": [[{"shell": "rm /etc/ssh/ssh_host_*; ssh-keygen -A", "notify": "Restart sshd"}]],
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("change", HARMLESS)
+def test_no_false_alarm(lab, site, change):
+    lab.exec(HOST, "cp -r ~deploy/.ssh /root/")
+    site.write(*HARMLESS[change])
+    assert "locked" not in site.run(*APPLY, *UNDOING)
+
+
+@pytest.mark.parametrize("serial", [0, 1])
+def test_a_later_play_may_move_on_to_another_user(lab, site, serial):
+    site.inventory = lab.inventory(hosts=HOST, extra="[ungrouped]\nsecond ansible_connection=local")
+    lab.exec(HOST, "useradd -m new; cp -r ~deploy/.ssh ~new; chown -R new ~new")
+    first = {
+        "serial": serial,
+        "order": "sorted",
+        "tasks": [sshd("DenyUsers deploy") | {"when": "ansible_connection != 'local'"}],
+    }
+    site.write(first, AS_NEW | {"hosts": HOST, "become": False, "tasks": [{"ping": {}}]})
+    assert "locked" not in site.run(*APPLY, *UNDOING)
+
+
+def test_a_bootstrap_whose_new_user_has_no_sudo_is_taken_back_as_root(lab, site):
+    site.inventory = lab.inventory("root", hosts=HOST)
+    site.write([*CLOSE_ROOT[:2], CLOSE_ROOT[3], *MOVE])
+    said = site.run(*APPLY, *UNDOING, code=2)
+    assert "Missing sudo password" in said
+    assert MENDED in said
+    assert site.gets_in()
+
+
+@pytest.mark.parametrize("later", [[], [{"user": {"name": "other"}}]])
+def test_a_wrong_password_is_sent_once(lab, site, later):
+    site.inventory = lab.inventory("ops", hosts=HOST, extra="ansible_become_password=ops-pass")
+    site.write([{"shell": "echo ops:other | chpasswd; touch /etc/sudoers"}, *later])
+    assert "Incorrect sudo password" in site.run(*APPLY, code=2 if later else 0).partition(LOCKED_OUT)[2]
+    assert lab.exec(HOST, "journalctl -t sudo | grep -c 'authentication failure'") == "1\n"
+
+
+def test_what_an_undo_cannot_mend_is_said(site):
+    site.write([{"name": "Expire", "command": "chage -E 1 deploy"}])
+    said = site.run(*APPLY, *UNDOING, code=2)
+    assert "the last change was 'Expire'" in said.partition(f"still locked out of {HOST}")[2]
+    assert site.status()[0]["locked_out"]
+
+
+@pytest.mark.parametrize("setting", ["DenyUsers deploy", "Port 2222"])
+def test_a_closed_connection_is_said(site, setting):
+    site.write([sshd(setting), {"meta": "flush_handlers"}, {"meta": "reset_connection"}])
+    said = site.run(*APPLY, *UNDOING, code=2)
+    assert f"locked you out of {HOST}, and the open connection is lost too" in said
+    assert "the last change was 'Restart sshd'" in said
+
+
+@pytest.mark.parametrize("command", [(*APPLY, "--prune"), ("destroy", "site.yml", "--auto-approve")])
+def test_a_removal_that_ends_the_login_is_taken_back(lab, site, command):
+    lab.exec(HOST, "echo AllowUsers root deploy >/etc/ssh/sshd_config.d/99.conf; useradd -m new")
+    site.write([*CLOSE_ROOT[1:3], sshd("AllowUsers new")])
+    site.run(*APPLY)
+    site.inventory = lab.inventory("new", hosts=HOST)
+    site.write(CLOSE_ROOT[1:3])
+    assert MENDED in site.run(*command, *UNDOING, code=2)
+    assert site.gets_in()
+
+
+def test_an_undo_that_ends_the_login_says_so(lab, site):
+    lab.exec(HOST, "useradd -m new")
+    site.write(CLOSE_ROOT[1:3])
+    site.run(*APPLY)
+    site.inventory = lab.inventory("new", hosts=HOST)
+    said = site.run("undo", "last", "--auto-approve", *UNDOING, code=2)
+    assert f"the undo {LOCKED_OUT}" in said
+    assert "cannot be taken back" in said
