@@ -78,6 +78,7 @@ nav:
       - reference/lifecycle.md
       - reference/ledger.md
       - reference/plans.md
+      - reference/lockouts.md
       - reference/plan-format.md
       - reference/history.md
       - reference/status.md

@@ -4,6 +4,8 @@ import json
 import os
 
 import pytest
+from clusters import cluster_with
+from emulated_terminal import EmulatedTerminal
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
@@ -227,3 +229,67 @@ def test_an_undo_that_ends_the_login_says_so(lab, site):
     said = site.run("undo", "last", "--auto-approve", *UNDOING, code=2)
     assert f"the undo {LOCKED_OUT}" in said
     assert "cannot be taken back" in said
+
+
+def test_on_a_terminal_the_user_decides(lab, site):
+    site.write([DENY])
+    words = lab.command_line("apply", "site.yml", "-i", site.inventory)
+    with EmulatedTerminal(words, lab.directory, lab.environment(), columns=200) as terminal:
+        terminal.wait_for("Type 'yes'")
+        terminal.type("yes\n")
+        terminal.wait_for(r"\[u\]ndo the apply there, \[t\]ry again, or \[g\]o on\?")
+        terminal.type("t\n")
+        terminal.wait_for(r"(?s)\[g\]o on\?.*\[g\]o on\?")
+        terminal.type("undo\n")
+        terminal.wait_for(MENDED)
+        assert terminal.finish()[0] == 2
+    assert site.gets_in()
+
+
+@pytest.mark.parametrize("connection", ["ssh", "openssh"])
+def test_it_works_through_a_jump_host(lab, site, connection):
+    key = f"IdentityFile {lab.state}/id_ed25519\n UserKnownHostsFile {lab.state}/known_hosts\n User deploy"
+    config = lab.write(
+        "config", f"Host bastion\n HostName {lab.address('h2')}\n ProxyJump none\nHost *\n ProxyJump bastion\n {key}\n"
+    )
+    site.inventory = lab.inventory(hosts=HOST, extra=f"ansible_ssh_args=-F {config}")
+    site.write([DENY])
+    said = site.run(*APPLY, *UNDOING, "-c", connection, code=2)
+    assert f"from {lab.address('h2')} not allowed" in said
+    assert MENDED in said
+
+
+def test_it_works_on_a_cluster(lab, site):
+    site.write([DENY])
+    with cluster_with(lab.directory, w1="default") as cluster:
+        assert MENDED in site.run(*APPLY, *UNDOING, "--executor", cluster.url, code=2)
+    assert site.gets_in()
+
+
+def test_a_delegate_is_mended_and_the_host_keeps_its_changes(lab, site):
+    site.write({"hosts": "localhost", "become": False, "tasks": [
+        {"copy": {"dest": "{{ playbook_dir }}/kept", "content": "x"}}, NO_SUDO | {"become": True, "delegate_to": HOST},
+    ]})  # fmt: skip
+    assert MENDED in site.run(*APPLY, *UNDOING, code=2)
+    assert site.gets_in()
+    assert (lab.directory / "kept").exists()
+
+
+def test_a_saved_plan_that_ends_in_an_error_is_taken_back(site):
+    late = {"include_tasks": "{{ lookup('pipe', 'echo late.yml') }}", "when": "now.rc == 0"}
+    site.lab.write("late.yml", "[{command: 'true', notify: Nobody}]")
+    site.write([DENY, {"meta": "flush_handlers"}, {"command": "true", "register": "now"}, late])
+    site.run("plan", "site.yml", "-o", "site.plan")
+    done = site.lab.pyplay("apply", "site.plan", PYPLAY_ON_LOCKOUT="undo")
+    assert done.code == 1, done.out + done.err
+    assert MENDED in done.out
+    assert site.gets_in()
+
+
+def test_a_host_that_is_cut_off_is_named_with_its_last_change(lab, site):
+    site.write(
+        [{"name": "Unplug", "shell": "systemctl stop ssh; systemd-run sh -c 'sleep 2; ip address flush scope global'"}]
+    )
+    said = site.run(*APPLY, *UNDOING)
+    assert f"{HOST} no longer answers, and the open connection is lost too" in said
+    assert "the last change was 'Unplug'" in said

@@ -12,7 +12,7 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.resources.undo import UndoRule
 
@@ -127,6 +127,11 @@ class Decision:
     def is_spared(self) -> bool:
         """Whether a task of the resource has `destroy: false`."""
         return any(claim.lifecycle.get("destroy") is False for claim in self.claims)
+
+    @property
+    def is_secret(self) -> bool:
+        """Whether what the host says about the resource may reveal a secret."""
+        return self.entry.is_hidden or self.claim.secret
 
     @property
     def is_action(self) -> bool:
@@ -252,6 +257,7 @@ class RemovalAnswer:
     """A host's response to a removal. The strings come from the host, and cannot be trusted.
 
     Attributes:
+        quote: The names or the output that explain the `reason`. Only this may reveal the resource's secrets.
         needed_by: The identities of the resources that still need this one. Each is one of the removal's
             `neighbours`, or has the same kind as the removed resource.
         edited: `(path, digest before, digest after)` if a file was edited, and otherwise empty.
@@ -279,11 +285,20 @@ class RemovalAnswer:
     units: tuple[str, ...] = ()
     dangles: bool = False
     may_lock_out: bool = False
+    quote: str = ""
 
     @property
     def is_complete(self) -> bool:
         """Whether the resource is as the removal wants it."""
         return self.status in (Status.DONE, Status.GONE)
+
+    def worded_for(self, removal: Removal) -> RemovalAnswer:
+        """Return this answer with all that may be said about `removal` in its `reason`."""
+        if not self.quote:
+            return self
+        if removal.is_secret:
+            return replace(self, reason=self.reason or "(hidden: it may contain a secret)", quote="")
+        return replace(self, reason=f"{self.reason}: {self.quote}" if self.reason else self.quote, quote="")
 
 
 OWNER = "owner"

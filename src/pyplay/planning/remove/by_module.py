@@ -43,7 +43,7 @@ _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 
 def failure(result: ResultView) -> RemovalAnswer:
     """Return the outcome of a call that failed."""
-    return RemovalAnswer(Status.FAILED, " ".join(str(result.get("msg")).split())[:MAX_REASON_LENGTH])
+    return RemovalAnswer(Status.FAILED, quote=" ".join(str(result.get("msg")).split())[:MAX_REASON_LENGTH])
 
 
 def with_loss(change: Resource, loss: str) -> Resource:
@@ -154,7 +154,7 @@ class ModuleUndo:
             return RemovalAnswer(Status.LEFT if note else Status.GONE, note)
         for blob, path in self._sent.items():
             if reason := _why_not_sendable(blob, path):
-                return RemovalAnswer(Status.FAILED, reason, obstacle=Obstacle.REFUSED)
+                return RemovalAnswer(Status.FAILED, quote=reason, obstacle=Obstacle.REFUSED)
         if self._granted is not None:
             await self._keep_other_groups(remote, self._granted)
         probe = await self._call(remote, self._args)
@@ -228,7 +228,7 @@ class ModuleUndo:
             return _not_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
-            return _not_yet(failed.reason) if removal.returns or (removal.former and removal.rule.roll_back) else failed
+            return _not_yet(failed.quote) if removal.returns or (removal.former and removal.rule.roll_back) else failed
         if not probe.result.get("changed"):
             if target is not None and "side_by_side" in (target.before or ()):
                 return RemovalAnswer(Status.LEFT, "several versions of it are installed side by side")
@@ -274,8 +274,8 @@ def _why_not_sendable(blob: str, path: str | None) -> str:
     return ""
 
 
-def _not_yet(reason: str) -> RemovalAnswer:
-    return RemovalAnswer(Status.LEFT, f"cannot be undone: {reason}", obstacle=Obstacle.MISSING)
+def _not_yet(quote: str) -> RemovalAnswer:
+    return RemovalAnswer(Status.LEFT, "cannot be undone", quote=quote, obstacle=Obstacle.MISSING)
 
 
 def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes) -> set[str] | None:

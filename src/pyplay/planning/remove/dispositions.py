@@ -24,10 +24,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.needs import (
-    link_target,
-    needs_of,
-)
+from pyplay.planning.remove.needs import link_target, needs_of
 
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import ResourceId

@@ -24,12 +24,7 @@ from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units
-from pyplay.planning.record.pending_handlers import (
-    PendingNotifications,
-    handler_labels,
-    notifications,
-    stored_handlers,
-)
+from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, notifications, stored_handlers
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
 from pyplay.planning.remove.order import Graph
 from pyplay.planning.render.removals_document import owed_document

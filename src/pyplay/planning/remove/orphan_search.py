@@ -20,9 +20,7 @@ from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.remove.coverage import PlanCoverage
 from pyplay.planning.remove.memberships import with_revocations
-from pyplay.planning.remove.needs import (
-    needs_of,
-)
+from pyplay.planning.remove.needs import needs_of
 from pyplay.planning.remove.order import in_order
 from pyplay.planning.remove.orphans import ScopeView
 from pyplay.planning.remove.selection import count_left, left_note, removal_command, reopened, with_commands

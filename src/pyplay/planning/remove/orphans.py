@@ -26,10 +26,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.remove.evidence import Evidence, Ruling, judge
-from pyplay.planning.remove.needs import (
-    needs_of,
-    users_of,
-)
+from pyplay.planning.remove.needs import needs_of, users_of
 from pyplay.planning.remove.possible_owners import PossibleOwners
 from pyplay.planning.remove.staying import PlannedResources
 

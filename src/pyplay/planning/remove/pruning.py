@@ -25,9 +25,7 @@ from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
 from pyplay.planning.remove.memberships import is_still_revoked
-from pyplay.planning.remove.needs import (
-    needs_of,
-)
+from pyplay.planning.remove.needs import needs_of
 from pyplay.planning.remove.notifying import RemovalHandlers, with_handlers
 from pyplay.planning.remove.orphan_search import search_ledger
 from pyplay.planning.remove.probing import probe

@@ -35,10 +35,7 @@ from pyplay.planning.model.removals import Disposition, Obstacle, Removal, Remov
 from pyplay.planning.remove.by_module import ModuleUndo, failure
 from pyplay.planning.remove.dispositions import describe, waiting_for
 from pyplay.planning.remove.lockout import may_grant_sudo, with_lockouts
-from pyplay.planning.remove.needs import (
-    may_bring,
-    users_of,
-)
+from pyplay.planning.remove.needs import may_bring, users_of
 from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.outcomes import batch_of, save_changes
 from pyplay.planning.remove.rules import bare_name
@@ -53,7 +50,6 @@ from pyplay.planning.remove.undo_module import (
     size_of,
     uses_undo_module,
 )
-from pyplay.planning.render.removals_document import shown_reason
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -328,7 +324,7 @@ class RemovalCall:
         result = await remote.module("ansible.builtin.ping", arguments, **options)
         answers = result.get("answers")
         if result.get("failed") or not is_list(answers) or not answers:
-            return [{"status": Status.FAILED, "reason": failure(result).reason}] * len(items)
+            return [{"status": Status.FAILED, "quote": failure(result).quote}] * len(items)
         if self._check:
             self._state = result.get("state")
         return answers[: len(items)]
@@ -406,6 +402,6 @@ def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer
         if outcome.halts:
             return RemovalAnswer(Status.FAILED, outcome.complaints[-1])
         if not outcome.is_complete:
-            reason = shown_reason(removal, outcome.reason)
+            reason = outcome.worded_for(removal).reason
             return RemovalAnswer(outcome.status, f"{describe(removal.entry)} cannot be replaced: {reason}")
     return None

@@ -17,7 +17,6 @@ from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
@@ -37,7 +36,6 @@ from pyplay.planning.remove.history_steps import HistorySteps
 from pyplay.planning.remove.order import Edge, Graph
 from pyplay.planning.remove.outcomes import batch_of, without_claims
 from pyplay.planning.remove.rules import rule_of
-from pyplay.planning.render.removals_document import shown_reason
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
@@ -193,11 +191,12 @@ class Remover:
         guard = self.guard if self.guard and (self.guard.held or not check) else None
 
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
-            answers = [RemovalAnswer(Status.FAILED, answer.reason)] if isinstance(answer, DirectCallFailure) else answer
-            made = zip(requested[machine], answers, strict=False)
-            if guard and (changed := [each for each, answer in made if answer.status is Status.DONE]):
+            if isinstance(answer, DirectCallFailure):
+                answer = [RemovalAnswer(Status.FAILED, quote=answer.reason)]
+            answered = list(zip(requested[machine], answer, strict=False))
+            if guard and (changed := [removal for removal, each in answered if each.status is Status.DONE]):
                 guard.changed(machine, machine, f"that of {describe(changed[-1].entry)}")
-            on_outcomes(requested[machine], answers)
+            on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
 
         calls = {
             name: RemovalCall(self.ledger, group, self._run, check=check, diff=diff)
@@ -271,7 +270,8 @@ class Remover:
             if removal.disposition is Disposition.FAIL:
                 self.code = max(self.code, FAILED)
                 self._stopped.add(removal.machine)
-                self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it cannot be reverted")
+                reason = "" if removal.is_secret else removal.reason  # a plan of format 5 has it as the host gave it
+                self._history.add_failure(removal, reason or "it cannot be reverted")
         groups = by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
         for group in groups.values():
             if not any(removal.changes for removal in group):  # this machine needs no call
@@ -308,16 +308,14 @@ class Remover:
             for complaint in outcome.complaints:
                 self.print_line(f"On {machine}, {complaint}")
         for removal in missing.values():
-            reason = shown_reason(replace(removal, disposition=Disposition.FAIL), outcomes[removal.key].reason)
+            reason = outcomes[removal.key].reason
             self.code = max(self.code, FAILED)
             self.print_line(f"Not brought back on {machine}: {describe(removal.entry)}: {reason}")
             self._history.add_failure(removal, reason)
         for removal in done:
             if removal.returns and (reason := outcomes[removal.key].reason) and not removal.reason:
                 self.code = max(self.code, FAILED)
-                self.print_line(
-                    f"Only partly back on {machine}: {describe(removal.entry)}: {shown_reason(removal, reason)}"
-                )
+                self.print_line(f"Only partly back on {machine}: {describe(removal.entry)}: {reason}")
         answered = [removal for removal in failed if removal.key in outcomes]
         for removal in answered or failed[:1]:
             self._stopped.add(machine)
@@ -326,19 +324,15 @@ class Remover:
     def report_left(self, removals: Iterable[Removal]) -> None:
         """Tell the status that an undo leaves the changes of `removals`."""
         for removal in {removal.claim.host: removal for removal in reversed([*removals])}.values():
-            self._history.add_failure(removal, shown_reason(removal, removal.reason) or "it is not undone")
+            self._history.add_failure(removal, removal.reason or "it is not undone")
 
     def _report_failure(self, removal: Removal, outcome: RemovalAnswer) -> None:
         """Report that `removal` was not made, and set the exit code."""
-        if outcome.status is Status.LEFT:
-            code, problem = StaleError.exit_code, "no longer matches the plan"
-            reason = shown_reason(removal, outcome.reason)
-        else:
-            code, problem = FAILED, "failed"
-            reason = shown_reason(replace(removal, disposition=Disposition.FAIL), outcome.reason)
+        is_stale = outcome.status is Status.LEFT
+        code, problem = (StaleError.exit_code, "no longer matches the plan") if is_stale else (FAILED, "failed")
         self.code = max(self.code, code)
-        self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {reason}")
-        self._history.add_failure(removal, reason or problem)
+        self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {outcome.reason}")
+        self._history.add_failure(removal, outcome.reason or problem)
 
     def report_deviation(self, removal: Removal, text: str) -> None:
         """Report that `removal` deviates from the plan, and set the exit code accordingly."""

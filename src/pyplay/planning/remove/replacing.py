@@ -30,13 +30,10 @@ from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.record.protection import Protections, refuse
 from pyplay.planning.remove.actions import with_actions
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.needs import (
-    needs_of,
-)
+from pyplay.planning.remove.needs import needs_of
 from pyplay.planning.remove.replacements.forced import ForcedReplacements, downgrade_to_reapply
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.replacements.successors import Successors
-from pyplay.planning.render.removals_document import shown_reason
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.lineage import Lineage
 
@@ -192,7 +189,7 @@ def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal]
 
 
 def _explain_kept(removal: Removal) -> str:
-    return f"{describe(removal.entry)} is kept: {shown_reason(removal, removal.reason)}"
+    return f"{describe(removal.entry)} is kept: {removal.reason}"
 
 
 def _check_replacement(

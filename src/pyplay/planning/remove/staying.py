@@ -33,11 +33,7 @@ from pyplay.planning.remove.dispositions import (
     other_claims,
     own_disposition,
 )
-from pyplay.planning.remove.needs import (
-    is_unit_file,
-    needs_of,
-    users_of,
-)
+from pyplay.planning.remove.needs import is_unit_file, needs_of, users_of
 from pyplay.planning.remove.order import in_order
 
 if TYPE_CHECKING:

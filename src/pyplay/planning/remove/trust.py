@@ -9,9 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.undo_data import applied_and_former, undo_data_of
-from pyplay.planning.remove.undo_module import (
-    uses_undo_module,
-)
+from pyplay.planning.remove.undo_module import uses_undo_module
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

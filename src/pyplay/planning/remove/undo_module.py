@@ -107,6 +107,7 @@ def outcome_of(answer: object) -> RemovalAnswer:
         obstacle=Obstacle(answer["obstacle"]) if answer.get("obstacle") in list(Obstacle) else None,
         units=_texts(answer.get("units")),
         dangles=bool(answer.get("dangles")),
+        quote=str(answer.get("quote") or "")[:MAX_REASON_LENGTH],
     )
 
 

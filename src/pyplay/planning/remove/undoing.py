@@ -26,11 +26,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
 from pyplay.planning.remove.dispositions import Rules, describe, holds_its_needs, keep_needed, own_disposition
-from pyplay.planning.remove.needs import (
-    is_within,
-    needs_of,
-    new_service_state,
-)
+from pyplay.planning.remove.needs import is_within, needs_of, new_service_state
 from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.undo_data import undo_data_of
 

@@ -99,14 +99,6 @@ def _is_shown(removal: Removal) -> bool:
     return removal.disposition in _SHOWN and not (removal.heir is not None and removal.claim.along)
 
 
-def shown_reason(removal: Removal, reason: str) -> str:
-    """Return `reason` for display, or a placeholder if it may quote the secret name of the resource."""
-    may_quote_host = ":" in reason or removal.disposition is Disposition.FAIL
-    if may_quote_host and (removal.entry.is_hidden or removal.claim.secret):
-        return "(hidden: it may contain a secret)"
-    return reason
-
-
 def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
     entry, claim = removal.entry, removal.claim
@@ -116,7 +108,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         "kind": entry.key.kind,
         "id": hide(entry.shown.identity),
         "fate": removal.disposition.value,
-        "reason": hide(shown_reason(removal, removal.reason)),
+        "reason": hide(removal.reason),
         "task": hide(claim.shown_name),
         "implied": removal.is_implied,
         "attributes": _restored_attributes(removal, hide) if is_restored else [],

@@ -8,7 +8,7 @@ import stat
 
 from pyplay.remote.module_utils import pinning
 from pyplay.remote.module_utils.undo import hooks
-from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath
+from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, OpenPath
 
 _LOCAL_WORK = ("commit", "merge", "rebase", "cherry-pick", "revert", "am:")
 """The prefixes of the reflog entries that create commits."""
@@ -21,7 +21,7 @@ def undo(context, item):
     """
     with OpenPath(context, item["id"]) as checkout:
         if checkout.file_stat is not None and not stat.S_ISDIR(checkout.file_stat.st_mode):
-            raise LeftInPlace(CHANGED)
+            raise Changed
         if checkout.file_stat is None or not checkout.members():
             return GONE
         if item["kept"].get("directory") == "used":
@@ -33,7 +33,7 @@ def undo(context, item):
         dirty += [name for name, digest in hooks.fingerprints(checkout.handle.name).items() if digest not in cloned]
         dirty = [name for name in dirty if checkout.path + "/" + name not in context.gone]
         if dirty:
-            raise LeftInPlace("the working copy is not clean: " + ", ".join(dirty[:3]))
+            raise LeftInPlace("the working copy is not clean", quote=", ".join(dirty[:3]))
         checkout.clear()
         if "directory" not in item["kept"]:
             checkout.remove()
@@ -48,7 +48,7 @@ def _run_vcs(checkout, name, *arguments):
     module = checkout.context.module
     program, pin = module.find_program(name), pinning.Pin(checkout.path)
     if not os.path.samestat(os.fstat(pin.fd), checkout.file_stat):
-        raise LeftInPlace(CHANGED)
+        raise Changed
     if program is not None and "." + name in checkout.members():
         options = {"cwd": checkout.path, "environment": {"GIT_OPTIONAL_LOCKS": "0"}, "prepare": pinning.enforcer([pin])}
         rc, out, _ = module.run_command([program, *arguments], **options)

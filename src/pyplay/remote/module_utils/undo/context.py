@@ -14,20 +14,33 @@ from pyplay.remote.module_utils.undo.packing import pack, unpack
 
 DONE, GONE = "done", "gone"
 """DONE: the change was undone. GONE: there was nothing to undo."""
-CHANGED = "it has changed since pyplay applied it"
-MISSING = "its directory, its file or the lines around it are missing"
 
 
 class LeftInPlace(Exception):
     """Raised if a resource must not be removed or restored. The message gives the reason.
 
     If the reason is that other resources still need this one, `needed_by` holds their identities.
-    `holds_data` is true if the reason is what a directory holds.
+    `quote` has the names or the output that explain the reason. Only that may reveal a secret.
+    `obstacle` says what kind of reason it is, if it can be overcome.
     """
 
-    def __init__(self, reason, needed_by=(), holds_data=False):
+    def __init__(self, reason, needed_by=(), quote="", obstacle=None):
         super().__init__(reason)
-        self.needed_by, self.holds_data = list(needed_by), holds_data
+        self.needed_by, self.quote, self.obstacle = list(needed_by), quote, obstacle
+
+
+class Changed(LeftInPlace):
+    """Somebody else has changed the resource."""
+
+    def __init__(self):
+        super().__init__("it has changed since pyplay applied it", obstacle="changed")
+
+
+class Missing(LeftInPlace):
+    """The resource cannot come back before another one has."""
+
+    def __init__(self):
+        super().__init__("its directory, its file or the lines around it are missing", obstacle="missing")
 
 
 class UndoContext:
@@ -157,7 +170,7 @@ class OpenPath:
         now = os.lstat(self.name, dir_fd=self.parent)
         was_modified = not stat.S_ISDIR(now.st_mode) and now.st_ctime_ns != self.file_stat.st_ctime_ns
         if was_modified or not os.path.samestat(now, self.file_stat):
-            raise LeftInPlace(CHANGED)
+            raise Changed
 
     def clear(self):
         """Remove everything that is in the directory. Raises LeftInPlace if a file system is mounted there."""

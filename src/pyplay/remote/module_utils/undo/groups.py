@@ -21,5 +21,5 @@ def undo(_context, item):
     members = {user.pw_name for user in pwd.getpwall() if user.pw_gid == group.gr_gid}.union(group.gr_mem)
     staying = sorted(members.difference(item["leaving"]))
     if staying:
-        raise LeftInPlace("it still has members: " + ", ".join(staying[:3]))
+        raise LeftInPlace("it still has members", quote=", ".join(staying[:3]))
     return DONE

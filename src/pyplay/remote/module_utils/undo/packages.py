@@ -157,7 +157,7 @@ class Dpkg:
             raise LeftInPlace("it is the running kernel")  # its package asks about that only on a terminal
         rc, out, err = self._apt_get("--simulate", "remove", "--", *identities, *self.gone)
         if rc:
-            raise LeftInPlace("apt refuses to remove it: %s" % " ".join(err.split()))
+            raise LeftInPlace("apt refuses to remove it", quote=" ".join(err.split()))
         affected = set(map(self.database.identity, re.findall(r"^(?:Remv|Purg|Inst) (\S+)", out, re.MULTILINE)))
         automatic = apt.automatic()
         return affected, {name for name in affected if name.partition(":")[0] not in automatic}
@@ -294,7 +294,7 @@ class Rpm:
         except ModuleFailed as error:
             _, is_refused, reason = str(error).partition(phrases.DNF_UNSOLVED)
             if is_refused:
-                raise LeftInPlace("dnf refuses to remove it: %s" % " ".join(reason.split())) from None
+                raise LeftInPlace("dnf refuses to remove it", quote=" ".join(reason.split())) from None
             raise
         affected = set(map(self._identity, answer["removed"] + answer["installed"]))
         if not affected.issuperset(identities):

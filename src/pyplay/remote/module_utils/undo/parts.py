@@ -12,7 +12,7 @@ from pyplay.remote.module_utils import files, json_text
 from pyplay.remote.module_utils.resources import part
 from pyplay.remote.module_utils.resources.kinds import survey_of
 from pyplay.remote.module_utils.undo import crontab, edits, paths
-from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, OpenPath
+from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, Missing, OpenPath
 from pyplay.remote.module_utils.undo.packing import decode, encode, unpack
 
 _FIRST_WORD = re.compile(r"^\s*([^\s=:]+)", re.MULTILINE)
@@ -53,7 +53,7 @@ def undo(context, item):
 
 def _without_file(item: dict) -> str:
     if item["returns"]:
-        raise LeftInPlace(MISSING)
+        raise Missing
     return GONE
 
 
@@ -171,13 +171,13 @@ def _revert_part(text, item):
         if edits.are_reverted(text, calls[0]) if calls else "file" in item["kept"]:
             return text
         if reverted is None or _may_be_set_again(text, calls, item):
-            raise LeftInPlace(CHANGED if calls else "cannot be undone: its previous lines were not saved")
+            raise Changed() if calls else LeftInPlace("cannot be undone: its previous lines were not saved")
         return reverted
     lines, applied, former = edits.lines_of(text), _fingerprint(item["applied"]), _fingerprint(item["former"])
     if find(lines) == former:
         return text
     if find(lines) != applied:
-        raise LeftInPlace(CHANGED)
+        raise Changed
     if reverted is not None and find(edits.lines_of(reverted)) == former:
         return reverted
     if applied is None:
@@ -209,7 +209,7 @@ def _appended(lines: list, calls: list, item: dict) -> str:
     if not saved:
         raise LeftInPlace("cannot be undone: its previous lines were not saved")
     if item["kind"] == "part" or _find(item["kind"], item["id"], saved) != _fingerprint(item["former"]):
-        raise LeftInPlace(MISSING)
+        raise Missing
     return "".join(line + "\n" for line in lines + saved)
 
 

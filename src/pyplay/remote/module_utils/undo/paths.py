@@ -10,7 +10,7 @@ from pyplay.remote.module_utils import accounts, files, modes
 from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import units
-from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, OpenPath
+from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, Missing, OpenPath
 from pyplay.remote.module_utils.undo.packing import unpack
 from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_metadata
 
@@ -77,13 +77,13 @@ def _within_reach(former: dict, applied: dict) -> tuple:
 def _restore(target: OpenPath, item: dict) -> str:
     applied, former = item["applied"], item["former"]
     if item.get("returns") and (target.parent if applied is None else target.file_stat) is None:
-        raise LeftInPlace(MISSING)
+        raise Missing
     if applied is None and item["kept"].get("directory") == "empty":
         return _make_directory(target, item)
     if applied is None or "content" in item["kept"] or _type_and_target(former) != _type_and_target(applied):
         return _replace(target, item)
     if target.file_stat is None or type_of(target.file_stat) != applied.get("type"):
-        raise LeftInPlace(CHANGED)
+        raise Changed
     return _restore_attributes(target, applied, former)
 
 
@@ -91,7 +91,7 @@ def _make_directory(target: OpenPath, item: dict) -> str:
     """Bring back a directory. It may have come back with a package, and then only gets its attributes."""
     if target.file_stat is not None:
         if not stat.S_ISDIR(target.file_stat.st_mode):
-            raise LeftInPlace(CHANGED)
+            raise Changed
         return _restore_attributes(target, _observe(target), item["former"])
     if not target.context.check:
         if files.unknown_names(files.WantedAttributes(item["former"].get("owner"), item["former"].get("group"))):
@@ -99,7 +99,7 @@ def _make_directory(target: OpenPath, item: dict) -> str:
         os.mkdir(target.name, 0o700, dir_fd=target.parent)
         with OpenPath(target.context, target.path) as made:
             if made.file_stat is None or made.file_stat.st_uid != os.geteuid():
-                raise LeftInPlace(CHANGED)
+                raise Changed
             _make_directory(made, item)
             restore_metadata(made.handle.name, item["kept"])
     return DONE
@@ -124,15 +124,15 @@ def _check_is_as_applied(target, item):
     """Raise LeftInPlace unless `target` is still the file, link or empty directory that pyplay put there."""
     applied, now = item["applied"] or {}, _observe(target)
     if _type_and_target(now) != _type_and_target(applied) and not item.get("force"):
-        raise LeftInPlace(CHANGED)
+        raise Changed
     if now["type"] == "file" and not item.get("force"):
         written_digest = item["kept"].get("written", applied.get("content"))
         if written_digest != target.digest():
-            raise LeftInPlace(CHANGED if written_digest else "pyplay cannot confirm that it wrote the content")
+            raise Changed() if written_digest else LeftInPlace("pyplay cannot confirm that it wrote the content")
     members = target.members() if now["type"] == "directory" else []
     if members:
         more = " and %d more" % (len(members) - 3) if len(members) > 3 else ""
-        raise LeftInPlace("it is not empty: %s%s" % (", ".join(members[:3]), more), holds_data=True)
+        raise LeftInPlace("it is not empty", quote=", ".join(members[:3]) + more, obstacle="data")
 
 
 def _remove(target, item):
@@ -150,7 +150,7 @@ def _remove(target, item):
         # Only names count: earlier removals, such as that of an authorized key, edit files in a home.
         added = added_to(target.path, dict(item["inventory"], versions=None)) if item.get("inventory") else []
         if added:
-            raise LeftInPlace("it has gained files: " + ", ".join(added))
+            raise LeftInPlace("it has gained files", quote=", ".join(added))
         lost = inventory_of(target.path) if target.context.check else None
         target.clear()
     # In check mode, a file system that a real run would have unmounted still hides the directory, so skip the checks.
@@ -183,7 +183,7 @@ def _replace(target, item):
             return _restore_attributes(target, item["applied"] or former, former)
         _check_is_as_applied(target, item)
     elif item["applied"] is not None or target.parent is None:
-        raise LeftInPlace(CHANGED)
+        raise Changed
     if target.context.check:
         target.show(data or b"")
         target.context.texts[target.path] = data or b""
@@ -225,7 +225,7 @@ def _restore_attributes(target, applied, former):
     if not to_restore:
         return GONE
     if any(now[name] != applied.get(name) for name in ["owner", *to_restore]):
-        raise LeftInPlace(CHANGED)
+        raise Changed
     mode = int(to_restore.get("mode", now["mode"]), 8)
     if now["type"] == "file" and mode & 0o6000 and target.file_stat.st_uid not in (0, os.geteuid()):
         raise LeftInPlace("set-id bits are not restored on a file that another user could write")

@@ -28,7 +28,7 @@ import os
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
 from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths, users
-from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, MISSING, LeftInPlace, UndoContext
+from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
 OPTIONS = {
     "options": {
@@ -75,10 +75,9 @@ def _undo_batch(context, batch):
 
 def _to_answer(outcome):
     if isinstance(outcome, LeftInPlace):
-        obstacle = "data" if outcome.holds_data else {CHANGED: "changed", MISSING: "missing"}.get(str(outcome))
-        return {"status": "left", "reason": str(outcome), "needed_by": outcome.needed_by, "obstacle": obstacle}
+        return dict(vars(outcome), status="left", reason=str(outcome))
     if isinstance(outcome, Exception):
-        return {"status": "failed", "reason": getattr(outcome, "strerror", None) or str(outcome)}
+        return {"status": "failed", "quote": getattr(outcome, "strerror", None) or str(outcome)}
     if isinstance(outcome, dict):
         return {"status": DONE, "contents": outcome}
     return {"status": outcome} if outcome in (DONE, GONE) else {"status": DONE, "reason": outcome}
