@@ -33,6 +33,7 @@ def summary_of(entry: LedgerEntry) -> dict[str, Any]:
     }
     return {
         "key": str(entry.shown),
+        **({"label": entry.label} if entry.label != entry.shown.identity else {}),
         "status": entry.ownership.value,
         "flags": [name for name, is_set in flags.items() if is_set],
         "stacks": sorted({claim.stack for claim in entry.last_claims}),

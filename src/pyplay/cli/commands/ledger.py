@@ -93,9 +93,8 @@ def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_js
     ]
     for row in chain(map(summary_of, editing.matching_entries(ledger, keys, stack)), planned):
         flags = "".join(f" ({flag})" for flag in row["flags"])
-        _print_line(
-            json.dumps(row) if as_json else f"{row['status']:<9} {row['key']}{flags}  [{', '.join(row['stacks'])}]",
-        )
+        text = f"{row['status']:<9} {row['key']}{flags}  [{', '.join(row['stacks'])}]  {row.get('label', '')}"
+        _print_line(json.dumps(row) if as_json else text.rstrip())
 
 
 @_subcommand("show", _JSON, _KEYS)

@@ -91,8 +91,9 @@ def _call_held(
     answers: dict[str, Any] = {}
     for machines, result in guard.ask({name: guard.held[name] for name in direct_calls}, mode_for):
         answers |= result.get(ANSWER) or dict.fromkeys(machines, DirectCallFailure(str(result.get("msg"))))
-        for name in machines if on_answer else ():
-            on_answer(name, answers[name])
+        if on_answer is not None:
+            for name in machines:
+                on_answer(name, answers[name])
     return answers
 
 
