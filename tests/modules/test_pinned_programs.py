@@ -263,4 +263,4 @@ def test_a_checkout_is_swapped_while_its_removal_is_checked(
     [answer] = call(take_back.run, take_back.OPTIONS, {"items": [item]})["answers"]
     assert (site.lair / "app.moved/precious").exists()
     assert not (site.place / "ran").exists()
-    assert "root does not follow the link" in answer["reason"]
+    assert "root does not follow the link" in answer["quote"]

@@ -33,7 +33,6 @@ def step(order: int, text: str) -> Removal:
         disposition=Disposition.REMOVE if sign == "-" else Disposition.RESTORE,
         former=None if sign == "-" else former,
         returns=sign == "+",
-        may_lock_out="risky" in options,
     )
 
 
@@ -76,10 +75,6 @@ ORDERS = {
     ),
     "the mode of a mounted directory is restored first": ("- mount /tab#/m, ~ path /m", "/m /tab#/m"),
     "a home goes before its user": ("- user u, - path /home/u along=user:u, - group g", "/home/u u g"),
-    "sudo goes last, but before its directory": (
-        "- group g, ~ user u risky, - package p, - path /d, - path /d/rule risky",
-        "p u g /d/rule /d",
-    ),
     "a server is used before the machine changes": ("- database shop at=db1, - service s", "shop s"),
     "a cycle of needs loses no step": ("- path /a needs=path:/b, - path /b needs=path:/a", "/b /a"),
 }
