@@ -5,6 +5,7 @@ import os
 
 import pytest
 from clusters import cluster_with
+from cores import NEW, needs_new
 from emulated_terminal import EmulatedTerminal
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
@@ -293,3 +294,25 @@ def test_a_host_that_is_cut_off_is_named_with_its_last_change(lab, site):
     said = site.run(*APPLY, *UNDOING)
     assert f"{HOST} no longer answers, and the open connection is lost too" in said
     assert "the last change was 'Unplug'" in said
+
+
+def test_a_protected_resource_does_not_stop_the_undo(lab, site):
+    site.write([{"copy": {"dest": "/etc/precious", "content": "x"}, "lifecycle": {"prevent_destroy": True}}, DENY])
+    said = site.run(*APPLY, *UNDOING, code=2)
+    assert MENDED in said
+    assert f"Not undone on {HOST}: path /etc/precious." in said
+    assert lab.exec(HOST, "cat /etc/precious") == "x"
+
+
+def test_a_last_play_on_the_controller_hides_no_lockout(lab, site):
+    report = {"copy": {"dest": "{{ playbook_dir }}/report", "content": "x"}}
+    site.write([DENY], {"become": False, "vars": {"ansible_connection": "local"}, "tasks": [report]})
+    assert MENDED in site.run(*APPLY, *UNDOING, code=2)
+    assert site.gets_in()
+
+
+@needs_new
+def test_a_host_that_is_handed_over_is_named_once(lab, site):
+    site.inventory = lab.inventory(hosts=HOST, extra=f"pyplay_ansible={NEW}/ansible-playbook")
+    site.write([{"command": "true"}], [{"command": "true"}])
+    assert site.run(*APPLY).count(f"Not tested with a new login: {HOST} ") == 1

@@ -10,7 +10,6 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.source.state import timed_name
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.runs import read_run
 from pyplay.planning.calls.login_guard import UNDO, LoginGuard
 from pyplay.planning.record.opening import open_ledger, uses_ledger
 from pyplay.report.shown import join_names
@@ -61,6 +60,7 @@ def _take_back(
         return
     from pyplay.commands.reverting import lock_scopes  # noqa: PLC0415  # few applies need these
     from pyplay.commands.undo import Undoing  # noqa: PLC0415
+    from pyplay.commands.undo_choice import check_can_be_undone  # noqa: PLC0415
     from pyplay.planning.remove.remover import Remover  # noqa: PLC0415
     from pyplay.planning.remove.undoing import RunUndo  # noqa: PLC0415
 
@@ -69,7 +69,7 @@ def _take_back(
     console.write_note(f"Undoing run {name} on {join_names(sorted(guard.held))}, over the open connection.\n")
     with Remembering() as history, closing(open_ledger(project)) as ledger:
         history.watch(project, console, "undo", ("undo", name))
-        run, changes = read_run(ledger, name), RunUndo(ledger, name, ledger.changes(name))
+        run, changes = check_can_be_undone(ledger, name, is_last=False), RunUndo(ledger, name, ledger.changes(name))
         remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
         with lock_scopes(remover, changes.scopes, changes.claims_in, run.stack, "undo", takes=not is_locked) as scopes:
             history.ended(Undoing(remover, run, run.stack, changes, scopes, playbooks=playbooks).carry_out())

@@ -34,6 +34,7 @@ from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.record.undone_runs import record_undone
 from pyplay.planning.remove.actions import with_actions
+from pyplay.planning.remove.dispositions import keep_needed
 from pyplay.planning.remove.notifying import RemovalHandlers, with_all_handlers
 from pyplay.planning.remove.probing import probe
 from pyplay.planning.remove.remover import Remover
@@ -44,9 +45,10 @@ from pyplay.run.request import RunRequest
 from pyplay.run.resume.pending_handlers import task_key
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.run.request import Caller
     from pyplay.scheduler.run import LoadedPlaybook
 
@@ -174,8 +176,22 @@ def _undo_removals(remover: Remover, changes: RunUndo, scopes: Iterable[str], *,
         entries = remover.ledger.entries(scope)
         decided = changes.decide(scope, entries, remover.rule, with_data=with_data)
         decided = [removal for removal in decided if remover.covers(removal.claim)]
+        removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
+        objections = list(check_removals(removed, entries, "undo"))
+        if objections and remover.guard and remover.guard.held:  # a refusal would cost the login
+            decided, objections = _sparing_protected(decided, entries), []
         removals += decided
-        removed = (removal for removal in decided if removal.disposition is Disposition.REMOVE)
-        errors += check_removals(removed, entries, "undo")
+        errors += objections
     refuse(errors)
     return removals
+
+
+def _sparing_protected(decided: Iterable[Removal], entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
+    """Return `decided`, changed to keep the resources that have `prevent_destroy`, and what they need."""
+    removals, spared = {removal.key: removal for removal in decided}, list["LedgerEntry"]()
+    for key, removal in removals.items():
+        if removal.disposition is Disposition.REMOVE and any(check_removals([removal], entries, "undo")):
+            removals[key] = replace(removal, disposition=Disposition.KEEP, reason="it has prevent_destroy")
+            spared.append(removal.entry)
+    keep_needed(removals, spared)
+    return list(removals.values())

@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 from contextlib import suppress
 from enum import Enum, auto
+from functools import partial
 from typing import TYPE_CHECKING, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
@@ -30,7 +31,7 @@ from pyplay.tasks.task_run import NO_GATE, TaskGate
 from pyplay.transport.connection.kinds import LOGIN_KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Awaitable, Callable, Mapping, Sequence
 
     from pyplay.base.source.shapes import Variables
     from pyplay.language.playbook.model import Task
@@ -76,31 +77,33 @@ class LoginOutcome(NamedTuple):
 class LoginCheckMode(RunMode):
     """Checks `machines` in place of a task, whose result then has the outcome of each by its name.
 
-    The task belongs to the last play of its host. With `as_at_first`, the login is the one that the run began with.
+    `later` is a task of a play that the host has yet to run. With `as_at_first`, the login is the run's first one.
     """
 
-    def __init__(self, machines: Sequence[str], *, as_at_first: bool) -> None:
-        self._machines, self._as_at_first = machines, as_at_first
+    def __init__(self, machines: Sequence[str], later: Task | None, *, as_at_first: bool) -> None:
+        self._machines, self._later, self._as_at_first = machines, later, as_at_first
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
         """Return the checks of the machines that the tasks of `host` have changed."""
         del gate
-        return _Checks(context, task, host, self._machines, as_at_first=self._as_at_first)
+        return _Checks(task, host, {name: partial(self._check, context, task, host, name) for name in self._machines})
+
+    def _check(self, context: TaskContext, task: Task, host: str, machine: str) -> Awaitable[LoginOutcome]:
+        later = self._later if machine == host and not self._as_at_first else None
+        return _Check(context, task, host, machine).run(later, as_at_first=self._as_at_first)
 
 
-class _Checks:
-    def __init__(
-        self, context: TaskContext, task: Task, host: str, machines: Sequence[str], *, as_at_first: bool
-    ) -> None:
-        self._task, self._host = task, host
-        self._checks = {name: _Check(context, task, host, name).run(as_at_first=as_at_first) for name in machines}
+class _Checks(NamedTuple):
+    task: Task
+    host: str
+    checks: Mapping[str, Callable[[], Awaitable[LoginOutcome]]]
 
     def skipped(self) -> None:
         """The task has no `when`."""
 
     async def run(self) -> TaskResult:
-        outcomes = dict(zip(self._checks, await asyncio.gather(*self._checks.values()), strict=True))
-        return TaskResult(host=self._host, task_id=self._task.id, result=outcomes)
+        outcomes = await asyncio.gather(*(check() for check in self.checks.values()))
+        return TaskResult(host=self.host, task_id=self.task.id, result=dict(zip(self.checks, outcomes, strict=True)))
 
 
 class _Check:
@@ -133,7 +136,7 @@ class _Check:
             return await self._remote(task, overlay).resolve()
         return None
 
-    async def run(self, *, as_at_first: bool) -> LoginOutcome:
+    async def run(self, later: Task | None, *, as_at_first: bool) -> LoginOutcome:
         if not any(visit.has_worked for visit in self._visits.values()):
             place = await self._resolved(self._task, {})
             has_no_login = place is not None and place.connection.kind == "local" and not place.is_device
@@ -141,8 +144,9 @@ class _Check:
         began = asyncio.get_running_loop().time()
         places = self._first_login() if as_at_first else await self._present_login()
         error = await self._failure_among(places)
-        if error and not as_at_first and (later := await self._later_login(places[0])):
-            error = await self._failure_among([later]) and error
+        other = await self._resolved(later, {}) if error and later else None
+        if other and other.connection.kind in LOGIN_KINDS and other.connection != places[0].connection:
+            error = await self._failure_among([other]) and error
         if error is None:
             return LoginOutcome(Verdict.WORKS)
         if isinstance(error, UntrustedHost):
@@ -173,13 +177,6 @@ class _Check:
         scopes: Sequence[Mapping[str, object]] = (task.vars, *task.block_vars, visit.overlay)
         has_keyword = (task.remote_user, task.port) != (keywords.get("remote_user"), keywords.get("port"))
         return has_keyword or not all(map(_OWN_LOGIN.isdisjoint, scopes))
-
-    async def _later_login(self, refused: Destination) -> Destination | None:
-        """Return the login of a play that is still to come, if that is another than the `refused` one."""
-        is_later = all(visit.task.play_id < self._task.play_id for visit in self._visits.values())
-        place = await self._resolved(self._task, {}) if is_later and self._machine == self._host else None
-        is_other = place and place.connection.kind in LOGIN_KINDS and place.connection != refused.connection
-        return place if is_other else None
 
     async def _failure_among(self, places: Sequence[Destination]) -> PyplayError | None:
         """Return why the first of `places` fails. None is tried after that, since it may be a wrong password."""

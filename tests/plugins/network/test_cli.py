@@ -221,7 +221,7 @@ def test_apply_sends_the_commands_of_the_plan_or_nothing(rack):
     assert NTP in rack.run("apply", "site.plan", code=None)
     assert not {"write memory", "configure terminal"} & set(switch.heard)
     rack.run("plan", "site.yml", "-o", "second.plan")
-    rack.run("apply", "second.plan")
+    assert rack.run("apply", "second.plan").count("Not tested with a new login") == 1
     assert ("write memory" in switch.heard, "logging host one" in switch.config) == (True, True)
 
 

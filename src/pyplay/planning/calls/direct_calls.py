@@ -84,12 +84,11 @@ def _call_held(
 ) -> dict[str, Any]:
     """Make the calls in the workers that hold their machines."""
 
-    def mode_for(machines: Sequence[str]) -> DirectMode:
-        host = guard.held[machines[0]].host
+    def mode_for(host: str, machines: Sequence[str]) -> DirectMode:
         return DirectMode({host: partial(on_held_machines, {name: direct_calls[name] for name in machines})})
 
     answers: dict[str, Any] = {}
-    for machines, result in guard.ask({name: guard.held[name] for name in direct_calls}, mode_for):
+    for machines, result in guard.ask_held(direct_calls, mode_for):
         answers |= result.get(ANSWER) or dict.fromkeys(machines, DirectCallFailure(str(result.get("msg"))))
         if on_answer is not None:
             for name in machines:

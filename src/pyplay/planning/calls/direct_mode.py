@@ -161,7 +161,7 @@ class DirectAccess:
         self._host_keys: dict[str, HostKey | None] = {}  # see `_DirectGate`
         self.keeps_login = False  # set once a new login or sudo may be refused
         self.is_held = False
-        self._login: dict[str, str] = {}  # for the routes that name no user
+        self._login: dict[str, str] = {}  # for what a route leaves open
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -178,10 +178,11 @@ class DirectAccess:
         )
 
     def held(self, machine: str) -> DirectAccess:
-        """Return the access to `machine`, which refuses new logins. The playbook may have moved on to another user."""
+        """Return the access to `machine`, which refuses new logins. The playbook may have moved on to another login."""
         access = DirectAccess(self._context, self._task, self._host, machine)
         first = next(iter(self.probing({}).access.visits.of(machine))).connection
-        access.is_held, access._login = True, {"ansible_user": first.user} if first.user else {}
+        access.is_held = True
+        access._login = {"ansible_connection": first.kind} | ({"ansible_user": first.user} if first.user else {})
         return access
 
     async def identify(self, route: JsonObject) -> Mapping[str, Any]:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from contextlib import contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.keywords import DESTINATION
 from pyplay.run.runs import run_plays
 from pyplay.scheduler.dispatcher import run_quietly
 from pyplay.scheduler.gather import inherited_fields
@@ -15,7 +15,7 @@ from pyplay.scheduler.render import Renderer
 from pyplay.tasks.contract.messages import HeldRound
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Generator, Iterable, Iterator, Sequence
 
     from pyplay.base.source.shapes import ResultView
     from pyplay.language.playbook.model import Play, Task
@@ -101,37 +101,33 @@ class HeldRun:
 
         return run_plays(project, console, playbooks, self.workers, tracking=holding, **options)
 
-    def ask(
-        self, hosts: Mapping[str, str], mode_for: Callable[[Sequence[str]], RunMode]
-    ) -> Iterator[tuple[Sequence[str], ResultView]]:
-        """Have the workers deal with the machines of `hosts`, which names for each the host that has reached it.
+    def round_for(self, host: str, play: Play | None, mode: RunMode) -> HeldRound:
+        """Return the round in which `mode` takes the place of a task of `play` on `host`. None is the first play."""
+        task = self._placeholder(play or next(iter(self._context.loader.plays.values())))
+        return HeldRound(task.id, (host,), self._context.recorder.position, mode, self._pool.held)
 
-        The machines of one host get a placeholder task in `mode_for` them. Yield them with its result.
-        """
-        machines: defaultdict[str, list[str]] = defaultdict(list)
-        for machine, host in hosts.items():
-            machines[host].append(machine)
-        position = self._context.recorder.position
-        rounds = [
-            HeldRound(self._placeholder(host).id, (host,), position, mode_for(names), self._pool.held)
-            for host, names in machines.items()
-        ]
-        for host, result in run_quietly(self._context, rounds):
-            yield machines[host], result
+    def answers(self, rounds: Iterable[HeldRound]) -> Iterator[tuple[str, ResultView]]:
+        """Run `rounds`, of which each host has one at most, and yield their hosts and results."""
+        return run_quietly(self._context, rounds)
+
+    def later_task(self, host: str, play: Play | None) -> Task | None:
+        """Return a task of the last play of `host`, if that comes after `play`."""
+        last = play and self._last_plays.get(host)
+        return self._placeholder(last) if play and last and last.id > play.id else None
 
     @cached_property
     def _last_plays(self) -> dict[str, Play]:
         context = self._context
-        renderers = {play: Renderer(context.variables, play) for play in context.loader.plays.values()}
-        hosts = {play: each.known_hosts(context.inventory, context.options.limit) for play, each in renderers.items()}
+        later = {play: Renderer(context.variables, play) for play in list(context.loader.plays.values())[1:]}
+        hosts = {play: each.known_hosts(context.inventory, context.options.limit) for play, each in later.items()}
         return {host: play for play, names in hosts.items() for host in names}
 
-    def _placeholder(self, host: str) -> Task:
-        """Return a task that has the keywords of the last play of `host`."""
-        loader = self._context.loader
-        play = self._last_plays.get(host) or next(iter(loader.plays.values()))
+    def _placeholder(self, play: Play) -> Task:
+        """Return a task that goes where the tasks of `play` go by default."""
         if play.id not in self._placeholders:
-            fields = inherited_fields(play) | {"timeout": 0, "environment": ()}
-            self._placeholders[play.id] = loader.make_task(play, "ansible.builtin.ping", {}, **fields)
-            self._pool.define([self._placeholders[play.id]])
+            inherited = inherited_fields(play)
+            fields = {row.field: inherited[row.field] for row in DESTINATION if row.field in inherited}
+            task = self._context.loader.make_task(play, "ansible.builtin.ping", {}, timeout=0, **fields)
+            self._pool.define([task])
+            self._placeholders[play.id] = task
         return self._placeholders[play.id]

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import ExitStack, closing, contextmanager, nullcontext
-from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
@@ -22,11 +21,11 @@ from pyplay.run.runs import run_playbooks, start_workers
 from pyplay.scheduler.forwarding import ForwardingObserver
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import ResultView
     from pyplay.executor.zygote import Zygote
-    from pyplay.language.playbook.model import Task
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.planning.calls.held_runs import HeldRun
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -46,11 +45,12 @@ _IF_GONE = "if the playbook has not shut it down or removed it, use the machine'
 
 
 class _Change(NamedTuple):
-    """The tasks of `host` in `run` have changed a machine. `last` names the latest change."""
+    """The tasks of `host` in `run` have changed a machine. `last` names the latest change, and `play` has made it."""
 
     run: HeldRun
     host: str
     last: str
+    play: Play | None
 
 
 class LoginGuard(ExitStack):
@@ -105,16 +105,20 @@ class LoginGuard(ExitStack):
         @contextmanager
         def guarding(context: RunContext) -> Generator[RunContext]:
             with tracking(context) as tracked:
-                observer = _ChangeObserver(tracked.observer, self)
+                observer = _ChangeObserver(tracked.observer, self, project.loader.plays)
                 yield tracked if self.held else replace(tracked, observer=observer, may_leave=self._may_leave)
 
         return run.run(project, console, playbooks, guarding, **options)
 
-    def changed(self, machine: str, host: str, name: str) -> None:
+    def changed(self, machine: str, host: str, name: str, play: Play | None = None) -> None:
         """Note that the latest run has made the change `name` on `machine`, for a task of `host`."""
-        if self._runs and not self.held:
-            change = self._unchecked.get(machine) or _Change(self._runs[-1], host, name)
-            self._unchecked[machine] = change._replace(last=name)
+        if not self._runs or self.held:
+            return
+        first = self._unchecked.get(machine)
+        if first is not None and first.run is not self._runs[-1]:  # removals have opened more Runners than handlers
+            self._unchecked[machine] = first._replace(last=name)
+        else:
+            self._unchecked[machine] = _Change(self._runs[-1], host, name, play)
 
     def shut_down(self, machine: str) -> None:
         """Note that a task has shut `machine` down."""
@@ -141,13 +145,23 @@ class LoginGuard(ExitStack):
         for run in self._runs:
             run.hold(self.held, plain_mode())
 
-    def ask(
-        self, changes: Mapping[str, _Change], mode_for: Callable[[Sequence[str]], RunMode]
+    def ask_held(
+        self, machines: Iterable[str], mode_for: Callable[[str, Sequence[str]], RunMode]
     ) -> Iterator[tuple[Sequence[str], ResultView]]:
-        """Like `HeldRun.ask`, with the runs that have made `changes` on their machines."""
+        """Have the workers that hold `machines` run `mode_for` a host and its machines. Yield those with the result."""
+        changes = {machine: self.held[machine] for machine in machines}
+        return self._ask(changes, lambda change, names: mode_for(change.host, names))
+
+    def _ask(
+        self, changes: Mapping[str, _Change], mode_for: Callable[[_Change, Sequence[str]], RunMode]
+    ) -> Iterator[tuple[Sequence[str], ResultView]]:
         for run in (run for run in self._runs if run.is_usable):
-            if hosts := {machine: change.host for machine, change in changes.items() if change.run is run}:
-                yield from run.ask(hosts, mode_for)
+            machines: defaultdict[str, list[str]] = defaultdict(list)  # by host
+            for machine in (machine for machine, change in changes.items() if change.run is run):
+                machines[changes[machine].host].append(machine)
+            firsts = ((changes[names[0]], names) for names in machines.values())
+            rounds = [run.round_for(change.host, change.play, mode_for(change, names)) for change, names in firsts]
+            yield from ((machines[host], result) for host, result in run.answers(rounds))
 
     def _check(self, machines: Collection[str]) -> None:
         changes = {machine: self._unchecked.pop(machine) for machine in machines}
@@ -171,8 +185,13 @@ class LoginGuard(ExitStack):
             return {}
         from pyplay.tasks.login_check import LoginCheckMode, LoginOutcome, Verdict  # noqa: PLC0415  # it loads the workers' code
 
+        def mode_for(change: _Change, machines: Sequence[str]) -> RunMode:
+            return LoginCheckMode(
+                machines, change.run.later_task(change.host, change.play), as_at_first=bool(self.held)
+            )
+
         by_verdict: dict[Verdict, dict[str, LoginOutcome]] = {verdict: {} for verdict in Verdict}
-        for machines, result in self.ask(changes, partial(LoginCheckMode, as_at_first=bool(self.held))):
+        for machines, result in self._ask(changes, mode_for):
             lost = LoginOutcome(Verdict.UNTESTED, str(result.get("msg")))
             for machine in machines:
                 outcome = result[machine] if isinstance(result.get(machine), LoginOutcome) else lost
@@ -246,9 +265,9 @@ class LoginGuard(ExitStack):
 class _ChangeObserver(ForwardingObserver):
     """Tells `guard` of each task that has changed a machine, or may have."""
 
-    def __init__(self, observer: Observer, guard: LoginGuard) -> None:
+    def __init__(self, observer: Observer, guard: LoginGuard, plays: Mapping[int, Play]) -> None:
         super().__init__(observer)
-        self._guard = guard
+        self._guard, self._plays = guard, plays
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         traits, machine = traits_of(task.resolved_action), result.delegate or result.host
@@ -259,7 +278,7 @@ class _ChangeObserver(ForwardingObserver):
         if has_changed or has_failed or result.in_doubt:
             name = f"'{task.titled(result.name or task.action)}'"
             for changed in {place for place, _, _ in result.touched} or [machine]:
-                self._guard.changed(changed, result.host, name)
+                self._guard.changed(changed, result.host, name, self._plays[task.play_id])
         if (result.failed or result.unreachable) and not result.ignored:
             self._guard.failed.add(machine)
         if result.result.get("shutdown") is True:
