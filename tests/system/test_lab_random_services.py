@@ -138,7 +138,7 @@ def draw_packages(rng):
     return tasks
 
 
-@pytest.mark.parametrize("seed", [0, *fresh_seeds(10)])
+@pytest.mark.parametrize("seed", [0, 80002, *fresh_seeds(10)])
 def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed):
     def apply(tasks, *words):
         play = {"hosts": "all", "gather_facts": False, "tasks": tasks, "handlers": handlers}

@@ -40,7 +40,10 @@ def since(entries, text):
     entry = entries.get(Key("h", "path", path)) or record(f"+ {path}").entry
     if event == "shared":
         entry = replace(entry, claims=(*entry.claims, replace(entry.claims[0], stack="other")))
-    entries[entry.key] = replace(entry, run={"later": LATER, "undone": EARLIER}.get(event, RUN))
+    if event.startswith("found"):
+        claims = (replace(entry.claims[0], run=RUN if event == "found" else EARLIER),)
+        entry = replace(entry, ownership=Ownership.OBSERVED, claims=claims)
+    entries[entry.key] = replace(entry, run={"later": LATER, "undone": EARLIER, "shared": RUN}.get(event, ""))
 
 
 DECISIONS = {
@@ -48,6 +51,8 @@ DECISIONS = {
     "the first change counts": ("+ /a, ~ /a", "", "remove /a", ""),
     "what came and went needs nothing": ("+ /a, - /a", "", "release /a", ""),
     "what is undone already is left out": ("~ /a, ~ /b", "undone /a", "restore /b", ""),
+    "what the run has only found is forgotten": ("+ /a", "found /b", "remove /a, release /b", ""),
+    "what an earlier run has found is not": ("+ /a", "found-before /b", "remove /a", ""),
     "a later run's change stays": ("~ /a, ~ /b", "later /a", "restore /b, keep /a", "/a"),
     "a later run's file keeps its directory": ("+ /d", "later /d/f", "keep /d", "/d"),
     "another stack keeps what it shares": ("+ /a", "shared /a", "keep /a", "/a"),

@@ -1,9 +1,9 @@
 """Work out the removals that undo the changes of one run.
 
 The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
-removed or pruned is restored. A resource that a later run has changed again is kept, since undoing would lose that
-change, too. The run's *actions*, such as commands, cannot be undone. They are listed, and what they are built
-on stays.
+removed or pruned is restored. What it has only found is forgotten. A resource that a later run has changed
+again is kept, since undoing would lose that change, too. The run's *actions*, such as commands, cannot be undone. They
+are listed, and what they are built on stays.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
@@ -125,7 +125,16 @@ class RunUndo:
         for early in before_files:
             if new_service_state(early) == "started":
                 self._add_restart(scope, early.claim)
-        return ordered
+        found = (entry for entry in entries.values() if ordered and self._has_only_found(entry))
+        return ordered + [
+            Removal(entry=each, claims=each.claims, disposition=Disposition.RELEASE, gone=True) for each in found
+        ]
+
+    def _has_only_found(self, entry: LedgerEntry) -> bool:
+        """Whether the ledger has `entry` only because the run has found it right. It may have come with a change."""
+        is_untouched = entry.ownership is Ownership.OBSERVED and not (entry.run or entry.original or entry.tainted)
+        is_new = bool(entry.claims) and all(claim.run == self._run and not claim.lifecycle for claim in entry.claims)
+        return is_untouched and is_new and entry.is_readable
 
     def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
         """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
@@ -265,7 +274,9 @@ class RunUndo:
         """Return `entry` as it was before the run, if its change was undone."""
         if not removal.changes and not removal.gone:
             return entry
-        first = self.scopes[entry.key.scope][entry.key][0]
+        if not (records := self.scopes[entry.key.scope].get(entry.key)):  # the run has only found it
+            return replace(entry, claims=())
+        first = records[0]
         claim, previous = _claim_of(first), first.previous
         if previous is None:  # the run has added the entry, so only the claims of other playbooks stay
             claims = tuple(other for other in entry.claims if other.stack != claim.stack)
