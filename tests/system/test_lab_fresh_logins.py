@@ -11,7 +11,7 @@ from emulated_terminal import EmulatedTerminal
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
 APPLY, UNDOING = ("apply", "site.yml", "--auto-approve"), ("--on-lockout", "undo")
-LOCKED_OUT, MENDED = f"has locked you out of {HOST}: ", f"The login to {HOST} works again."
+LOCKED_OUT, MENDED = f"has locked you out of {HOST}: ", f"The login that the run began with works again on {HOST}."
 OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 HANDLERS = [
     {"name": "Restart sshd", "service": {"name": "ssh", "state": "restarted"}},
@@ -106,7 +106,7 @@ def test_a_warning_keeps_the_exit_code_and_stands_in_the_status_until_a_run_gets
     said = site.run(*APPLY)
     assert LOCKED_OUT in said
     assert "the last change was 'Restart sshd'" in said
-    assert f"locked out by run {site.status()[0]['locked_out']['id']}: Permission denied" in site.run("status")
+    assert f"locked out after run {site.status()[0]['locked_out']['id']}: Permission denied" in site.run("status")
     assert site.status()[0]["state"] == "unreachable"
     lab.exec(HOST, f"rm {SETTINGS}; systemctl restart ssh")
     site.write([{"ping": {}}])
@@ -181,9 +181,12 @@ def test_a_later_play_may_move_on_to_another_user(lab, site, serial):
 
 def test_a_bootstrap_whose_new_user_has_no_sudo_is_taken_back_as_root(lab, site):
     site.inventory = lab.inventory("root", hosts=HOST)
-    site.write([*CLOSE_ROOT[:2], CLOSE_ROOT[3], *MOVE])
+    site.write([*CLOSE_ROOT[:2], CLOSE_ROOT[3], *MOVE, {"name": "Later", "file": {"path": "/new", "state": "touch"}}])
     said = site.run(*APPLY, *UNDOING, code=2)
-    assert "Missing sudo password" in said
+    assert "Missing sudo password" in said.partition(LOCKED_OUT)[2]
+    assert "the last change was 'Restart sshd'" in said
+    assert "command continued" not in said
+    assert lab.exec(HOST, "getent passwd new") == "", said
     assert MENDED in said
     assert site.gets_in()
 
@@ -316,3 +319,15 @@ def test_a_host_that_is_handed_over_is_named_once(lab, site):
     site.inventory = lab.inventory(hosts=HOST, extra=f"pyplay_ansible={NEW}/ansible-playbook")
     site.write([{"command": "true"}], [{"command": "true"}])
     assert site.run(*APPLY).count(f"Not tested with a new login: {HOST} ") == 1
+
+
+def test_the_end_of_input_starts_no_further_batch(lab, site):
+    site.inventory = lab.inventory(hosts=HOST, extra="[ungrouped]\nsecond ansible_connection=local")
+    site.write({"serial": 1, "order": "sorted", "tasks": [DENY | {"when": "ansible_connection != 'local'"}]})
+    words = lab.command_line(*APPLY, "--on-lockout", "ask", "-i", site.inventory)
+    with EmulatedTerminal(words, lab.directory, lab.environment(), columns=200) as terminal:
+        terminal.wait_for(r"\[g\]o on\?")
+        terminal.type("\x04")
+        code, screen = terminal.finish()
+    assert code == 2, screen
+    assert "skipping: [second]" not in screen

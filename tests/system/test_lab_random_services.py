@@ -126,7 +126,8 @@ def test_a_service_that_runs_without_its_unit_is_owed_until_it_has_stopped(lab):
 
 def draw_packages(rng):
     """Return the tasks of a project that may install `demo`, configure it and run it, beside other packages."""
-    tasks = [{"name": "Tools", "apt": {"name": rng.sample(["tree", "hello"], rng.randrange(3))}}]
+    tasks = [{"name": "Base", "file": {"path": "/srv/base", "state": "directory"}}]
+    tasks += [{"name": "Tools", "apt": {"name": rng.sample(["tree", "hello"], rng.randrange(3))}}]
     if rng.random() < 0.75:
         version = {"name": f"demo={rng.choice(['1.0', '2.0'])}", "allow_downgrade": True}
         conf = {"dest": "/etc/demo.local", "content": rng.choice("ab")}

@@ -50,7 +50,8 @@ _PROBE = f"""
 test -e /run/systemd/shutdown/scheduled && exit {_GOING_DOWN}
 test "$(systemctl is-system-running)" = stopping && exit {_GOING_DOWN}
 journalctl -q -o cat --since=-{{seconds}}s -t sshd -t sshd-session -t sudo -t su |
-    grep -Ev '^(Accepted|Received|Disconnected|Connection closed)|:session\\)|COMMAND=' | tail -n 3"""
+    grep -Ev '^(Accepted|Received|Disconnected|Connection closed)|:session\\)|: (TTY|PWD)=|command continued' |
+    sed -E 's/ ; (TTY|PWD)=.*//' | tail -n 3"""
 
 
 class Verdict(Enum):

@@ -110,3 +110,65 @@ def test_a_release_that_its_successor_has_overwritten_is_no_drift(pyplay):
     pyplay.write({"home/main": "by hand"})
     assert "#2.tar" in (done := pyplay("drift", "-i", "web1,")).out
     assert done.code == 2
+
+
+RELEASE = """\
+    - {name: Directory, file: {path: "{{ playbook_dir }}/app{{ v }}", state: directory}}
+    - {name: Unpack, unarchive: {src: "app{{ v }}.tar", dest: "{{ playbook_dir }}/app{{ v }}"}, register: unpacked}
+    - {name: Link, file: {src: "app{{ v }}", dest: "{{ playbook_dir }}/current", state: link}}
+"""
+
+
+def pack_releases(pyplay, size):
+    for version in "12":
+        pyplay.write({"program": version * size})
+        with tarfile.open(pyplay.root / f"app{version}.tar", "w") as archive:
+            archive.add(pyplay.root / "program", "program")
+
+
+def test_the_prune_of_an_old_release_repeats_no_migration(pyplay):
+    pack_releases(pyplay, 1)
+    pyplay.write(
+        {"site.yml": PLAY + RELEASE + "    - {shell: 'printf {{ v }} >>migrated', when: unpacked is changed}\n"}
+    )
+    assert [pyplay(*APPLY, "--prune", "-e", f"v={version}").code for version in "122"] == [0, 0, 0]
+    assert (pyplay.root / "migrated").read_text() == "12"
+    assert not (pyplay.root / "app1").exists()
+
+
+def test_a_file_that_is_pruned_from_a_tree_is_owed_although_another_was_loaded(pyplay):
+    tree = RULES.replace('rules", content: "{{ port }}"', 'tree/", src: source/').replace("rules >>", "tree/* >")
+    pyplay.write({"site.yml": PLAY + tree, "source/a": "a", "source/b": "b"})
+    assert pyplay(*APPLY).code == 0
+    (pyplay.root / "source/b").rename(pyplay.root / "source/c")
+    assert [pyplay(*APPLY, "--prune").code for _ in range(2)] == [0, 0]
+    assert (pyplay.root / "loaded").read_text() == "ab"
+    assert not (pyplay.root / "tree/b").exists()
+
+
+def test_an_undo_keeps_the_working_release_if_the_pruned_one_cannot_come_back(pyplay):
+    pack_releases(pyplay, 1_100_000)
+    pyplay.write({"site.yml": PLAY + RELEASE})
+    assert [pyplay(*APPLY, "--prune", "-e", f"v={version}").code for version in "12"] == [0, 0]
+    undone = pyplay(*UNDO)
+    assert undone.code == 2, undone
+    assert "program, brought back" not in undone.out
+    assert (pyplay.root / "current/program").read_text()[0] == "2"
+
+
+def test_the_undo_of_a_destroy_owes_what_was_owed_before(pyplay):
+    pyplay.write({"site.yml": PLAY + RULES})
+    assert [pyplay(*APPLY, "-e", f"port={port}").code for port in "12"] == [0, 0]
+    for command in UNDO, ("destroy", *APPLY[1:]), UNDO, (*APPLY, "-e", "port=1"):
+        pyplay(*command)
+    assert (pyplay.root / "loaded").read_text() == "121"
+
+
+def test_undone_lines_are_no_drift_of_their_file(pyplay):
+    line = '    - lineinfile: {path: "{{ playbook_dir }}/conf", line: LINE, mode: "0644"}\n'
+    pyplay.write({"site.yml": PLAY + line.replace("LINE", "a"), "conf": "theirs\n"})
+    (pyplay.root / "conf").chmod(0o644)
+    assert pyplay(*APPLY).code == 0
+    pyplay.write({"site.yml": PLAY + line.replace("LINE", "a") + line.replace("LINE", "b")})
+    assert [pyplay(*command).code for command in (APPLY, UNDO)] == [0, 0]
+    assert (drift := pyplay("drift", "-i", "web1,")).code == 0, drift.out

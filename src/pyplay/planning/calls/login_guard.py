@@ -110,11 +110,12 @@ class LoginGuard(ExitStack):
 
         return run.run(project, console, playbooks, guarding, **options)
 
-    def changed(self, machine: str, host: str, name: str, play: Play | None = None) -> None:
-        """Note that the latest run has made the change `name` on `machine`, for a task of `host`."""
+    def changed(self, machine: str, host: str, name: str, play: Play | None = None, *, is_sure: bool = True) -> None:
+        """Note that the latest run has made the change `name` on `machine` for a task of `host`, or may have."""
         if not self._runs or self.held:
             return
         first = self._unchecked.get(machine)
+        name = name if is_sure or first is None else first.last
         if first is not None and first.run is not self._runs[-1]:  # removals have opened more Runners than handlers
             self._unchecked[machine] = first._replace(last=name)
         else:
@@ -200,7 +201,8 @@ class LoginGuard(ExitStack):
         self._untested |= {machine: outcome.reason for machine, outcome in by_verdict[Verdict.UNTESTED].items()}
         self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)
         if mended := sorted(self._refusing.intersection(working)):
-            self._console.write_note(f"The login to {join_names(mended)} works again.\n")
+            login = "The login that the run began with" if self.held else "The login"
+            self._console.write_note(f"{login} works again on {join_names(mended)}.\n")
         self._refusing = self._refusing.difference(working).union(refusing)
         for machine in (*mended, *refusing):
             self._note_in_status(machine, refusing[machine].reason if machine in refusing else "")
@@ -238,9 +240,14 @@ class LoginGuard(ExitStack):
         answers = ({"u": UNDO} if mendable else {}) | {"t": _AGAIN, "g": WARN}
         offer = f"The connection is still open. [u]ndo the {self._operation} there, " if mendable else ""
         question = f"Locked out of {join_names(sorted(refusing))}. {offer}[t]ry again, or [g]o on? "
-        while (typed := self._console.terminal.ask(question, echo=True)) is not None:
-            if choice := answers.get(typed.strip().lower()[:1]):
-                return choice
+        try:
+            while (typed := self._console.terminal.ask(question, echo=True)) is not None:
+                if choice := answers.get(typed.strip().lower()[:1]):
+                    return choice
+        except KeyboardInterrupt:
+            self._console.write_note(f"\nYou are still locked out of {join_names(sorted(refusing))}.\n")
+            raise
+        self.has_stopped = True  # without an answer, no further host is put at risk
         return WARN
 
     def _name_untested(self) -> None:
@@ -278,7 +285,9 @@ class _ChangeObserver(ForwardingObserver):
         if has_changed or has_failed or result.in_doubt:
             name = f"'{task.titled(result.name or task.action)}'"
             for changed in {place for place, _, _ in result.touched} or [machine]:
-                self._guard.changed(changed, result.host, name, self._plays[task.play_id])
+                self._guard.changed(
+                    changed, result.host, name, self._plays[task.play_id], is_sure=has_changed or result.in_doubt
+                )
         if (result.failed or result.unreachable) and not result.ignored:
             self._guard.failed.add(machine)
         if result.result.get("shutdown") is True:

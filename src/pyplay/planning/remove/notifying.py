@@ -18,12 +18,14 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_map
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.runs import amend
 from pyplay.planning.calls.direct_calls import follow_recorded_way
-from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.model.removals import Disposition, Removal, by_scope
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.modes import plain_mode
-from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units
+from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units, tasks_to_load
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, notifications, stored_handlers
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
 from pyplay.planning.remove.order import Graph
@@ -150,6 +152,7 @@ class RemovalHandlers(Observer):
         self._is_giving_up = False  # whether the result that comes next is that of a handler which is given up
         self._failures: list[bool] = []  # for each failure in the latest flush, whether its handler was given up
         self.loaded = loaded_tasks(remover.ledger, stack)  # the tasks whose changes other tasks wait for
+        self._unloaded = set[str]()  # those of them that had a change to load before the removals
         self._earlier: ByHost = {}
 
     def take_over(self, undone: Collection[Claim]) -> list[str]:
@@ -166,7 +169,13 @@ class RemovalHandlers(Observer):
     def around(self, removals: Sequence[Removal]) -> int:
         """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError."""
         remover, planned = self._remover, _pending_for(removals, self._earlier)
-        debts = {(host, debt) for host, debt in self._debts_of(removals) if debt not in self._stored.debts(host)}
+        moved_on = self._moved_on(removals)
+        debts = {
+            (host, debt) for host, debt in self._debts_of(removals, moved_on) if debt not in self._stored.debts(host)
+        }
+        self._unloaded = tasks_to_load(
+            {host: self._stored.debts(host) for host in {each.claim.host for each in removals}}
+        )
         for host, debt in debts:
             self._stored.owe(host, debt)
         self._stored.save(planned)  # first, so that a crash cannot lose them
@@ -175,7 +184,7 @@ class RemovalHandlers(Observer):
         changed_machines = {removal.machine for removal in remover.done}
         waiting = [removal for removal in removals if removal.key in late]
         notifying = [*remover.done, *(removal for removal in waiting if removal.machine in changed_machines)]
-        for host, debt in debts.difference(self._debts_of(notifying)):  # those of failed removals are dropped
+        for host, debt in debts.difference(self._debts_of(notifying, moved_on)):  # those of failed removals are dropped
             self._stored.settle(host, debt, is_told=False)
         due = _pending_for(notifying, self._earlier)
         self._stored.save({host: due.get(host, {}) for host in planned})
@@ -200,7 +209,9 @@ class RemovalHandlers(Observer):
             self._remover.print_line(line)
 
     def drop_all(self, hosts: Collection[str]) -> None:
-        """End all that `hosts` are owed for the sake of their tasks, whose resources are gone."""
+        """End all that `hosts` are owed for the sake of their tasks, whose resources a destroy has removed."""
+        if self._unloaded:  # so that its undo owes that again
+            amend(self._remover.ledger, self._remover.project.run_id, loaded=sorted(self._unloaded))
         for host in hosts:
             for key in self._stored.stored(host):
                 self._stored.remove_earlier(host, key)
@@ -208,10 +219,23 @@ class RemovalHandlers(Observer):
                 if debt.kind is not Owing.UNIT:
                     self._stored.settle(host, debt)
 
-    def _debts_of(self, removals: Iterable[Removal]) -> Iterator[tuple[str, Debt]]:
+    def _moved_on(self, removals: Sequence[Removal]) -> set[tuple[str, ...]]:
+        """Return the tasks and items all of whose resources the apply of a prune has made anew, as for a new release.
+
+        What waits for their change has run for those successors.
+        """
+        if not (self._recording and self.loaded):
+            return set()
+        ledger, leaving = self._remover.ledger, {removal.key for removal in removals}
+        new = {change.entry.key for change in ledger.changes(self._recording.run) if change.before is None}
+        entries = (entry for scope in by_scope(removals) for entry in ledger.entries(scope).values())
+        named = by_claimant(entry for entry in entries if entry.key not in leaving)
+        return {claimant for claimant, own in named.items() if all(entry.key in new for entry in own)}
+
+    def _debts_of(self, removals: Iterable[Removal], moved_on: Collection[object]) -> Iterator[tuple[str, Debt]]:
         for removal in (removal for removal in removals if removal.changes):
             for claim in removal.claims:
-                if self.loaded and task_key(claim.address) in self.loaded:
+                if self.loaded and task_key(claim.address) in self.loaded and claim.claimant not in moved_on:
                     yield claim.host, load_debt(claim.address, claim.item, claim.shown_name)
             if removal.runs_on and not removal.entry.is_hidden:
                 unit = posixpath.basename(removal.key.identity)

@@ -25,8 +25,15 @@ from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
-from pyplay.planning.remove.dispositions import Rules, describe, holds_its_needs, keep_needed, own_disposition
-from pyplay.planning.remove.needs import is_within, needs_of, new_service_state
+from pyplay.planning.remove.dispositions import (
+    Rules,
+    describe,
+    holds_its_needs,
+    keep_needed,
+    other_claims,
+    own_disposition,
+)
+from pyplay.planning.remove.needs import is_within, link_target, needs_of, new_service_state
 from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.undo_data import undo_data_of
 
@@ -125,16 +132,16 @@ class RunUndo:
         for early in before_files:
             if new_service_state(early) == "started":
                 self._add_restart(scope, early.claim)
-        found = (entry for entry in entries.values() if ordered and self._has_only_found(entry))
-        return ordered + [
-            Removal(entry=each, claims=each.claims, disposition=Disposition.RELEASE, gone=True) for each in found
-        ]
+        unchanged = (entry for key, entry in entries.items() if ordered and key not in self.scopes[scope])
+        return [*ordered, *filter(None, map(self._release, unchanged))]
 
-    def _has_only_found(self, entry: LedgerEntry) -> bool:
-        """Whether the ledger has `entry` only because the run has found it right. It may have come with a change."""
-        is_untouched = entry.ownership is Ownership.OBSERVED and not (entry.run or entry.original or entry.tainted)
-        is_new = bool(entry.claims) and all(claim.run == self._run and not claim.lifecycle for claim in entry.claims)
-        return is_untouched and is_new and entry.is_readable
+    def _release(self, entry: LedgerEntry) -> Removal | None:
+        """Return the end of the run's claims on a resource that it has found right, perhaps through its own changes."""
+        claims = tuple(claim for claim in entry.claims if claim.run == self._run and not claim.lifecycle)
+        is_record_needed = entry.ownership is not Ownership.OBSERVED and len(claims) == len(entry.claims)
+        if not claims or is_record_needed or entry.run >= self._run or not entry.is_readable:
+            return None
+        return Removal(entry=entry, claims=claims, disposition=Disposition.RELEASE, gone=True)
 
     def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
         """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
@@ -230,8 +237,11 @@ class RunUndo:
         if removal.returns and removal.gone:
             return replace(removal, disposition=Disposition.RELEASE)
         is_restored = removal.returns or (removal.former and (removal.changes or removal.gone))
-        if is_restored and (loss := undo_data_of(self._ledger, removal).get("loss")):
+        undo_data = undo_data_of(self._ledger, removal) if is_restored else {}
+        if loss := undo_data.get("loss"):
             removal = replace(removal, reason=f"cannot be undone: {loss}", gone=False)
+            if removal.returns and undo_data.get("content") is False:  # the host may only have missed its directory
+                return replace(removal, disposition=Disposition.KEEP)
         if kind_of(removal.key.kind).saves_nothing and removal.former and removal.changes and not removal.returns:
             return replace(removal, disposition=Disposition.KEEP)  # the host has said what it cannot restore
         stays_on_host = removal.former or not removal.gone
@@ -242,7 +252,8 @@ class RunUndo:
     def _keeping_last_copies(self, probed: Sequence[Removal], left: Iterable[Removal]) -> list[Removal]:
         """Return `probed` without the removals that count on an original which does not come back.
 
-        Such a removal would delete the backup of a lost file. `left` are the changes that are not undone.
+        Such a removal would delete the backup of a lost file, or point a link back to a release that lacks one.
+        `left` are the changes that are not undone.
         """
         lost: defaultdict[str, set[str]] = defaultdict(set)
         for entry in (removal.entry for removal in left):
@@ -262,6 +273,9 @@ class RunUndo:
     def _why_kept(self, removal: Removal, lost: set[str]) -> str:
         if not (lost or removal.key in self._before_command):
             return ""
+        target = link_target(replace(removal.entry, attributes=removal.former))
+        if target and any(is_within(path, target.identity) for path in lost):
+            return "what it has led to does not come back whole"
         arguments = self._ledger.arguments(removal.claim.arguments) or {}
         source = posixpath.normpath(str(arguments.get("src")))
         is_lost = any(is_within(source, path) or is_within(path, source) for path in lost)
@@ -275,7 +289,7 @@ class RunUndo:
         if not removal.changes and not removal.gone:
             return entry
         if not (records := self.scopes[entry.key.scope].get(entry.key)):  # the run has only found it
-            return replace(entry, claims=())
+            return replace(entry, claims=other_claims(entry, removal.claims))
         first = records[0]
         claim, previous = _claim_of(first), first.previous
         if previous is None:  # the run has added the entry, so only the claims of other playbooks stay

@@ -80,7 +80,7 @@ def notes(row: Document) -> Iterator[str]:
         lead = "no whole run since the failure " if is_past else ""
         yield lead + ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", cause["message"]]))
     if row["locked_out"]:
-        yield f"locked out by run {row['locked_out']['id']}: {row['locked_out']['result']}"
+        yield f"locked out after run {row['locked_out']['id']}: {row['locked_out']['result']}"
     if row["error"]:
         yield f"error in run {row['error']['id']}"
     if row["pending_handlers"]:

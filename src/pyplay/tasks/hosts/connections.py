@@ -316,8 +316,8 @@ def _is_usable(starting: asyncio.Task[RunnerClient]) -> bool:
 
 
 def _is_idle(starting: asyncio.Task[RunnerClient]) -> bool:
-    """Whether a Runner has started and is idle."""
-    return _is_started(starting) and starting.result().idle
+    """Whether a Runner is idle, or has failed to start."""
+    return starting.result().idle if _is_started(starting) else starting.done()
 
 
 def _is_same_host(one: ConnectionOptions, other: ConnectionOptions) -> bool:
