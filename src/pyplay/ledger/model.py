@@ -108,7 +108,7 @@ class Claim:
         item: The `[key]` suffix of the loop item, if any.
         name: The task's name as written.
         title: The rendered name, if it differs. A `secret` claim has one whenever the name is not the secret.
-        order: A number that sorts claims by the time at which they were first recorded.
+        order: When the claim was first recorded, in microseconds since the epoch.
         action: The module that the task names.
         module: The module that the host ran. For example, a `template` task runs `copy`.
         arguments: The digest under which `Ledger.arguments` finds the arguments of `module`.

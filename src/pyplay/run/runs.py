@@ -129,8 +129,13 @@ def start_workers(
     gc.freeze()  # freeze + unfreeze moves all objects to the oldest generation, which is rarely scanned
     gc.unfreeze()
     relax_garbage_collection()
-    pool.start(zygote)
-    return Workers(pool, log)
+    workers = Workers(pool, log)
+    try:
+        pool.start(zygote)
+    except BaseException:
+        workers.close()
+        raise
+    return workers
 
 
 def _check_settings(project: Project) -> None:

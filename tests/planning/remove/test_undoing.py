@@ -4,13 +4,14 @@ import pytest
 from ledger_rows import ledger_at
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.state import timed_name
 from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.undoing import RunUndo, not_undone
 
-EARLIER, RUN, LATER = "run1", "run2", "run3"
+EARLIER, RUN, LATER = map(timed_name, (1, 3, 5))
 OLD, NEW = {"type": "file", "content": "old"}, {"type": "file", "content": "new"}
 CHANGES = {"+": (Change.CREATE, None, NEW), "~": (Change.UPDATE, OLD, NEW), "-": (Change.REMOVE, OLD, None)}
 
@@ -41,7 +42,7 @@ def since(entries, text):
     if event == "shared":
         entry = replace(entry, claims=(*entry.claims, replace(entry.claims[0], stack="other")))
     if event.startswith("found"):
-        claims = (replace(entry.claims[0], run=RUN if event == "found" else EARLIER),)
+        claims = (replace(entry.claims[0], order=4_000_000 if event == "found" else 2_000_000),)
         entry = replace(entry, ownership=Ownership.OBSERVED, claims=claims)
     entries[entry.key] = replace(entry, run={"later": LATER, "undone": EARLIER, "shared": RUN}.get(event, ""))
 

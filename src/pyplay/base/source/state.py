@@ -21,8 +21,8 @@ def state_directory(environ: Mapping[str, str]) -> str:
     return f"{state}/pyplay"
 
 
-def timed_name() -> str:
-    """Return a unique name for something that happens now. Such names sort by time."""
-    seconds, fraction = divmod(time.time(), 1)
+def timed_name(at: float | None = None) -> str:
+    """Return a unique name for something that happens now, or `at` that time. Such names sort by time."""
+    seconds, fraction = divmod(time.time() if at is None else at, 1)
     moment = time.strftime("%Y%m%d-%H%M%S", time.gmtime(seconds))
     return f"{moment}-{int(fraction * 0x1000):03x}{os.urandom(2).hex()}"

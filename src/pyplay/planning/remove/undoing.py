@@ -1,9 +1,10 @@
 """Work out the removals that undo the changes of one run.
 
 The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
-removed or pruned is restored. What it has only found is forgotten. A resource that a later run has changed
-again is kept, since undoing would lose that change, too. The run's *actions*, such as commands, cannot be undone. They
-are listed, and what they are built on stays.
+removed or pruned is restored. What it has only found is forgotten, since that may have come with a change.
+
+A resource that a later run has changed again is kept, since undoing would lose that change, too. The run's *actions*,
+such as commands, cannot be undone. They are listed, and what they are built on stays.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
@@ -18,6 +19,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.state import timed_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
@@ -136,8 +138,9 @@ class RunUndo:
         return [*ordered, *filter(None, map(self._release, unchanged))]
 
     def _release(self, entry: LedgerEntry) -> Removal | None:
-        """Return the end of the run's claims on a resource that it has found right, perhaps through its own changes."""
-        claims = tuple(claim for claim in entry.claims if claim.run == self._run and not claim.lifecycle)
+        """Return the end of the claims that the run has added to a resource which it has found right."""
+        own = (claim for claim in entry.claims if claim.run == self._run and not claim.lifecycle)
+        claims = tuple(claim for claim in own if timed_name(claim.order / 1e6) > self._run)
         is_record_needed = entry.ownership is not Ownership.OBSERVED and len(claims) == len(entry.claims)
         if not claims or is_record_needed or entry.run >= self._run or not entry.is_readable:
             return None
