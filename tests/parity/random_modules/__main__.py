@@ -2,6 +2,7 @@
 
     python -m random_modules --cache DIR --count 0 apt           # compare the chosen cases
     python -m random_modules --cache DIR --edges --only ^null apt  # each option null; also ^empty and ^delegated
+    python -m random_modules --cache DIR --surroundings copy     # on drawn volumes, with ACLs, as another user
     python -m random_modules --cache DIR --measure --lines apt   # the share, and the lines that nothing reaches
 
 A module's cases are the chosen ones of its table and `--count` random ones; `draw` describes the tables. The comparison
@@ -38,6 +39,7 @@ from random_modules.draw import POSIX, Draw, draw, is_random, picked, specificat
 from random_modules.edges import edges
 from random_modules.reach import listing, measure, summary
 from random_modules.runs import Pair, environment, keep
+from random_modules.surroundings import WRITERS, surrounded
 from random_modules.written import written_trace
 from web import web
 
@@ -55,6 +57,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--first", type=int, default=1, help="the first seed")
     parser.add_argument("--count", type=int, default=10, help="how many seeds for each module")
     parser.add_argument("--edges", action="store_true", help="add null and empty options, and delegation")
+    parser.add_argument("--surroundings", action="store_true", help="add each seed in drawn surroundings")
     parser.add_argument("--only", default="", metavar="REGEX", help="only cases whose heading matches")
     parser.add_argument("--cache", type=Path, help="keeps ansible-core's records; one directory for each version")
     parser.add_argument("--where", choices=PLACES, help="only the cases of this machine, or those of the lab")
@@ -74,6 +77,8 @@ def _cases(pair: Pair, names: list[str], options: argparse.Namespace) -> list[Dr
         specification = json.loads(pair.kept(name).read_text())
         seeds = range(options.first, options.first + options.count) if is_random(name) else ()
         cases += [*picked(name), *(draw(name, seed, specification) for seed in seeds)]
+        if options.surroundings and name in WRITERS:
+            cases += [surrounded(name, seed, specification) for seed in seeds]
         cases += edges(name, specification) if options.edges else []
     cases = [case for case in cases if options.where in (None, case.where)]
     return [case for case in cases if re.search(options.only, f"{case.label} of {case}")]

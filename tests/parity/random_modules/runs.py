@@ -47,6 +47,19 @@ system() { aside /etc/os-release; printf 'ID=%s\nNAME=%s\nVERSION_ID=%s\n' $1 $1
 [ ! -e $D/../aside ] || { for p in $(tac $D/../aside); do rm -rf $p; mv -T $p.aside $p 2>/dev/null; done; rm $D/../aside; }
 """
 """What states in the lab may call, see `draw`. The last line takes back what the previous case has done with it."""
+XATTR = f"""
+xattr() {{ {PYTHON} -ISc 'import os, sys; os.setxattr(*sys.argv[1:], b"x")' "$@" 2>/dev/null || true; }}
+"""
+XATTRS = f"""
+find . ! -type l -exec {PYTHON} -ISc 'import os, sys
+for path in sys.argv[1:]:
+    for name in os.listxattr(path): print("%s: %s=%s" % (path, name, os.getxattr(path, name).hex()))' {{}} +
+"""
+UNMOUNT = r"""
+cd /; cut -d' ' -f2 /proc/self/mounts | grep ^$D | tac | while read -r m; do umount -l "$(printf %b "$m")"; done
+"""
+"""These three are for cases with `surroundings`, which have the keyword `target`."""
+OWN_KEYWORDS = ("where", "runs", "host", "target")
 
 Record = dict[str, Any]
 """For each run, the task's `result` and the lines of the `host`'s state. ansible-core's also has the `trace`."""
@@ -83,11 +96,16 @@ def keep(path: Path, value: object) -> None:
     partial.replace(path)
 
 
+def _have_surroundings(cases: list[Draw]) -> bool:
+    return any("target" in case.keywords for case in cases)
+
+
 def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
     tasks: list[dict[str, Any]] = []
     looking: list[str] = []  # the last look at a case shares its task with the next start: tasks are expensive
     fresh = "cd / && { rm -rf $D || { chattr -R -ia $D; rm -rf $D; }; } 2>/dev/null; mkdir -p $D && cd $D || exit"
     functions = [FUNCTIONS] if cases[0].where == "lab" else []
+    functions += [XATTR, UNMOUNT] if _have_surroundings(cases) else []
     for number, case in enumerate(cases):
         looking += functions
         own = table(case.module)
@@ -97,12 +115,13 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
         start = shell("$D", *looking, fresh, own.get("reset", ""), "set -e", *case.state, "cd $D", AGE + " || true")
         tasks.append(start | {"register": f"start_{number}", "ignore_errors": True})
         keywords = {"diff": True, "ignore_errors": True, "ignore_unreachable": True, "timeout": 120}
-        keywords |= {name: value for name, value in case.keywords.items() if name not in ("where", "runs", "host")}
+        keywords |= {name: value for name, value in case.keywords.items() if name not in OWN_KEYWORDS}
         keywords["vars"] = case.keywords.get("vars", {}) | {"traced_case": number}
         for run in case.runs:
             task = {full_name(case.module): case.options, "register": f"result_{run}_{number}"}
             tasks.append(task | {"check_mode": run == "check"} | keywords | {"host": case.keywords.get("host", "host")})
-            looking = ["(", own.get("observe", ""), "cd $D", LOOK, "cat $D/../trace; : > $D/../trace", f"); echo {END}"]
+            look = LOOK + XATTRS if "target" in case.keywords else LOOK
+            looking = ["(", own.get("observe", ""), "cd $D", look, "cat $D/../trace; : > $D/../trace", f"); echo {END}"]
             if run != case.runs[-1]:
                 tasks.append(shell("$D", *looking) | {"register": f"host_{run}_{number}"})
     tasks.append(shell("$D", *looking, *functions) | {"register": f"start_{len(cases)}"})
@@ -139,7 +158,15 @@ def _record(case: Draw, number: int, values: dict[str, Any], actions: list[str])
         traced += [line for line in lines if line.startswith("reached modules/")]
         host = sorted(line for line in lines if not line.startswith("reached modules/"))
         record[run] = {"result": values[f"result_{run}_{number}"], "host": host}
-    return record | {"trace": read_trace(traced)}
+    return _with_plain_name(record, case.keywords.get("target", "t")) | {"trace": read_trace(traced)}
+
+
+def _with_plain_name(record: Record, name: str) -> Record:
+    """Return a record in which the target is called `t` again, so that the excuses of the tables apply."""
+    if name == "t":
+        return record
+    shown = subprocess.run(["cat", "-v"], input=name, encoding="utf-8", capture_output=True, check=True).stdout
+    return json.loads(json.dumps(record).replace(json.dumps(name)[1:-1], "t").replace(json.dumps(shown)[1:-1], "t"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,7 +249,8 @@ class Pair:
         text = re.sub(
             r"\$[A-Z]+\b", lambda found: places.get(found[0], found[0]), json.dumps(playbook, ensure_ascii=False)
         )
-        actions = self.play(text, where, core=core)
+        own_mounts = ["unshare", "--mount"] if _have_surroundings(cases) else []
+        actions = self.play(text, where, core=core, before=own_mounts)
         text = (project / "results.json").read_text()
         for name, value in places.items():
             text = text.replace(value.rpartition("//")[2], name)
