@@ -6,7 +6,7 @@ import random
 import re
 import time
 
-from pyplay.remote.module_utils import files, phrases, process
+from pyplay.remote.module_utils import file_attributes, phrases, process, replacing
 from pyplay.remote.module_utils.packaging import apt
 
 TRAITS = {
@@ -200,7 +200,7 @@ class RcPolicy:
                 os.rename(self.PATH, self.saved)
             text = "#!/bin/sh\nexit %d\n" % self.status
             try:
-                files.replace_content(self.PATH, text.encode(), files.WantedAttributes(mode=0o755))
+                replacing.replace_content(self.PATH, text.encode(), file_attributes.WantedAttributes(mode=0o755))
             except BaseException:
                 self.__exit__()
                 raise

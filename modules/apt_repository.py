@@ -4,7 +4,7 @@ import glob
 import os
 import re
 
-from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils import file_attributes, parents, phrases, replacing
 from pyplay.remote.module_utils.facts import distribution
 from pyplay.remote.module_utils.facts.root import Root
 from pyplay.remote.module_utils.packaging import apt
@@ -70,11 +70,11 @@ def is_complete(line):
 
 
 def read_source_files():
-    """Return {path: `files.Original`} for sources.list and for every .list file in sources.list.d."""
+    """Return {path: `replacing.Original`} for sources.list and for every .list file in sources.list.d."""
     by_file = {}
     for path in ["/etc/apt/sources.list"] + sorted(glob.glob(DIRECTORY + "/*.list")):
         if os.path.isfile(path):
-            by_file[path] = files.Original(path)
+            by_file[path] = replacing.Original(path)
     return by_file
 
 
@@ -130,7 +130,7 @@ def fetch_key(module, owner, name, launchpad="https://launchpad.net/", keyserver
     if apt_key:
         module.run_command([apt_key, "add", "-"], stdin=key, check=True)
     else:
-        files.replace_content(target, key, files.WantedAttributes(mode=0o644))
+        replacing.replace_content(target, key, file_attributes.WantedAttributes(mode=0o644))
 
 
 def compute_changes(lines_by_path, line, path, state):
@@ -159,11 +159,13 @@ def write_changes(module, changes, originals):
             os.unlink(path)
         else:
             data = "".join(line + "\n" for line in lines).encode("utf-8", "surrogateescape")
-            original = originals.get(path) or files.Original(path)
+            original = originals.get(path) or replacing.Original(path)
             mode = module.args["mode"] if len(lines) > len(original.text().splitlines()) else None
-            wanted = files.WantedAttributes(mode=mode if mode is not None or original.data is not None else 0o644)
-            files.make_directories(os.path.dirname(path))
-            files.replace_content(path, data, wanted, original=original)
+            wanted = file_attributes.WantedAttributes(
+                mode=mode if mode is not None or original.data is not None else 0o644
+            )
+            parents.make_directories(os.path.dirname(path))
+            replacing.replace_content(path, data, wanted, original=original)
 
 
 def update_package_lists(module, changes, lines_by_path):
@@ -181,7 +183,7 @@ def update_package_lists(module, changes, lines_by_path):
     for path in changes:
         if path in lines_by_path:
             data = "".join(line + "\n" for line in lines_by_path[path]).encode("utf-8", "surrogateescape")
-            files.replace_content(path, data)
+            replacing.replace_content(path, data)
         elif os.path.exists(path):
             os.unlink(path)
     module.fail(

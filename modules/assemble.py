@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files, fragments, scratch, textfile
+from pyplay.remote.module_utils import files, fragments, replacing, scratch, textfile
 
 OPTIONS = {
     "options": {
@@ -60,7 +60,7 @@ def join_fragments(module, directory):
 
 def validate(data, command):
     """Validate `data` in a temporary directory, as needed in check mode and before a backup. Raises ModuleFailed."""
-    with files.Replacement(os.path.join(scratch.directory(), "assembled")) as new:
+    with replacing.Replacement(os.path.join(scratch.directory(), "assembled")) as new:
         new.write(data)
         return new.validate(command)
 
@@ -77,7 +77,7 @@ def run(module):
     except OSError as error:
         module.fail("cannot read %s: %s" % (error.filename or args["src"], error.strerror or error))
     try:
-        original = files.Original(args["dest"])
+        original = replacing.Original(args["dest"])
     except OSError as error:
         module.fail("cannot read %s: %s" % (args["dest"], error.strerror or error))
     parent = os.path.dirname(os.path.realpath(args["dest"]))

@@ -4,7 +4,7 @@ import os
 import pwd
 import re
 
-from pyplay.remote.module_utils import directories, files
+from pyplay.remote.module_utils import directories, file_attributes, files, labels, modes, replacing
 
 TRAITS = {
     "collection": "ansible.posix",
@@ -179,13 +179,13 @@ def update(module, path, entry, requested, directory, prepare):
     # As in ansible.posix, a key that moves to where it was is a change. A plan compares the lines instead.
     changed = lines is not old_lines if module.terms is None else lines != old_lines
     attributes = (
-        files.WantedAttributes(mode=0o600)
+        file_attributes.WantedAttributes(mode=0o600)
         if entry is None
-        else files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o600)
+        else file_attributes.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o600)
     )
     if changed and not module.check_mode:
         prepare()
-        with files.Replacement(path, attributes, False, original, directory) as new:
+        with replacing.Replacement(path, attributes, False, original, directory) as new:
             new.write(after.encode("utf-8", "surrogateescape"))
             new.commit()
     return changed, before, after
@@ -206,9 +206,9 @@ def open_directory(module, path, create=None):
 def prepare_directory(module, path, entry):
     """With `manage_dir`, create the file's directory if needed, and set its owner and mode."""
     if entry is not None and module.args["manage_dir"] and module.args["state"] == "present":
-        attributes = files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700)
-        with open_directory(module, path, attributes.copy_with(context=files.POLICY_CONTEXT)) as directory:
-            files.apply(".", attributes, False, os.path.dirname(path), directory)
+        attributes = file_attributes.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700)
+        with open_directory(module, path, attributes.copy_with(context=labels.POLICY_CONTEXT)) as directory:
+            file_attributes.apply(".", attributes, False, os.path.dirname(path), directory)
 
 
 def run(module):
@@ -222,7 +222,7 @@ def run(module):
     if creates and not os.path.isdir(os.path.dirname(path)):
         prepare_directory(module, path, entry)
     with open_directory(
-        module, target, files.WantedAttributes(mode=0o777 & ~files.current_umask()) if creates else None
+        module, target, file_attributes.WantedAttributes(mode=0o777 & ~modes.current_umask()) if creates else None
     ) as directory:
         changed, before, after = update(
             module, target, entry, requested, directory, lambda: prepare_directory(module, path, entry)

@@ -13,7 +13,21 @@ import errno
 import os
 import stat
 
-from pyplay.remote.module_utils import channel, files, foresight, modes, phrases
+from pyplay.remote.module_utils import (
+    channel,
+    copies,
+    file_attributes,
+    files,
+    foresight,
+    labels,
+    links,
+    modes,
+    parents,
+    phrases,
+    replacing,
+    temporaries,
+    xattrs,
+)
 from pyplay.remote.module_utils.module import ModuleFailed
 
 OPTIONS = {
@@ -178,9 +192,9 @@ def make_parents(module, path, mode=None):
 
     If the `directory_mode` option is set, all new directories get that mode. Otherwise, only `path` itself gets `mode`.
     """
-    wanted = files.WantedAttributes.from_args(module.args).copy_with(mode=module.args["directory_mode"])
+    wanted = file_attributes.WantedAttributes.from_args(module.args).copy_with(mode=module.args["directory_mode"])
     try:
-        files.make_directories(
+        parents.make_directories(
             path.rstrip("/"), wanted=wanted, last=None if wanted.mode else wanted.copy_with(mode=mode)
         )
     except OSError as error:
@@ -235,7 +249,7 @@ def put_file(module, source, path, wanted, directory=None, if_written=None):
             result["md5sum"] = files.md5_or_none(source.path)
         return result
     if regular and args["backup"]:
-        result["backup_file"] = os.path.join(os.path.dirname(path), _base_name(files.backup(access_path)))
+        result["backup_file"] = os.path.join(os.path.dirname(path), _base_name(copies.backup(access_path)))
     try:
         changes = _write(module, source, path, wanted, directory)
     except ModuleFailed as failure:
@@ -260,7 +274,9 @@ def _add_attributes(result, changes, path):
 
 def _update_attributes(module, source, path, wanted, result, directory):
     """Set the attributes of a file whose content is already correct, and return the result."""
-    changes = files.apply(path if directory is None else _base_name(path), wanted, module.check_mode, path, directory)
+    changes = file_attributes.apply(
+        path if directory is None else _base_name(path), wanted, module.check_mode, path, directory
+    )
     result.update(files.describe(path), changed=bool(changes))
     if source.path:
         result["md5sum"] = files.md5_or_none(path)
@@ -283,11 +299,13 @@ def _predict_attributes(path, wanted):
     """Return the attribute changes that a real run would make. Fails if the attributes are invalid."""
     target = os.path.realpath(path)
     if os.path.exists(target):
-        unknown = [kind for kind, _ in files.unknown_names(wanted)]  # an earlier task may create them
+        unknown = [kind for kind, _ in file_attributes.unknown_names(wanted)]  # an earlier task may create them
         settable = wanted.copy_with(**{{"user": "owner"}.get(kind, kind): None for kind in unknown})
-        return files.apply(target, settable, True, path)
-    mode = stat.S_IFREG | 0o666 & ~files.current_umask()
-    return files.predict(os.stat_result((mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0)), wanted, path)
+        return file_attributes.apply(target, settable, True, path)
+    mode = stat.S_IFREG | 0o666 & ~modes.current_umask()
+    return file_attributes.predict(
+        os.stat_result((mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0)), wanted, path
+    )
 
 
 def _write(module, source, path, wanted, directory):
@@ -295,8 +313,8 @@ def _write(module, source, path, wanted, directory):
     # `put_file` has already resolved a link if the `follow` option is set
     parent, leftovers = os.path.dirname(path), module.notes.setdefault("leftovers", {})
     if parent not in leftovers:
-        leftovers[parent] = files.has_leftovers(parent or ".")
-    with files.Replacement(path, wanted, follow=False, directory=directory, tidy=leftovers[parent]) as new:
+        leftovers[parent] = temporaries.has_leftovers(parent or ".")
+    with replacing.Replacement(path, wanted, follow=False, directory=directory, tidy=leftovers[parent]) as new:
         try:
             for piece in source.pieces():
                 new.write(piece)
@@ -311,7 +329,7 @@ def _write(module, source, path, wanted, directory):
             )
         new.validate(module.args["validate"])
         if source.times:
-            files.write_xattrs(new.fd, files.read_xattrs(source.read_path), 0o600)
+            xattrs.write_xattrs(new.fd, xattrs.read_xattrs(source.read_path), 0o600)
             os.utime(new.fd, ns=source.times)
         return new.commit()
 
@@ -323,7 +341,7 @@ def put_entries(module):
     unusual or fails is left, so that its result is that of a single file.
     """
     args, states, offset = module.args, [], 0
-    wanted = files.WantedAttributes.from_args(args)
+    wanted = file_attributes.WantedAttributes.from_args(args)
     data = b"".join(channel.request_blob("src")) if args["_write"] else None
     for name, checksum, size, mode in args["_entries"]:
         path = os.path.join(args["dest"], name)
@@ -355,12 +373,16 @@ def _compare_entry(module, path, checksum, wanted):
         return "s"
     else:
         is_same = is_directory or files.checksum(path) == checksum
-    if is_same and not (wanted.attributes or any(wanted.context)) and not files.predict(file_stat, wanted, path):
+    if (
+        is_same
+        and not (wanted.attributes or any(wanted.context))
+        and not file_attributes.predict(file_stat, wanted, path)
+    ):
         return "s"
     if is_directory or module.diff or args["validate"] or args["backup"] or wanted.attributes:
         return "l"
     if is_same:
-        return "c" if files.apply(path, wanted, module.check_mode) else "s"
+        return "c" if file_attributes.apply(path, wanted, module.check_mode) else "s"
     if not module.check_mode:
         return "d"
     _predict_attributes(path, wanted)
@@ -377,7 +399,9 @@ def copy_tree(module, source, target):
 
     args, source_mode = module.args, stat.S_IMODE(os.stat(source).st_mode)
     mode = args["directory_mode"] or args["mode"]
-    wanted = files.WantedAttributes.from_args(args).copy_with(mode=source_mode if mode == "preserve" else mode)
+    wanted = file_attributes.WantedAttributes.from_args(args).copy_with(
+        mode=source_mode if mode == "preserve" else mode
+    )
     changed = not os.path.isdir(target)
     is_new = changed and not (source.endswith("/") and args["dest"].endswith("/"))  # `dest/` counts as existing
     if changed:
@@ -386,7 +410,7 @@ def copy_tree(module, source, target):
         is_new_dest = not args["dest"].endswith("/") and not os.path.isdir(args["dest"])
         make_parents(module, target, source_mode if is_new else None)
         if is_new_dest:
-            files.apply(args["dest"], wanted, False, args["dest"])
+            file_attributes.apply(args["dest"], wanted, False, args["dest"])
     with trees.Tree(target) as tree:
         copier = TreeCopier(module, source, tree, is_new)
         try:
@@ -394,12 +418,14 @@ def copy_tree(module, source, target):
         finally:
             copier.finish_directories()
         if wanted.owner or wanted.group:
-            ownership = files.WantedAttributes(wanted.owner, wanted.group)
+            ownership = file_attributes.WantedAttributes(wanted.owner, wanted.group)
             top = files.descriptor_path(tree.fd, target) + "/."
             for path, name, parent_fd in walks.entries(top):
                 shown_path = target + path[len(top) :]
-                changed = bool(files.apply(name, ownership, module.check_mode, shown_path, parent_fd)) or changed
-        return bool(files.apply(".", wanted, module.check_mode, target, tree.fd)) or changed
+                changed = (
+                    bool(file_attributes.apply(name, ownership, module.check_mode, shown_path, parent_fd)) or changed
+                )
+        return bool(file_attributes.apply(".", wanted, module.check_mode, target, tree.fd)) or changed
 
 
 class TreeCopier:
@@ -416,20 +442,20 @@ class TreeCopier:
         self.module = module
         self.source = source
         self.tree = tree
-        self.wanted = files.WantedAttributes.from_args(module.args).copy_with(mode=None)
+        self.wanted = file_attributes.WantedAttributes.from_args(module.args).copy_with(mode=None)
         self.follow = bool(module.args["local_follow"])
         self.new_ids = self.ids_for_new_files()
 
     def ids_for_new_files(self):
-        """Return the (uid, gid) for `files.create_copy`, or None if a new file needs more than that gives it."""
+        """Return the (uid, gid) for `copies.create_copy`, or None if a new file needs more than that gives it."""
         args, wanted = self.module.args, self.wanted
         if self.module.check_mode or args["validate"] or args["_unmet_checksum"]:
             return None
-        if wanted.attributes or files.selinux_enabled() or files.unknown_names(wanted):
+        if wanted.attributes or labels.selinux_enabled() or file_attributes.unknown_names(wanted):
             return None
         return (
-            -1 if wanted.owner is None else files.user_id(wanted.owner, self.tree.path, False),
-            -1 if wanted.group is None else files.group_id(wanted.group, self.tree.path, False),
+            -1 if wanted.owner is None else file_attributes.user_id(wanted.owner, self.tree.path, False),
+            -1 if wanted.group is None else file_attributes.group_id(wanted.group, self.tree.path, False),
         )
 
     def copy(self):
@@ -456,7 +482,7 @@ class TreeCopier:
             try:
                 if target_path in self.new_directories:
                     self.prepare_directory(relative_path, source_fd, target_fd)
-                self.module.notes.setdefault("leftovers", {})[target_path] = files.has_leftovers(target_fd)
+                self.module.notes.setdefault("leftovers", {})[target_path] = temporaries.has_leftovers(target_fd)
                 for name in sorted(names):
                     changed = self.copy_entry(TreeEntry(base, name, source_fd), target_path, target_fd) or changed
                 for entry in [TreeEntry(base, name, source_fd) for name in directories]:
@@ -490,32 +516,32 @@ class TreeCopier:
         target_fd = self.tree.enter(parent)
         try:
             os.mkdir(name, dir_fd=target_fd)
-            files.apply(name, self.wanted.copy_with(mode=mode), False, target_path, target_fd)
+            file_attributes.apply(name, self.wanted.copy_with(mode=mode), False, target_path, target_fd)
             return os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=target_fd)
         finally:
             os.close(target_fd)
 
     def prepare_directory(self, relative_path: str, source_fd: int, target_fd: int) -> None:
         """Until a new directory is filled, keep it writable, and let it pass on what its parent passes on."""
-        mode, xattrs = stat.S_IMODE(os.fstat(target_fd).st_mode), files.read_xattrs(source_fd)
+        mode, values = stat.S_IMODE(os.fstat(target_fd).st_mode), xattrs.read_xattrs(source_fd)
         meanwhile = mode | stat.S_IRWXU | os.stat("..", dir_fd=target_fd).st_mode & stat.S_ISGID
-        if xattrs or meanwhile != mode:
+        if values or meanwhile != mode:
             os.fchmod(target_fd, meanwhile)
-            self.unfinished.append((relative_path, mode, xattrs))
+            self.unfinished.append((relative_path, mode, values))
 
     def finish_directories(self) -> None:
         """Give the new directories their modes and extended attributes."""
-        for relative_path, mode, xattrs in reversed(self.unfinished):
+        for relative_path, mode, values in reversed(self.unfinished):
             target_fd = self.tree.enter(relative_path)
             try:
-                files.write_xattrs(target_fd, xattrs, mode | stat.S_IWUSR)
+                xattrs.write_xattrs(target_fd, values, mode | stat.S_IWUSR)
                 os.fchmod(target_fd, mode)
             finally:
                 os.close(target_fd)
 
     def set_directory_attributes(self, target_fd, target_path):
         """Apply the wanted attributes to an existing directory; return whether anything changed."""
-        return bool(files.apply(".", self.wanted, self.module.check_mode, target_path, target_fd))
+        return bool(file_attributes.apply(".", self.wanted, self.module.check_mode, target_path, target_fd))
 
     def copy_link(self, entry, target, target_fd):
         """Copy a link as a link, with the wanted owner; return whether that changes anything."""
@@ -528,13 +554,13 @@ class TreeCopier:
         )
         check = self.module.check_mode
         if not same and not check:
-            files.replace_with_link(
+            links.replace_with_link(
                 os.path.join(files.descriptor_path(target_fd, os.path.dirname(target)), entry.name), os.symlink, text
             )
         if not same and check:
             return True
         wanted = self.wanted.copy_with(attributes=None)
-        return bool(files.apply(entry.name, wanted, check, target, target_fd)) or not same
+        return bool(file_attributes.apply(entry.name, wanted, check, target, target_fd)) or not same
 
     def copy_entry(self, entry, target_path, target_fd):
         """Copy a link or regular file into the open directory at `target_path`, and return whether it differed."""
@@ -555,8 +581,10 @@ class TreeCopier:
         """Whether the task's owner or group differs from that of the old file, or else of this process."""
         wanted, path, check = self.wanted, self.tree.path, self.module.check_mode
         uid, gid = (old_stat.st_uid, old_stat.st_gid) if old_stat else (os.geteuid(), os.getegid())
-        has_other_user = wanted.owner is not None and files.user_id(wanted.owner, path, check) != uid
-        return has_other_user or (wanted.group is not None and files.group_id(wanted.group, path, check) != gid)
+        has_other_user = wanted.owner is not None and file_attributes.user_id(wanted.owner, path, check) != uid
+        return has_other_user or (
+            wanted.group is not None and file_attributes.group_id(wanted.group, path, check) != gid
+        )
 
     def copy_file(self, entry, source_fd, target_path, target_fd):
         """Like `copy_entry`, for an open file. A new or an unchanged one needs no checksums and no result."""
@@ -566,15 +594,17 @@ class TreeCopier:
         if not stat.S_ISREG(source_stat.st_mode):  # it was swapped during the walk
             return False
         if mode & (stat.S_ISUID | stat.S_ISGID) and self.gets_other_owner(old_stat):
-            mode = files.mode_after_chown(mode)
+            mode = file_attributes.mode_after_chown(mode)
         if old_stat is None and self.new_ids and not module.notes["leftovers"][target_path]:
             times = keeps_times and (source_stat.st_atime_ns, source_stat.st_mtime_ns)
-            if files.create_copy(source_fd, name, target_fd, self.new_ids, mode, times):
+            if copies.create_copy(source_fd, name, target_fd, self.new_ids, mode, times):
                 return True
         elif old_stat and stat.S_ISREG(old_stat.st_mode) and files.has_same_content(source_fd, name, target_fd):
             if self.wanted.is_empty():
                 return False
-            return bool(files.apply(name, self.wanted, module.check_mode, os.path.join(target_path, name), target_fd))
+            return bool(
+                file_attributes.apply(name, self.wanted, module.check_mode, os.path.join(target_path, name), target_fd)
+            )
         args = dict(module.args, content=None, remote_src=True, src=entry.path, checksum=None)
         source = ContentSource(args, files.descriptor_path(source_fd, entry.path), keeps_times)
         target = os.path.join(target_path, name)
@@ -626,7 +656,7 @@ def replacement_attributes(args, src, path):
     source, directory = os.stat(src), os.stat(os.path.dirname(os.path.abspath(path)))
     mode = stat.S_IMODE(source.st_mode)
     if args["mode"] != "preserve":
-        mode = mode if source.st_uid == os.geteuid() else files.mode_after_chown(mode)
+        mode = mode if source.st_uid == os.geteuid() else file_attributes.mode_after_chown(mode)
         try:
             mode = mode if args["mode"] is None else modes.parse_mode(args["mode"], mode, False)
         except modes.ModeError:
@@ -670,7 +700,7 @@ def copy_on_host(module):
             files.describe(reported_dest), src=src, dest=reported_dest, changed=changed, checksum=None, md5sum=None
         )
     path = resolve_destination(module, os.path.basename(src))
-    wanted = files.WantedAttributes.from_args(args)
+    wanted = file_attributes.WantedAttributes.from_args(args)
     if wanted.mode == "preserve":
         wanted = wanted.copy_with(mode=stat.S_IMODE(os.stat(src).st_mode))
     source = ContentSource(args, keeps_times=True)
@@ -710,7 +740,7 @@ def run(module):
         source = ContentSource(args)
     except OSError as error:
         module.fail("cannot read %s: %s" % (args["src"], error.strerror or error))
-    return put_file(module, source, path, files.WantedAttributes.from_args(args))
+    return put_file(module, source, path, file_attributes.WantedAttributes.from_args(args))
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils import file_attributes, labels, phrases, replacing
 
 TRAITS = {"makes": (), "touches": {"database": "crontabs"}}
 OPTIONS = {
@@ -78,7 +78,7 @@ class Crontab:
     def _read(self):
         self.module.lock(self.path or SPOOL)
         if self.path:
-            self.original = files.Original(self.path)
+            self.original = replacing.Original(self.path)
             return self.original.text()
         rc, out, err = self.module.run_command(self._argv("-l"))
         if rc not in (0, 1):  # 1: no crontab or no such user, so there are no entries
@@ -101,8 +101,10 @@ class Crontab:
                 self.module.fail("crontab rejected the new table: %s" % reason, rc=rc, stdout=out, stderr=err)
         elif not self.is_emptied_file():
             new_file_mode = None if os.path.exists(self.path) else 0o644
-            wanted = files.WantedAttributes(context=files.POLICY_CONTEXT)  # cron ignores a file with another one
-            with files.Replacement(self.path, wanted, original=self.original) as new:
+            wanted = file_attributes.WantedAttributes(
+                context=labels.POLICY_CONTEXT
+            )  # cron ignores a file with another one
+            with replacing.Replacement(self.path, wanted, original=self.original) as new:
                 new.write(self.render().encode("utf-8", "surrogateescape"))
                 new.commit(mode=new_file_mode)
         else:

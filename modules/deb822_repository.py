@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import file_attributes, files, parents, replacing
 from pyplay.remote.module_utils.packaging import openpgp
 
 TRAITS = {"touches": {"database": "packages"}, "named_by": ("repository", "name")}
@@ -121,9 +121,9 @@ def fetch_key(module, url):
 
 
 def read_original(module, path):
-    """Return a file that is to be replaced, as `files.Original`."""
+    """Return a file that is to be replaced, as `replacing.Original`."""
     try:
-        return files.Original(path)
+        return replacing.Original(path)
     except OSError as error:
         return module.fail("cannot read %s: %s" % (path, error.strerror or error))
 
@@ -139,12 +139,12 @@ def store_key(module, base):
     data = module.notes["key"] = fetch_key(module, value)
     path = os.path.join(KEYRINGS, base + (".asc" if openpgp.is_armored(data) else ".gpg"))
     original = read_original(module, path)
-    wanted = files.WantedAttributes(mode="0644")
+    wanted = file_attributes.WantedAttributes(mode="0644")
     if original.data == data:
         return path, path, bool(original.apply(path, wanted, module.check_mode))
     if not module.check_mode:
-        files.make_directories(KEYRINGS, 0o755)
-        files.replace_content(path, data, wanted, original=original)
+        parents.make_directories(KEYRINGS, 0o755)
+        replacing.replace_content(path, data, wanted, original=original)
     return path, path, True
 
 
@@ -174,12 +174,12 @@ def run(module):
     text = source_text(args, signed_by)
     original = read_original(module, path)
     before = None if original.data is None else original.data.decode("utf-8", "replace")
-    wanted = files.WantedAttributes(mode=None if args["mode"] == "" else args["mode"])
+    wanted = file_attributes.WantedAttributes(mode=None if args["mode"] == "" else args["mode"])
     if before != text:
         changed = True
         if not module.check_mode:
-            files.make_directories(SOURCES, 0o755)
-            files.replace_content(path, text.encode("utf-8"), wanted, original=original)
+            parents.make_directories(SOURCES, 0o755)
+            replacing.replace_content(path, text.encode("utf-8"), wanted, original=original)
     else:
         changed = bool(original.apply(path, wanted, module.check_mode)) or changed
     result = {"changed": changed, "repo": text, "dest": path, "key_filename": key}

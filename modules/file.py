@@ -5,7 +5,7 @@ import os
 import stat
 import time
 
-from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils import file_attributes, files, links, modes, parents, phrases
 from pyplay.remote.module_utils.module import ModuleFailed
 
 TRAITS = {
@@ -81,7 +81,7 @@ class FileTask:
         self.src = args["src"]
         self.force = args["force"]
         self.follow = args["follow"]
-        self.wanted = files.WantedAttributes.from_args(args)
+        self.wanted = file_attributes.WantedAttributes.from_args(args)
         self.before = {"path": self.path}
         self.after = {"path": self.path}
         self.changed = False
@@ -108,10 +108,10 @@ class FileTask:
         """
         if self.check and initial_mode is not None and files.lstat(path) is None:
             file_stat = os.stat_result((initial_mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
-            files.predict(file_stat, self.wanted, path)
+            file_attributes.predict(file_stat, self.wanted, path)
             return
         name = path if directory_fd is None else os.path.basename(path)
-        changes = files.apply(name, self.wanted, self.check, path, directory_fd)
+        changes = file_attributes.apply(name, self.wanted, self.check, path, directory_fd)
         if changes and directory_fd is None and path in (self.path, os.path.realpath(self.path)):
             self.before.update(changes.before)
             self.after.update(changes.after)
@@ -262,7 +262,7 @@ def ensure_directory(task, file_stat):
             task.set_attributes(task.path, stat.S_IFDIR | 0o777)
             return task.result()
         try:
-            files.make_directories(task.path, wanted=task.wanted)
+            parents.make_directories(task.path, wanted=task.wanted)
         except OSError as error:
             files.fail(task.path, "cannot create the directory %s: %s" % (task.path, error.strerror or error))
         before, after = dict(task.before), dict(task.after)
@@ -317,7 +317,7 @@ def ensure_touch(task, file_stat):
     if file_stat is None:
         task.record_state_change("absent", "touch")
         if task.check:
-            task.set_attributes(target, stat.S_IFREG | 0o666 & ~files.current_umask())
+            task.set_attributes(target, stat.S_IFREG | 0o666 & ~modes.current_umask())
         else:
             try:
                 os.close(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o666))
@@ -398,7 +398,7 @@ def _put_link(task, make, source):
     The link is created under a temporary name and then renamed, so that the path is never missing.
     """
     try:
-        files.replace_with_link(task.path, make, source)
+        links.replace_with_link(task.path, make, source)
     except OSError as error:
         files.fail(task.path, "cannot create the link %s: %s" % (task.path, error.strerror or error), src=task.src)
 
@@ -490,7 +490,7 @@ def run(module):
         file_stat = None
     state = args["state"]
     if module.check_mode and state != "absent":
-        for kind, name in files.unknown_names(task.wanted):
+        for kind, name in file_attributes.unknown_names(task.wanted):
             module.warn("there is no %s %s on the host: in a real run, an earlier task must create it" % (kind, name))
     if state is None:
         kind = files.kind_of(file_stat)

@@ -5,7 +5,16 @@ import os
 import re
 import time
 
-from pyplay.remote.module_utils import download_names, files, foresight, phrases, urls
+from pyplay.remote.module_utils import (
+    copies,
+    download_names,
+    file_attributes,
+    files,
+    foresight,
+    phrases,
+    replacing,
+    urls,
+)
 
 TRAITS = {
     "confidential": ("headers",),
@@ -154,7 +163,7 @@ def listed_checksum(module, url):
 
 def finish_with_attributes(module, result, dest):
     """Apply the owner, mode and other attributes to the existing file; return the result."""
-    changes = files.apply(dest, files.WantedAttributes.from_args(module.args), module.check_mode)
+    changes = file_attributes.apply(dest, file_attributes.WantedAttributes.from_args(module.args), module.check_mode)
     result.update(files.describe(dest), changed=result["changed"] or bool(changes))
     return result
 
@@ -228,7 +237,7 @@ def fetch(module, result, request, expected, start):
 
 
 class ChecksumSink:
-    """Computes a download's checksum without writing it. It replaces `files.Replacement` in check mode."""
+    """Computes a download's checksum without writing it. It replaces `replacing.Replacement` in check mode."""
 
     def __init__(self):
         """Start empty."""
@@ -266,8 +275,8 @@ def store(module, result, response, dest, expected):
     check_tmp_dest(module)
     parent_exists = os.path.isdir(os.path.dirname(dest) or ".")
     discards_content = module.check_mode or not parent_exists
-    wanted = files.WantedAttributes.from_args(args)
-    with ChecksumSink() if discards_content else files.Replacement(download_path, wanted, follow=False) as new:
+    wanted = file_attributes.WantedAttributes.from_args(args)
+    with ChecksumSink() if discards_content else replacing.Replacement(download_path, wanted, follow=False) as new:
         try:
             for block in urls.blocks(urls.body(response, args["decompress"])):
                 new.write(block)
@@ -293,11 +302,11 @@ def store(module, result, response, dest, expected):
         if module.check_mode:
             return
         if args["backup"] and os.path.exists(dest):
-            result["backup_file"] = files.backup(dest)
+            result["backup_file"] = copies.backup(dest)
         if download_path == dest:
             new.commit()
         else:
-            with files.Replacement(dest, wanted, follow=False) as final:
+            with replacing.Replacement(dest, wanted, follow=False) as final:
                 new.pass_to(final)
                 final.commit()
         result["md5sum"] = files.md5_or_none(dest)

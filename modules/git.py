@@ -10,7 +10,17 @@ import re
 import shlex
 import shutil
 
-from pyplay.remote.module_utils import files, foresight, git_revisions, phrases, pinning, scratch
+from pyplay.remote.module_utils import (
+    copies,
+    files,
+    foresight,
+    git_revisions,
+    parents,
+    phrases,
+    pinning,
+    replacing,
+    scratch,
+)
 
 TRAITS = {
     "touches": {
@@ -334,7 +344,7 @@ def prepare_work_tree(repository, cleanup):
     if not repository.is_directory():
         cleanup.callback(pinning.remove_if_empty, dest)  # as git does when it fails
     if not pin.complete:
-        files.make_directories(os.path.dirname(dest))
+        parents.make_directories(os.path.dirname(dest))
     if not (pin.complete and pin.shared):
         return dest, pin
     private = cleanup.enter_context(pinning.ScratchDirectory(pin))  # the owner of `dest` could swap `.git`
@@ -355,7 +365,7 @@ def prepare_git_dir(path, work_tree, cleanup):
     def write_git_file():
         link = os.path.join(work_tree.name, ".git")
         if os.path.isfile(link):
-            with files.Replacement(link, follow=False, directory=work_tree.fd) as new:
+            with replacing.Replacement(link, follow=False, directory=work_tree.fd) as new:
                 new.write(os.fsencode("gitdir: %s\n" % os.path.join(parent.path, os.path.basename(path))))
                 new.commit()
 
@@ -496,8 +506,8 @@ def write_archive(repository, result):
     if os.path.exists(path) and files.checksum(path) == files.checksum(scratch_file):
         return
     result["changed"] = True
-    with files.Replacement(path) as new:
-        files.copy_into(scratch_file, new)
+    with replacing.Replacement(path) as new:
+        copies.copy_into(scratch_file, new)
         new.commit()
 
 
@@ -517,11 +527,11 @@ def move_git_dir(repository, result):
     if module.check_mode:
         return
     try:
-        files.make_directories(os.path.dirname(new))
+        parents.make_directories(os.path.dirname(new))
         shutil.move(old, new)
     except OSError as error:
         module.fail("cannot move %s to %s: %s" % (old, new, error))
-    files.replace_content(os.path.join(repository.dest, ".git"), os.fsencode("gitdir: %s\n" % new), follow=False)
+    replacing.replace_content(os.path.join(repository.dest, ".git"), os.fsencode("gitdir: %s\n" % new), follow=False)
     result.update(git_dir_before=old, git_dir_now=new)
     repository.pin_paths()
 

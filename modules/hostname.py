@@ -3,7 +3,7 @@
 import os
 import socket
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import replacing
 from pyplay.remote.module_utils.facts import distribution
 from pyplay.remote.module_utils.facts.root import Root, assignments
 
@@ -63,12 +63,12 @@ class HostnameFile:
 
     def write(self, name):
         """Set the persistent name."""
-        files.replace_content(self.path, (name + "\n").encode(), original=self.original())
+        replacing.replace_content(self.path, (name + "\n").encode(), original=self.original())
 
     def original(self):
-        """Return the current file as `files.Original`."""
+        """Return the current file as `replacing.Original`."""
         try:
-            return files.Original(self.path)
+            return replacing.Original(self.path)
         except OSError as error:
             return self.module.fail("cannot read %s: %s" % (self.path, error.strerror or error))
 
@@ -121,7 +121,7 @@ class SettingInFile(HostnameFile):
             lines[index] = line
         if not indexes:
             lines.append(line)
-        files.replace_content(
+        replacing.replace_content(
             self.path, ("\n".join(lines) + "\n").encode("utf-8", "surrogateescape"), original=original
         )
 

@@ -6,7 +6,7 @@ import hmac
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, parents, replacing
 
 TRAITS = {"makes": ("path",), "touches": {"writes": ("path",)}}
 OPTIONS = {
@@ -138,7 +138,7 @@ def run(module):
     path = args["path"]
     module.lock(path)
     try:
-        original = files.Original(path)
+        original = replacing.Original(path)
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
     before, exists = original.text(), original.data is not None
@@ -147,8 +147,8 @@ def run(module):
     changed = new != lines
     after = "".join(line + "\n" for line in new)
     if changed and not module.check_mode:
-        files.make_directories(os.path.dirname(os.path.abspath(path)), 0o700)
-        files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+        parents.make_directories(os.path.dirname(os.path.abspath(path)), 0o700)
+        replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
     result = {"changed": changed, "name": args["name"], "key": args["key"], "path": path, "state": args["state"]}
     result["hash_host"] = args["hash_host"]
     if "host" in module.raw_args:

@@ -3,7 +3,7 @@
 import io
 import os
 
-from pyplay.remote.module_utils import files, phrases, textfile
+from pyplay.remote.module_utils import phrases, replacing, textfile
 
 TRAITS = {
     "makes": ("path", "dest", "destfile", "name"),
@@ -215,13 +215,13 @@ def ensure_absent(lines, args):
 
 
 def read_lines(module, path, encoding):
-    """Return the `files.Original` and its lines with their endings. The lines are None if the file is missing.
+    """Return the `replacing.Original` and its lines with their endings. The lines are None if the file is missing.
 
     Bytes that are invalid in `encoding` are preserved as surrogates.
     """
     module.lock(path)
     try:
-        original = files.Original(path)
+        original = replacing.Original(path)
     except OSError as error:
         return module.fail("cannot read %s: %s" % (path, error.strerror or error), path=path)
     if original.data is None:

@@ -4,7 +4,7 @@ import contextlib
 import os
 import re
 
-from pyplay.remote.module_utils import files, foresight, phrases, pinning
+from pyplay.remote.module_utils import copies, files, foresight, parents, phrases, pinning, replacing
 
 TRAITS = {
     "collection": "ansible.posix",
@@ -231,7 +231,7 @@ class MountTask:
         """Set the fstab line, or remove it if `present` is false. Return whether that changes the file."""
         args, path = self.args, self.fstab
         self.module.lock(path)
-        original = files.Original(path)
+        original = replacing.Original(path)
         before = original.text()
         wanted = wanted_fields(args)
         lines = edit(before.splitlines(), wanted, present)
@@ -243,9 +243,9 @@ class MountTask:
             return False
         if not self.module.check_mode:
             if args["backup"] and os.path.exists(path):
-                self.result["backup_file"] = files.backup(path)
-            files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
-            self.rollback.callback(files.replace_content, path, original.data or b"")
+                self.result["backup_file"] = copies.backup(path)
+            replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+            self.rollback.callback(replacing.replace_content, path, original.data or b"")
         self.module.notes["content"] = after
         self.result["changed"] = True
         return True
@@ -260,7 +260,7 @@ class MountTask:
             self.rollback.callback(pinning.remove_if_empty, directory)
         try:
             if missing:
-                files.make_directories(self.args["path"])
+                parents.make_directories(self.args["path"])
         except OSError as error:
             self.module.fail("cannot create %s: %s" % (self.args["path"], error.strerror or error))
 
@@ -323,8 +323,8 @@ def run(module):
             module.hide(option.partition("=")[2])
     task = MountTask(module)
     if state != "ephemeral" and not module.check_mode and not os.path.lexists(task.fstab):  # as in ansible.posix
-        files.make_directories(os.path.dirname(task.fstab))
-        files.replace_content(task.fstab, b"")
+        parents.make_directories(os.path.dirname(task.fstab))
+        replacing.replace_content(task.fstab, b"")
     if state == "present":
         task.write_fstab(True)
     elif state in ("mounted", "ephemeral"):

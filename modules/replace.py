@@ -2,7 +2,7 @@
 
 import re
 
-from pyplay.remote.module_utils import files, phrases, textfile
+from pyplay.remote.module_utils import phrases, replacing, textfile
 
 TRAITS = {
     "makes": ("path", "dest", "destfile", "name"),
@@ -78,7 +78,7 @@ def run(module):
     path = args["path"]
     module.lock(path)
     try:
-        original = files.Original(path)
+        original = replacing.Original(path)
     except IsADirectoryError:
         module.fail(phrases.IS_DIRECTORY % path, rc=256)
     except OSError as error:

@@ -2,7 +2,7 @@
 
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import labels
 
 TRAITS = {"collection": "ansible.posix", "makes": ()}
 OPTIONS = {
@@ -68,7 +68,7 @@ def persistent_value(module):
 def run(module):
     """Switch the boolean if it differs."""
     args = module.args
-    if not files.selinux_enabled() and not args["ignore_selinux_state"]:
+    if not labels.selinux_enabled() and not args["ignore_selinux_state"]:
         module.fail("SELinux is disabled on this host (use ignore_selinux_state to set booleans anyway)")
     state = args["state"]
     current = current_value(module)

@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import replacing
 
 TRAITS = {"collection": "ansible.posix", "makes": ()}
 OPTIONS = {
@@ -83,7 +83,7 @@ def run(module):
     state, path = args["state"], args["configfile"]
     if not os.path.isfile(path):
         module.fail("%s does not exist; is SELinux installed?" % path)
-    original = files.Original(path)
+    original = replacing.Original(path)
     text = original.text()
     policy = args["policy"] or read_setting(text, "SELINUXTYPE")
     if policy and not os.path.isdir(os.path.join(os.path.dirname(path), policy)) and state != "disabled":
@@ -105,7 +105,7 @@ def run(module):
             changes.append("running mode changed from %s to %s" % (current_mode, state))
     if not module.check_mode:
         if after != text:
-            files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+            replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
         if current_mode not in ("disabled", state):
             module.run_command(["setenforce", "1" if state == "enforcing" else "0"], check=True)
     if args["update_kernel_param"]:

@@ -2,7 +2,7 @@
 
 import os
 
-from pyplay.remote.module_utils import files, flags
+from pyplay.remote.module_utils import files, flags, labels
 from pyplay.remote.module_utils.status import status_facts
 
 TRAITS = {
@@ -125,7 +125,7 @@ def collect_facts(args):
         facts["attributes"] = flags.names(file_flags or 0)
         facts["attr_flags"] = flags.letters(file_flags or 0)
     if args["get_selinux_context"]:
-        facts["selinux_context"] = files.read_context(path) if files.selinux_enabled() else [None, None, None]
+        facts["selinux_context"] = labels.read_context(path) if labels.selinux_enabled() else [None, None, None]
     return facts
 
 

@@ -4,7 +4,7 @@ import os
 import re
 import sys
 
-from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils import phrases, replacing
 
 TRAITS = {
     "collection": "ansible.posix",
@@ -131,7 +131,7 @@ def run(module):
         module.fail("value is empty")
     module.lock(path)
     try:
-        original = files.Original(path)
+        original = replacing.Original(path)
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
     before = original.text()
@@ -154,7 +154,7 @@ def run(module):
         if args["sysctl_set"] and value is not None and (kernel_changed or current is None):
             run_sysctl(module, "setting %s failed:" % name, "-w", "%s=%s" % (name, value))
         if file_changed:
-            files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+            replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
         if (file_changed or kernel_changed) and args["reload"]:
             run_sysctl(module, phrases.RELOAD_FAILED, "-p", path)
     result = {"changed": file_changed or kernel_changed}

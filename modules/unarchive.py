@@ -22,7 +22,19 @@ import time
 import zipfile
 import zlib
 
-from pyplay.remote.module_utils import channel, files, phrases, process, scratch, staging, tar_options, trees
+from pyplay.remote.module_utils import (
+    channel,
+    file_attributes,
+    files,
+    links,
+    parents,
+    phrases,
+    process,
+    scratch,
+    staging,
+    tar_options,
+    trees,
+)
 from pyplay.remote.module_utils.modes import current_umask
 from pyplay.remote.module_utils.module import missing_path
 
@@ -338,17 +350,17 @@ class Zip:
             path_inside(self.module, top, member.name)
         if member.kind == "directory":
             path = path_inside(self.module, top, os.path.relpath(os.path.realpath(path), os.path.realpath(top)))
-            made = files.make_directories(path)
+            made = parents.make_directories(path)
             return [(path, member)] if made else []  # like unzip, leave an existing directory as it is
         existing = files.lstat(path)
         if args["keep_newer"] and member.kind == "file" and existing is not None and existing.st_mtime > member.mtime:
             return []
         if not is_ready:
-            files.make_directories(parent)
+            parents.make_directories(parent)
         if existing is not None and (stat.S_ISLNK(existing.st_mode) or stat.S_ISREG(existing.st_mode)):
             os.unlink(path)
         if member.kind == "link":
-            files.replace_with_link(path, os.symlink, member.link)
+            links.replace_with_link(path, os.symlink, member.link)
             return []
         descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o666)
         with archive.open(info) as source, open(descriptor, "wb") as target:
@@ -458,13 +470,16 @@ class Destination:
 
     def set_attributes(self, names):
         """Apply the wanted attributes to `names`; return whether anything changed."""
-        attributes = files.WantedAttributes.from_args(self.module.args)
+        attributes = file_attributes.WantedAttributes.from_args(self.module.args)
         changed = False
         for name in names:
             parent_fd, base = self.find(name)
             if parent_fd >= 0 and not attributes.is_empty():
                 shown_path = os.path.join(self.tree.path, name)
-                changed = bool(files.apply(base, attributes, self.module.check_mode, shown_path, parent_fd)) or changed
+                changed = (
+                    bool(file_attributes.apply(base, attributes, self.module.check_mode, shown_path, parent_fd))
+                    or changed
+                )
         return changed
 
 
@@ -656,14 +671,14 @@ def set_staged_attributes(module, members, top):
 
     Directories get their attributes after the move.
     """
-    attributes = files.WantedAttributes.from_args(module.args)
+    attributes = file_attributes.WantedAttributes.from_args(module.args)
     if attributes.is_empty():
         return
     for member in members:
         path = os.path.join(top, member.name)
         file_stat = files.lstat(path)
         if file_stat is not None and stat.S_ISREG(file_stat.st_mode) and (file_stat.st_size or not member.size):
-            files.apply(path, attributes, False, os.path.join(module.args["dest"], member.name))
+            file_attributes.apply(path, attributes, False, os.path.join(module.args["dest"], member.name))
 
 
 def names_for_attributes(members):

@@ -10,7 +10,7 @@ import urllib.parse
 import urllib.request
 from email.utils import formatdate
 
-from pyplay.remote.module_utils import channel, download_names, files, forms, phrases, urls
+from pyplay.remote.module_utils import channel, download_names, file_attributes, files, forms, phrases, replacing, urls
 
 DEPRECATED_FOLLOW_VALUES = {"yes": "all", "no": "none"}
 OPTIONS = {
@@ -177,19 +177,19 @@ def store(module, data, rest, response, status):
     path = args["dest"]
     if os.path.isdir(path):
         path = os.path.join(path, download_names.offered(response.headers) or download_names.decoded(response.geturl()))
-    wanted = files.WantedAttributes.from_args(args)
+    wanted = file_attributes.WantedAttributes.from_args(args)
     if len(data) > urls.MAX_BODY_BYTES:
         if store_blocks(path, itertools.chain([data], rest), wanted):
             return path, True
     elif not os.path.exists(path) or (status != NOT_MODIFIED and files.checksum(path) != files.digest_of(data)):
         return path, store_blocks(path, [data], wanted)
-    return path, bool(files.apply(path, wanted, False)) or status != NOT_MODIFIED
+    return path, bool(file_attributes.apply(path, wanted, False)) or status != NOT_MODIFIED
 
 
 def store_blocks(path, blocks, wanted):
     """Write `blocks` to `path` unless it already has that content, and return whether it was written."""
     digest = hashlib.sha256()
-    with files.Replacement(path, wanted, follow=False) as new:
+    with replacing.Replacement(path, wanted, follow=False) as new:
         for block in blocks:
             digest.update(block)
             try:

@@ -6,7 +6,20 @@ import shutil
 import stat
 import tempfile
 
-from pyplay.remote.module_utils import account_programs, accounts, directories, files, foresight, phrases, pinning
+from pyplay.remote.module_utils import (
+    account_programs,
+    accounts,
+    copies,
+    directories,
+    file_attributes,
+    files,
+    foresight,
+    labels,
+    parents,
+    phrases,
+    pinning,
+    replacing,
+)
 
 TRAITS = {
     "touches": {"writes": ("home",), "resource": "user", "database": "accounts"},
@@ -381,7 +394,7 @@ def ensure_home(account):
         parent_path, name = os.path.split(home.rstrip("/"))
         parent = pinning.pin_or_create(parent_path)
         if not parent.complete:
-            files.make_directories(parent_path)
+            parents.make_directories(parent_path)
             parent = pinning.Pin(parent_path)
         directory_fd = directories.make_private(name, parent.fd)
         try:
@@ -472,12 +485,12 @@ def make_key(account, home, path):
     try:
         run_ssh_keygen(account, os.path.join(scratch, "key"))
         with directories.UserDirectory(
-            os.path.dirname(path), files.WantedAttributes(entry.pw_uid, entry.pw_gid)
+            os.path.dirname(path), file_attributes.WantedAttributes(entry.pw_uid, entry.pw_gid)
         ) as directory_fd:
             for scratch_name, name, mode in (("key", path, 0o600), ("key.pub", path + ".pub", 0o644)):
-                wanted = files.WantedAttributes(entry.pw_uid, entry.pw_gid, mode)
-                with files.Replacement(name, wanted, follow=False, directory=directory_fd) as new:
-                    files.copy_into(os.path.join(scratch, scratch_name), new)
+                wanted = file_attributes.WantedAttributes(entry.pw_uid, entry.pw_gid, mode)
+                with replacing.Replacement(name, wanted, follow=False, directory=directory_fd) as new:
+                    copies.copy_into(os.path.join(scratch, scratch_name), new)
                     new.commit()
     except OSError as error:
         account.module.fail("cannot write %s: %s" % (path, error.strerror or error))
@@ -546,7 +559,7 @@ def run(module):
         module.warn("%s has no effect: it applies only to %s" % (name, _OTHER_PLATFORM_OPTIONS[name]))
     if args["password"] is not None and not re.match(r"[!*]*$|!?\$\w+\$|!?[./0-9A-Za-z]{13}$|!?_", args["password"]):
         module.warn("the password does not look hashed: use the password_hash filter")
-    if args["seuser"] is not None and os.uname().sysname == "Linux" and not files.selinux_enabled():
+    if args["seuser"] is not None and os.uname().sysname == "Linux" and not labels.selinux_enabled():
         module.warn("seuser has no effect: SELinux is not enabled on this host")
         args["seuser"] = None
     account = Account(module)

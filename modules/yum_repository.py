@@ -4,7 +4,7 @@ import configparser
 import io
 import os
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import file_attributes, replacing
 
 TRAITS = {"touches": {"database": "packages"}, "named_by": ("repository", "name")}
 OPTIONS = {
@@ -149,14 +149,14 @@ def section_values(args):
 
 
 def read(path, module):
-    """Return the file as `files.Original`, and a parser with its content.
+    """Return the file as `replacing.Original`, and a parser with its content.
 
     The parser is empty if the file is missing.
     """
     parser = configparser.RawConfigParser()
     module.lock(path)
     try:
-        original = files.Original(path)
+        original = replacing.Original(path)
         parser.read_string(original.text(), path)
     except configparser.Error as error:
         module.fail(
@@ -218,17 +218,17 @@ def run(module):
             "before_header": path,
             "after_header": path,
         }
-    wanted = files.WantedAttributes.from_args(args)
+    wanted = file_attributes.WantedAttributes.from_args(args)
     if original.is_link and wanted.mode is not None:
         module.warn("%s is a link: mode does not apply to its target %s" % (path, original.target))
         wanted = wanted.copy_with(mode=None)
     if changed and not module.check_mode:
         if parser.sections():
-            files.replace_content(path, after.encode("utf-8", "surrogateescape"), wanted, original=original)
+            replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), wanted, original=original)
         else:
             os.unlink(path)
     elif not changed and os.path.exists(path):
-        changed = bool(files.apply(path, wanted, module.check_mode))
+        changed = bool(file_attributes.apply(path, wanted, module.check_mode))
     result["changed"] = changed
     return result
 

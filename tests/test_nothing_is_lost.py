@@ -126,14 +126,15 @@ NAMED, SCRATCH, OURS, AS_ANSIBLE = Basis
 PLACES = [
     # On a host
     Place("the path, archive members or patched files of a task", NAMED,
-          "modules/file.py modules/patch.py modules/unarchive.py remote/module_utils/trees.py remote/module_utils/staging.py"),
+          "modules/file.py modules/patch.py modules/unarchive.py remote/module_utils/trees.py remote/module_utils/staging.py "
+          "remote/module_utils/links.py"),
     Place("what a third-party module asks to move or clean up", NAMED,
           "remote/ansible/module_utils/_attributes.py remote/ansible/module_utils/basic.py"),
     Place("a cron or repository file without entries, a source's key, an empty mount point, a job's status", AS_ANSIBLE,
           "modules/cron.py modules/apt_repository.py modules/yum_repository.py modules/deb822_repository.py "
           "modules/mount.py modules/async_status.py"),
     Place("policy-rc.d, during an apt task", OURS, "modules/apt.py", keep_services_from_starting),
-    Place("temporary files of a killed module", OURS, "remote/module_utils/files.py",
+    Place("temporary files of a killed module", OURS, "remote/module_utils/temporaries.py remote/module_utils/replacing.py",
           "test_the_next_run_removes_what_a_killed_one_left_but_not_what_is_in_use"),
     Place("the staging directory of a killed unarchive", OURS, "remote/module_utils/pinning.py",
           "test_leftovers_of_killed_runs_are_removed_even_if_nothing_is_unpacked"),

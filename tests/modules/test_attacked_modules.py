@@ -165,18 +165,18 @@ ELSEWHERE = {
 """Modules that write but take no path that an attacker could redirect, with the reason."""
 
 OURS = {
-    *(
-        f"files.{name}"
-        for name in ("Replacement", "replace_content", "apply", "backup", "make_directories", "replace_with_link")
-    ),
-    *(
-        "textfile.finish",
-        "urls.Download",
-        "files.copy_with_attributes",
-        "trees.remove",
-        "trees.Tree",
-        "files.FileHandle",
-    ),
+    "copies.backup",
+    "copies.copy_with_attributes",
+    "file_attributes.apply",
+    "files.FileHandle",
+    "links.replace_with_link",
+    "parents.make_directories",
+    "replacing.Replacement",
+    "replacing.replace_content",
+    "textfile.finish",
+    "trees.Tree",
+    "trees.remove",
+    "urls.Download",
 }
 BY_PATH = {
     *(
@@ -262,7 +262,7 @@ def test_the_table_names_every_module_that_writes() -> None:
 def test_code_for_hosts_changes_files_through_descriptors() -> None:
     found: set[tuple[str, str]] = set()
     remote = REPOSITORY / "src/pyplay/remote"
-    base = {remote / "module_utils" / name for name in ("files.py", "trees.py")}
+    base = {remote / "module_utils" / f"{name}.py" for name in ("file_attributes", "replacing", "trees", "xattrs")}
     for path in {
         *(REPOSITORY / "modules").glob("*.py"),
         *remote.glob("*.py"),

@@ -16,7 +16,7 @@ import pytest
 from contract_rows import ELSEWHERE, READERS, ROWS, TREE, Row
 from private_system import in_child
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import file_attributes
 from pyplay.remote.module_utils.module import call
 
 if TYPE_CHECKING:
@@ -188,7 +188,11 @@ def test_a_mode_that_the_kernel_does_not_accept_is_not_a_change(asked: int, kept
         path.touch(0o644)
         os.chown(path, 65534, 0)
         path.parent.chmod(0o755)
-        said = as_nobody(lambda: sorted(files.apply(str(path), files.WantedAttributes(mode=asked), check=False).after))
+        said = as_nobody(
+            lambda: sorted(
+                file_attributes.apply(str(path), file_attributes.WantedAttributes(mode=asked), check=False).after
+            )
+        )
         assert (said, path.stat().st_mode & 0o7777) == (str(changes), kept)
 
 

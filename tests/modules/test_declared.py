@@ -164,7 +164,7 @@ assert before[:2] + before[3:] == after[:2] + after[3:], (before, after)
 
 
 def test_small_modules_start_without_heavy_imports() -> None:
-    program = "import sys; sys.path.insert(0, sys.argv[1]); from pyplay.remote.module_utils import module, files, channel; print(sorted({'subprocess', 'socket', 'ssl', 'urllib', 'tempfile', 'shutil', 'threading', 'difflib', 'traceback'} & set(sys.modules)))"
+    program = "import sys; sys.path.insert(0, sys.argv[1]); from pyplay.remote.module_utils import module, channel, copies, links, parents; print(sorted({'subprocess', 'socket', 'ssl', 'urllib', 'tempfile', 'shutil', 'threading', 'difflib', 'traceback'} & set(sys.modules)))"
     done = subprocess.run(
         [sys.executable, "-I", "-S", "-c", program, str(ROOT / "src")], capture_output=True, check=True
     )

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.remote.module_utils import files, flags
+from pyplay.remote.module_utils import flags, labels
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -44,7 +44,7 @@ def label(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Callable[[Path], s
         os, "setxattr", lambda path, name, value, **how: put(path, KEPT if name == SELINUX else name, value, **how)
     )
     monkeypatch.setattr(os, "listxattr", lambda path: [SELINUX if name == KEPT else name for name in names(path)])
-    monkeypatch.setattr(files, "selinux_enabled", lambda: True)
+    monkeypatch.setattr(labels, "selinux_enabled", lambda: True)
     programs = tmp_path / "bin"
     programs.mkdir()
     (programs / "matchpathcon").write_text(f'#!/bin/sh\n[ "$1" = -n ] && echo {POLICY}\n')
@@ -96,7 +96,7 @@ def test_a_file_that_is_replaced_keeps_its_label(
     assert module("copy", dest=path, content="newer", setype="shadow_t")["secontext"] == "staff_u:sysadm_r:shadow_t:s1"
 
 
-@pytest.mark.skipif(files.selinux_enabled(), reason="this kernel has SELinux")
+@pytest.mark.skipif(labels.selinux_enabled(), reason="this kernel has SELinux")
 def test_without_selinux_a_label_changes_nothing(module: RunModule, tmp_path: Path) -> None:
     (tmp_path / "f").write_text("x")
     result = module("file", path=tmp_path / "f", setype="etc_t")

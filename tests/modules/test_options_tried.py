@@ -149,7 +149,7 @@ def tried() -> dict[str, set[str]]:
 
 
 SHARED = FILE_OPTIONS.keys()
-"""Options of one implementation in `module_utils.files`, which all modules that write files share."""
+"""Options of one implementation in `file_attributes`, which all modules that write files share."""
 
 NOTHING_TO_SEE = {
     "apt": {"auto_install_module_deps", "force_apt_get"},

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import pytest
 from tests.support.attacker import NOBODY, PLANT, READ, SECRET, SWAP, attack
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import copies, file_attributes, replacing
 from pyplay.remote.module_utils.module import ModuleFailed
 
 if TYPE_CHECKING:
@@ -57,23 +57,29 @@ def lair(place: Path, victim: Path) -> Path:
 
 
 def mode(lair: Path) -> None:
-    files.apply(str(lair / "mine"), files.WantedAttributes(mode="0666"), check=False)
-    files.apply(str(lair / "mine"), files.WantedAttributes(mode="0640"), check=False)
+    file_attributes.apply(str(lair / "mine"), file_attributes.WantedAttributes(mode="0666"), check=False)
+    file_attributes.apply(str(lair / "mine"), file_attributes.WantedAttributes(mode="0640"), check=False)
 
 
 def owner(lair: Path) -> None:
-    files.apply(str(lair / "mine"), files.WantedAttributes(owner="65533", group="65533"), check=False)
-    files.apply(str(lair / "mine"), files.WantedAttributes(owner="65534", group="65534"), check=False)
+    file_attributes.apply(
+        str(lair / "mine"), file_attributes.WantedAttributes(owner="65533", group="65533"), check=False
+    )
+    file_attributes.apply(
+        str(lair / "mine"), file_attributes.WantedAttributes(owner="65534", group="65534"), check=False
+    )
 
 
 def content(lair: Path) -> None:
-    with files.Replacement(str(lair / "new"), files.WantedAttributes(mode="0666", owner="65534"), follow=False) as new:
+    with replacing.Replacement(
+        str(lair / "new"), file_attributes.WantedAttributes(mode="0666", owner="65534"), follow=False
+    ) as new:
         new.write(b"x" * 10000)
         new.commit()
 
 
-def copies(lair: Path) -> None:
-    made = Path(files.backup(str(lair / "mine")) or "nowhere")
+def backups(lair: Path) -> None:
+    made = Path(copies.backup(str(lair / "mine")) or "nowhere")
     if made.exists():
         status = made.stat()
         readable = stat.S_IMODE(status.st_mode) & 0o044 or status.st_uid != 0
@@ -83,7 +89,7 @@ def copies(lair: Path) -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("work", "program"), [(mode, SWAP), (owner, SWAP), (content, PLANT), (content, SWAP), (copies, SWAP)]
+    ("work", "program"), [(mode, SWAP), (owner, SWAP), (content, PLANT), (content, SWAP), (backups, SWAP)]
 )
 def test_root_is_not_led_to_another_file(lair: Path, victim: Path, work: Callable[[Path], None], program: str) -> None:
     end = time.monotonic() + 6
@@ -109,8 +115,8 @@ def test_new_content_is_never_readable_by_those_who_may_not_read_it(lair: Path, 
                 mine.unlink()
                 mine.write_text("mine")
                 os.chown(mine, NOBODY, NOBODY)
-                files.replace_content(
-                    str(mine), SECRET.encode(), files.WantedAttributes(owner="0", group="0", mode="0600")
+                replacing.replace_content(
+                    str(mine), SECRET.encode(), file_attributes.WantedAttributes(owner="0", group="0", mode="0600")
                 )
                 status = mine.stat()
                 assert (stat.S_IMODE(status.st_mode), status.st_uid) == (0o600, 0)

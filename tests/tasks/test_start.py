@@ -10,7 +10,7 @@ from contextlib import suppress
 import pytest
 from hosts import builder, drive, runner, write_module
 
-from pyplay.remote.module_utils.files import is_on
+from pyplay.remote.module_utils.labels import is_on
 from pyplay.transport.shipping.result import parse_result
 
 MODULE = "#!/usr/bin/python\nfrom ansible.module_utils.basic import AnsibleModule\n"

@@ -14,7 +14,7 @@ import os
 import re
 import time
 
-from pyplay.remote.module_utils import accounts, files
+from pyplay.remote.module_utils import accounts, files, replacing
 
 _SECONDS_PER_DAY = 86400
 _USER_BUSY = 8  # the exit status of usermod and userdel if the user still has a process
@@ -387,7 +387,7 @@ def _edit_passwd_line(path: str, name: str, fields: dict) -> None:
 
     `fields` maps field numbers, counted from 0, to their new text.
     """
-    original = files.Original(path)
+    original = replacing.Original(path)
     lines = original.text().splitlines()
     for index, line in enumerate(lines):
         if re.match(re.escape(name) + ":", line):
@@ -396,4 +396,4 @@ def _edit_passwd_line(path: str, name: str, fields: dict) -> None:
                 row[number] = text
             lines[index] = ":".join(row)
     data = ("\n".join(lines) + "\n").encode("utf-8", "surrogateescape")
-    files.replace_content(path, data, original=original)
+    replacing.replace_content(path, data, original=original)

@@ -7,7 +7,7 @@ import errno
 import os
 import stat
 
-from pyplay.remote.module_utils import files, trees
+from pyplay.remote.module_utils import files, parents, replacing, trees
 
 
 def make_private(name: str, parent: object = None) -> int:
@@ -51,7 +51,7 @@ class UserDirectory:
     """
 
     def __init__(self, path: str, create: object = None) -> None:
-        """Open `path`. If `create` is a `files.WantedAttributes`, create missing directories with those attributes.
+        """Open `path`. If `create` is a `WantedAttributes`, create missing directories with those attributes.
 
         Raises OSError or ModuleFailed.
         """
@@ -85,7 +85,7 @@ class UserDirectory:
             file_stat = files.lstat(part, self.fd)
             if file_stat is None and create is not None:
                 self._check_link_owners()
-                files.make_directories(os.path.join(files.descriptor_path(self.fd, self._path), part), 0o700, create)
+                parents.make_directories(os.path.join(files.descriptor_path(self.fd, self._path), part), 0o700, create)
             if file_stat is None or not stat.S_ISLNK(file_stat.st_mode):
                 self._enter(part)
                 continue
@@ -135,7 +135,7 @@ def _read_as_user(entry: object, path: str) -> bytes:
 
 
 def read_for(entry: object, path: str, directory: int) -> tuple:
-    """Read the file at `path` on behalf of a user, and return (`files.Original`, content). Raises OSError.
+    """Read the file at `path` on behalf of a user, and return (`replacing.Original`, content). Raises OSError.
 
     `entry` is the user's passwd entry, and `directory` is a file descriptor of the file's directory. The content is
     None if the file does not exist.
@@ -144,7 +144,7 @@ def read_for(entry: object, path: str, directory: int) -> tuple:
     with the user's rights, and None is returned in place of the `Original`.
     """
     try:
-        original = files.Original(path, False, directory)
+        original = replacing.Original(path, False, directory)
     except OSError as error:
         if error.errno != errno.ELOOP:
             raise

@@ -6,7 +6,7 @@ import re
 import shlex
 import time
 
-from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils import phrases, replacing
 
 _NOT_RUNNING = (1, 2, 3, 4, 69)  # exit statuses of `status`. Source: LSB "Init Script Actions", and sysexits(3).
 _MANUAL = re.compile(r"(?m)^manual[ \t]*$\n?")
@@ -129,11 +129,11 @@ class Upstart(InitScript):
         self.module = module
         self.name = module.args["name"]
         self.path = "/etc/init/%s.override" % self.name
-        self.override = files.Original(self.path)
+        self.override = replacing.Original(self.path)
 
     def enabled(self) -> bool:
         """Whether the job starts by itself."""
-        if _MANUAL.search(files.Original("/etc/init/%s.conf" % self.name).text()):
+        if _MANUAL.search(replacing.Original("/etc/init/%s.conf" % self.name).text()):
             self.module.fail("the job %s is manual in its own file: move that line to %s" % (self.name, self.path))
         return not _MANUAL.search(self.override.text())
 
@@ -141,7 +141,7 @@ class Upstart(InitScript):
         """Edit the override file."""
         text = self.override.text()
         text = _MANUAL.sub("", text) if wanted else (text and text + "\n") + "manual\n"
-        files.replace_content(self.path, text.encode("utf-8", "surrogateescape"), original=self.override)
+        replacing.replace_content(self.path, text.encode("utf-8", "surrogateescape"), original=self.override)
 
     def _call(self, verb: str) -> tuple:
         return self.module.run_command([self.module.find_program("initctl"), verb, self.name] + self._extra_arguments())

@@ -12,7 +12,7 @@ import fcntl
 import os
 import stat
 
-from pyplay.remote.module_utils import directories, files, scratch, trees
+from pyplay.remote.module_utils import directories, file_attributes, files, replacing, scratch, temporaries, trees
 
 PREFIX = ".pyplay-unpacked-"
 _OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
@@ -249,7 +249,7 @@ class Stage:
                 try:
                     if keep_nonempty and relative_path != "." and os.listdir(real):
                         self._add_placeholder(os.path.join(relative_path, PREFIX), file_stat)
-                    files.copy_attributes(real, copy, file_stat)
+                    file_attributes.copy_attributes(real, copy, file_stat)
                     self.directories[relative_path] = os.fstat(copy)
                 finally:
                     os.close(copy)
@@ -328,12 +328,12 @@ class Stage:
             os.mkdir(name, 0o700, dir_fd=target)
             self._descend(name, source, target, "/", self._merge)
             with trees.Subdirectory(source, name) as old, trees.Subdirectory(target, name) as new:
-                files.copy_attributes(old, new, file_stat)
+                file_attributes.copy_attributes(old, new, file_stat)
             return
         if stat.S_ISREG(file_stat.st_mode):
             _copy(name, source, target)
             return
-        temporary = files.temporary_prefix(name) + os.urandom(6).hex()
+        temporary = temporaries.temporary_prefix(name) + os.urandom(6).hex()
         if stat.S_ISLNK(file_stat.st_mode):
             os.symlink(os.readlink(name, dir_fd=source), temporary, dir_fd=target)
         else:
@@ -370,9 +370,9 @@ def _copy(name: str, source: int, target: int) -> None:
         file_stat = os.fstat(fd)
         if not stat.S_ISREG(file_stat.st_mode):
             raise OSError(errno.EINVAL, "%s is not a regular file" % name)
-        replacement = files.Replacement(name, follow=False, directory=target)
+        replacement = replacing.Replacement(name, follow=False, directory=target)
         with open(fd, "rb", buffering=0, closefd=False) as stream, replacement as new:
-            files.copy_stream(stream, new)
+            replacing.copy_stream(stream, new)
             new.commit_as(files.descriptor_path(fd, ""), file_stat)
     finally:
         os.close(fd)

@@ -3,12 +3,12 @@
 import os
 import stat
 
-from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils import copies, file_attributes, modes, parents, phrases, replacing
 
 
 def finish(
     module: object,
-    original: files.Original,
+    original: replacing.Original,
     after: bytes,
     msg: str,
     result: dict,
@@ -33,7 +33,7 @@ def finish(
     args = module.args
     path, before = args["path"], original.data
     encoding = args.get("encoding") or "utf-8"
-    wanted = files.WantedAttributes.from_args(args)
+    wanted = file_attributes.WantedAttributes.from_args(args)
     module.notes["content"] = after
     changed = before is None or before != after
     replaces_link = original.is_link and changed and not follow
@@ -41,26 +41,26 @@ def finish(
     if original.is_link and not replaces_link:  # as in ansible-core, owner and mode are those of `path` itself
         of_link, wanted = (
             wanted.copy_with(attributes=None),
-            files.WantedAttributes(attributes=wanted.attributes, unsafe=wanted.unsafe),
+            file_attributes.WantedAttributes(attributes=wanted.attributes, unsafe=wanted.unsafe),
         )
         if of_link.owner or of_link.group or of_link.mode:
             module.warn("%s is a link: owner, group and mode do not apply to its target %s" % (path, original.target))
     if changed and not module.check_mode:
         if args["backup"] and before is not None:
-            result[backup] = files.backup(path)
+            result[backup] = copies.backup(path)
         make_directory_of(module, path)
-        attributes = files.replace_content(
+        attributes = replacing.replace_content(
             path, after, wanted, args["validate"], None if replaces_link else original, not replaces_link
         )
     elif before is None:
         file_stat = os.stat_result((_new_mode(), 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
-        attributes = files.predict(file_stat, wanted, path)
+        attributes = file_attributes.predict(file_stat, wanted, path)
     else:
         attributes = original.apply(path, wanted, module.check_mode)
     if validation and attributes.validation:
         result["validation"] = attributes.validation
     if of_link is not None:
-        attributes = files.apply(path, of_link, module.check_mode) or attributes
+        attributes = file_attributes.apply(path, of_link, module.check_mode) or attributes
     if attributes:
         note = phrases.ATTRIBUTES_CHANGED
         msg = "%s and %s" % (msg, note) if msg else note
@@ -80,10 +80,10 @@ def finish(
 def make_directory_of(module: object, path: str) -> None:
     """Create the missing directories above the file `path`. Raises ModuleFailed."""
     try:
-        files.make_directories(os.path.dirname(os.path.realpath(path)))
+        parents.make_directories(os.path.dirname(os.path.realpath(path)))
     except OSError as error:
         module.fail("cannot create the directory of %s: %s" % (path, error.strerror or error))
 
 
 def _new_mode() -> int:
-    return stat.S_IFREG | 0o666 & ~files.current_umask()
+    return stat.S_IFREG | 0o666 & ~modes.current_umask()

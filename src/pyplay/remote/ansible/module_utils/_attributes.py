@@ -4,7 +4,7 @@ import os
 import shutil
 import stat
 
-from pyplay.remote.module_utils import files, flags
+from pyplay.remote.module_utils import copies, file_attributes, files, flags, labels, links, replacing
 from pyplay.remote.module_utils.modes import ModeError, parse_mode
 from pyplay.remote.module_utils.module import ModuleFailed
 
@@ -39,7 +39,7 @@ class FileAttributes:
         if self.check_mode and not os.path.lexists(path):
             return True
         try:
-            changes = files.apply(path, wanted, self.check_mode)
+            changes = file_attributes.apply(path, wanted, self.check_mode)
         except ModuleFailed as failed:
             result = dict(failed.result)
             self.fail_json(**result)
@@ -77,7 +77,7 @@ class FileAttributes:
 
         Returns True if anything changed, or if the argument `changed` is true.
         """
-        wanted = files.WantedAttributes(
+        wanted = file_attributes.WantedAttributes(
             file_args.get("owner"),
             file_args.get("group"),
             file_args.get("mode"),
@@ -92,28 +92,36 @@ class FileAttributes:
     def set_owner_if_different(self, path, owner, changed, diff=None, expand=True):
         """Set a file's owner."""
         return (
-            changed if owner is None else self._apply(path, files.WantedAttributes(owner=owner), changed, diff, expand)
+            changed
+            if owner is None
+            else self._apply(path, file_attributes.WantedAttributes(owner=owner), changed, diff, expand)
         )
 
     def set_group_if_different(self, path, group, changed, diff=None, expand=True):
         """Set a file's group."""
         return (
-            changed if group is None else self._apply(path, files.WantedAttributes(group=group), changed, diff, expand)
+            changed
+            if group is None
+            else self._apply(path, file_attributes.WantedAttributes(group=group), changed, diff, expand)
         )
 
     def set_mode_if_different(self, path, mode, changed, diff=None, expand=True):
         """Set a file's mode."""
-        return changed if mode is None else self._apply(path, files.WantedAttributes(mode=mode), changed, diff, expand)
+        return (
+            changed
+            if mode is None
+            else self._apply(path, file_attributes.WantedAttributes(mode=mode), changed, diff, expand)
+        )
 
     def set_attributes_if_different(self, path, attributes, changed, diff=None, expand=True):
         """Set a file's chattr flags."""
         if attributes is None:
             return changed
-        return self._apply(path, files.WantedAttributes(attributes=attributes), changed, diff, expand)
+        return self._apply(path, file_attributes.WantedAttributes(attributes=attributes), changed, diff, expand)
 
     def set_context_if_different(self, path, context, changed, diff=None):
         """Set a file's SELinux context."""
-        wanted = files.WantedAttributes(context=tuple((list(context) + [None] * 4)[:4]))
+        wanted = file_attributes.WantedAttributes(context=tuple((list(context) + [None] * 4)[:4]))
         return self._apply(path, wanted, changed, diff, expand=False)
 
     def set_default_selinux_context(self, path, changed):
@@ -126,7 +134,7 @@ class FileAttributes:
 
     def selinux_enabled(self):
         """Whether SELinux is enabled."""
-        return files.selinux_enabled()
+        return labels.selinux_enabled()
 
     def selinux_mls_enabled(self):
         """Whether SELinux contexts have a fourth part, the MLS level."""
@@ -142,14 +150,14 @@ class FileAttributes:
 
     def selinux_default_context(self, path, mode=0):  # Ansible's signature
         """Return the policy's default context for `path`, as a list of its parts."""
-        return (files.default_context(to_native(path)) if files.selinux_enabled() else None) or self._no_context()
+        return (labels.default_context(to_native(path)) if labels.selinux_enabled() else None) or self._no_context()
 
     def _no_context(self):
         return self.selinux_initial_context()
 
     def selinux_context(self, path):
         """Return a file's SELinux context as a list of its parts."""
-        return (files.read_context(to_native(path)) if files.selinux_enabled() else None) or self._no_context()
+        return (labels.read_context(to_native(path)) if labels.selinux_enabled() else None) or self._no_context()
 
     def is_special_selinux_path(self, path):
         """Check whether `path` is on a file system that has no per-file SELinux labels, such as NFS.
@@ -244,7 +252,7 @@ class FileAttributes:
         """Make a backup copy in the file's directory and return its path, or "" if the file does not exist."""
         fn = to_native(fn)
         try:
-            return files.backup(fn)
+            return copies.backup(fn)
         except (OSError, ModuleFailed) as error:
             return self.fail_json(msg="cannot make a backup of %s: %s" % (fn, to_native(error)))
 
@@ -254,7 +262,7 @@ class FileAttributes:
         if os.path.isdir(dest):
             dest = os.path.join(dest, os.path.basename(src))
         try:
-            files.copy_with_attributes(src, os.path.realpath(dest))
+            copies.copy_with_attributes(src, os.path.realpath(dest))
         except ModuleFailed as failed:
             raise OSError(failed.result.get("msg", "cannot copy %s to %s" % (src, dest))) from None
         wanted, current = ((flags.read_flags(path) or 0) & ~flags.OF_THE_FILE_SYSTEM for path in (src, dest))
@@ -285,14 +293,16 @@ class FileAttributes:
     def _replace(self, src, dest, unsafe_writes, keep_dest_attrs):
         """Copy the file `src` to a temporary file that then replaces `dest`, and remove `src`."""
         if os.path.islink(src):  # move the link itself, as rename does
-            files.replace_with_link(dest, os.symlink, os.readlink(src))
+            links.replace_with_link(dest, os.symlink, os.readlink(src))
             os.unlink(src)
             return
         fd = os.open(src, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
         with open(fd, "rb", buffering=0) as source:
             file_stat = os.fstat(fd)
-            with files.Replacement(dest, files.WantedAttributes(unsafe=unsafe_writes), follow=False) as new:
-                files.copy_stream(source, new)
+            with replacing.Replacement(
+                dest, file_attributes.WantedAttributes(unsafe=unsafe_writes), follow=False
+            ) as new:
+                replacing.copy_stream(source, new)
                 if keep_dest_attrs:
                     new.commit()
                 else:

@@ -5,7 +5,7 @@ The identity is the user's or group's name.
 
 import os
 
-from pyplay.remote.module_utils import accounts, files
+from pyplay.remote.module_utils import accounts, files, replacing
 from pyplay.remote.module_utils.resources.path import path_target, with_parents
 from pyplay.remote.module_utils.resources.real_paths import tree
 from pyplay.remote.module_utils.resources.survey import Survey, digest, with_values
@@ -55,7 +55,7 @@ def _group_target(name, local, wanted, **options):
 def _default_home(name):
     """Return where useradd puts a home. Source: useradd(8)."""
     try:
-        lines = files.Original("/etc/default/useradd").text().splitlines()
+        lines = replacing.Original("/etc/default/useradd").text().splitlines()
     except OSError:
         lines = []
     return os.path.join(next((line[5:].strip() for line in lines if line.startswith("HOME=")), "/home"), name)

@@ -12,7 +12,7 @@ Other kinds that live in a file, such as cron jobs and mounts, build on `PartSur
 
 import os
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, labels
 from pyplay.remote.module_utils.resources.path import (
     ATTRIBUTES,
     PathSurvey,
@@ -145,7 +145,7 @@ class PartSurvey(PathSurvey):
         """Return the SELinux options that count as attributes of the file. In a plan of pyplay 0.4, none does."""
         approved = (self.module.terms or {}).get("approved")
         is_unplanned = approved and approved["settled"] and all(each["id"] != real for each in approved["resources"])
-        return ("seuser", "serole", "setype", "selevel") if not is_unplanned and files.selinux_enabled() else ()
+        return ("seuser", "serole", "setype", "selevel") if not is_unplanned and labels.selinux_enabled() else ()
 
     def revise(self, targets, result):
         """In check mode, add the attributes that the parts will have, computed from the file's new content."""

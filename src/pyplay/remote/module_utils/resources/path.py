@@ -5,7 +5,7 @@ The identity is the *real* path: absolute, and with the symlinks in its director
 
 import os
 
-from pyplay.remote.module_utils import files, modes
+from pyplay.remote.module_utils import file_attributes, files, modes
 from pyplay.remote.module_utils.resources.real_paths import tree, type_of
 from pyplay.remote.module_utils.resources.survey import Survey, with_values
 from pyplay.remote.module_utils.resources.target import Target
@@ -64,7 +64,7 @@ def with_parents(paths, target, real=None, args=None):
 def need_owners(target, args):
     """Record that `target` needs the owner and the group that `args` name."""
     owner, group = args.get("owner"), args.get("group")
-    unknown = files.unknown_names(files.WantedAttributes(owner, group)) if owner or group else ()
+    unknown = file_attributes.unknown_names(file_attributes.WantedAttributes(owner, group)) if owner or group else ()
     for kind, name in (("user", owner), ("group", group)):
         if name and not name.isdigit():
             target.need(kind, name, (kind, name) not in unknown)
@@ -91,7 +91,7 @@ def want_attributes(target, args):
     elif "mode" in before:
         old_mode, after = int(before["mode"], 8), dict(before, **dict(target.derived, **target.wanted))
         if not directory and any(after.get(name) != before.get(name) for name in ("owner", "group")):
-            old_mode = files.mode_after_chown(old_mode)
+            old_mode = file_attributes.mode_after_chown(old_mode)
         target.derived["mode"] = modes.format_mode(modes.parse_mode(mode, old_mode, directory))
     else:
         target.unknown.append("mode")

@@ -1,6 +1,6 @@
 """Surveys for single system settings: the resource kinds `hostname`, `debconf`, `seboolean` and `selinux`."""
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import replacing
 from pyplay.remote.module_utils.resources.survey import Survey, digest, with_values
 from pyplay.remote.module_utils.resources.target import Target
 
@@ -69,7 +69,7 @@ class Selinux(Survey):
         real = self.paths.real(self.args["configfile"])
 
         def observe():
-            text, setting = files.Original(real).text(), self.code["read_setting"]
+            text, setting = replacing.Original(real).text(), self.code["read_setting"]
             return {"state": setting(text, "SELINUX"), "policy": setting(text, "SELINUXTYPE")}
 
         return [

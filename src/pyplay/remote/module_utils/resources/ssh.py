@@ -7,7 +7,7 @@ import base64
 import hashlib
 import os
 
-from pyplay.remote.module_utils import accounts, files
+from pyplay.remote.module_utils import accounts, files, replacing
 from pyplay.remote.module_utils.resources import part
 from pyplay.remote.module_utils.resources.path import path_target, want_attributes, with_parents
 from pyplay.remote.module_utils.resources.survey import local_paths
@@ -57,7 +57,9 @@ class AuthorizedKeys(part.PartSurvey):
         requested = sorted({_fingerprint(key.line()) for key in parsed})
         keys = [self.part(real, fingerprint, shown) for fingerprint in requested]
         if args["exclusive"] and self.present:
-            for other in sorted(set(map(_fingerprint, files.Original(real).text().splitlines())) - {None, *requested}):
+            for other in sorted(
+                set(map(_fingerprint, replacing.Original(real).text().splitlines())) - {None, *requested}
+            ):
                 keys.append(self.part(real, other, shown))
                 keys[-1].wanted, keys[-1].implied = None, True
         for key in keys:
@@ -68,7 +70,7 @@ class AuthorizedKeys(part.PartSurvey):
         if not args["manage_dir"]:
             return self.with_file(keys, creates=True, makes_parents=True)
         directory = path_target(self.paths, os.path.dirname(real), {"type": "directory"}, implied=True)
-        lines = files.Original(real).text().splitlines()
+        lines = replacing.Original(real).text().splitlines()
         if self.code["edit"](lines, parsed, args) != lines:
             want_attributes(directory, {"owner": args["user"], "group": files.group_name(entry.pw_gid), "mode": "0700"})
         keys[0].reads.append(directory.identity)

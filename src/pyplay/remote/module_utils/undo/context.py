@@ -8,7 +8,7 @@ import errno
 import os
 import stat
 
-from pyplay.remote.module_utils import files, trees
+from pyplay.remote.module_utils import files, replacing, trees
 from pyplay.remote.module_utils.undo import diffs
 from pyplay.remote.module_utils.undo.packing import pack, unpack
 
@@ -138,8 +138,8 @@ class OpenPath:
         return sorted(name for name in os.listdir(self.handle.name) if self.path + "/" + name not in self.context.gone)
 
     def original(self):
-        """Return the file as a `files.Original`, ready to be edited. Raises LeftInPlace if it is not a regular file."""
-        original = files.Original(self.path, False, self.parent) if stat.S_ISREG(self.file_stat.st_mode) else None
+        """Return the file as an `Original`, ready to be edited. Raises LeftInPlace if it is not a regular file."""
+        original = replacing.Original(self.path, False, self.parent) if stat.S_ISREG(self.file_stat.st_mode) else None
         if original is None or original.data is None or not os.path.samestat(os.fstat(original.fd), self.file_stat):
             raise LeftInPlace("its file has been replaced by something else")
         return original

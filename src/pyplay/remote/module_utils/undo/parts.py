@@ -8,7 +8,7 @@ import re
 from contextlib import suppress
 from functools import partial
 
-from pyplay.remote.module_utils import files, json_text
+from pyplay.remote.module_utils import files, json_text, replacing
 from pyplay.remote.module_utils.resources import part
 from pyplay.remote.module_utils.resources.kinds import survey_of
 from pyplay.remote.module_utils.undo import crontab, edits, paths
@@ -42,7 +42,7 @@ def undo(context, item):
         if context.check:
             _simulate(context, item, name, old, new)
         elif new != old:
-            files.replace_content(name, new, original=original)
+            replacing.replace_content(name, new, original=original)
             context.edited = [name, files.digest_of(old), files.digest_of(new)]
     if item["returns"]:  # a mount needs its line
         changed = undo_live_state()

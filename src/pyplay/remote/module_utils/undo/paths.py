@@ -6,7 +6,7 @@ An `item` describes one path to undo. `take_back` lists its keys.
 import os
 import stat
 
-from pyplay.remote.module_utils import accounts, files, modes
+from pyplay.remote.module_utils import accounts, file_attributes, files, labels, modes, replacing, temporaries
 from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import units
@@ -44,13 +44,13 @@ def _would_dangle(path: str, former: dict) -> bool:
 
 def _restore_all(target: OpenPath, item: dict) -> str:
     former, lost = _within_reach(item["former"], item["applied"] or {})
-    label = ":".join(files.read_context(target.handle.name) or ()) if target.handle else ""
+    label = ":".join(labels.read_context(target.handle.name) or ()) if target.handle else ""
     outcome = _restore(target, dict(item, former=former))
-    if item["kept"].get("label", label) != label and files.selinux_enabled():
+    if item["kept"].get("label", label) != label and labels.selinux_enabled():
         if label == item["kept"].get("new_label"):
             if not target.context.check:
-                wanted = files.WantedAttributes(context=item["kept"]["label"].split(":", 3))
-                files.apply(target.name, wanted, False, target.path, target.parent)
+                wanted = file_attributes.WantedAttributes(context=item["kept"]["label"].split(":", 3))
+                file_attributes.apply(target.name, wanted, False, target.path, target.parent)
             outcome = DONE
         else:
             lost.append("its SELinux context, which has changed since")
@@ -94,7 +94,9 @@ def _make_directory(target: OpenPath, item: dict) -> str:
             raise LeftInPlace(CHANGED)
         return _restore_attributes(target, _observe(target), item["former"])
     if not target.context.check:
-        if files.unknown_names(files.WantedAttributes(item["former"].get("owner"), item["former"].get("group"))):
+        if file_attributes.unknown_names(
+            file_attributes.WantedAttributes(item["former"].get("owner"), item["former"].get("group"))
+        ):
             raise LeftInPlace("its owner or group is missing")
         os.mkdir(target.name, 0o700, dir_fd=target.parent)
         with OpenPath(target.context, target.path) as made:
@@ -193,13 +195,13 @@ def _replace(target, item):
 
 
 def _write(target, former, data, kept):
-    wanted = files.WantedAttributes(*map(former.get, _ATTRIBUTES))
+    wanted = file_attributes.WantedAttributes(*map(former.get, _ATTRIBUTES))
     if target.file_stat is not None:
         target.check_unchanged()
         if stat.S_ISDIR(target.file_stat.st_mode):
             target.remove()
     if data is not None:
-        with files.Replacement(target.path, wanted, follow=False, directory=target.parent) as new:
+        with replacing.Replacement(target.path, wanted, follow=False, directory=target.parent) as new:
             new.write(data)
             written = os.dup(new.fd)
             try:
@@ -208,7 +210,7 @@ def _write(target, former, data, kept):
             finally:
                 os.close(written)
         return
-    link_name = files.temporary_prefix(target.name) + os.urandom(6).hex()
+    link_name = temporaries.temporary_prefix(target.name) + os.urandom(6).hex()
     os.symlink(former["target"], link_name, dir_fd=target.parent)
     os.rename(link_name, target.name, src_dir_fd=target.parent, dst_dir_fd=target.parent)
     with files.FileHandle(target.name, target.parent, target.path) as link:
@@ -230,14 +232,18 @@ def _restore_attributes(target, applied, former):
     if now["type"] == "file" and mode & 0o6000 and target.file_stat.st_uid not in (0, os.geteuid()):
         raise LeftInPlace("set-id bits are not restored on a file that another user could write")
     if not target.context.check:
-        _chown(target.handle, files.WantedAttributes(to_restore.get("owner"), to_restore.get("group")), target.path)
+        _chown(
+            target.handle,
+            file_attributes.WantedAttributes(to_restore.get("owner"), to_restore.get("group")),
+            target.path,
+        )
         if now["type"] != "link":
             os.chmod(target.handle.name, mode)
     return DONE
 
 
 def _chown(handle, wanted, path):
-    uid = -1 if wanted.owner is None else files.user_id(wanted.owner, path, False)
-    gid = -1 if wanted.group is None else files.group_id(wanted.group, path, False)
+    uid = -1 if wanted.owner is None else file_attributes.user_id(wanted.owner, path, False)
+    gid = -1 if wanted.group is None else file_attributes.group_id(wanted.group, path, False)
     if uid not in (-1, handle.file_stat.st_uid) or gid not in (-1, handle.file_stat.st_gid):
         os.chown(handle.name, uid, gid, follow_symlinks=handle.name != path)

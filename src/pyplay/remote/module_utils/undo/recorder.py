@@ -10,7 +10,7 @@ A *part* is a resource inside a text file, such as a line or a cron job (`resour
 import os
 import stat
 
-from pyplay.remote.module_utils import files, json_text
+from pyplay.remote.module_utils import files, json_text, labels
 from pyplay.remote.module_utils.resources.target import is_change
 from pyplay.remote.module_utils.undo import crontab, edits
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
@@ -53,8 +53,8 @@ class UndoRecorder:
             if target.kind == "path" and _may_lose_content(target)
         }
         self.empty = [target.identity for target in targets if target.wanted is None and _is_empty_directory(target)]
-        labelled = [target for target in targets if target.kind == "path"] if files.selinux_enabled() else []
-        self.labels = {target.identity: files.read_context(target.identity) for target in labelled}
+        labelled = [target for target in targets if target.kind == "path"] if labels.selinux_enabled() else []
+        self.labels = {target.identity: labels.read_context(target.identity) for target in labelled}
         self.extra_state = {(target.kind, target.identity): survey.state_to_save(target) for target in own}
 
     def _read_parts_file(self):
@@ -72,7 +72,7 @@ class UndoRecorder:
         """Add the undo data, under the key `kept`, to those `entries` that report a change."""
         for entry in entries:  # a label is no attribute, so nothing else shows that it has changed
             label = entry["change"] == "none" and entry["kind"] == "path" and self.labels.get(entry["id"])
-            if label and label != files.read_context(entry["id"]):
+            if label and label != labels.read_context(entry["id"]):
                 entry["change"] = "update"
         changing = [entry for entry in entries if entry["change"] not in ("none", "read")]
         parts = [entry for entry in changing if entry["id"] in self.parts]
@@ -111,7 +111,7 @@ class UndoRecorder:
         if entry["before"] and entry["after"] and entry["id"] + "/" in entry.get("writes", ()):
             undo_data["recursive"] = True
         label = self.labels.get(entry["id"])
-        new_label = label and files.read_context(entry["id"])
+        new_label = label and labels.read_context(entry["id"])
         if label != new_label:
             undo_data.update(label=":".join(label), new_label=":".join(new_label or ()))
         return undo_data

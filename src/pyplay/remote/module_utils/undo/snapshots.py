@@ -4,7 +4,7 @@ import os
 from contextlib import suppress
 from typing import Any
 
-from pyplay.remote.module_utils import files, json_text
+from pyplay.remote.module_utils import files, json_text, labels
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack, unpack
 
 _TOO_LARGE = "its content, which has more than %d MiB" % (MAX_BYTES >> 20)
@@ -30,7 +30,7 @@ class Snapshot:
             loss = self._save_content(kept)
         if after is None and self.before["type"] != "link":
             kept.update(_xattrs_of(self.target.handle.name), mtime=str(self.target.file_stat.st_mtime_ns))
-        fields: Any = files.selinux_enabled() and files.read_context(self.target.handle.name)
+        fields: Any = labels.selinux_enabled() and labels.read_context(self.target.handle.name)
         if fields:
             label = ":".join(fields)
             kept.update(label=label, new_label="" if after is None else item["kept"].get("label", label))

@@ -6,7 +6,7 @@ return a number or a list [status, text]. Failures raise OSError.
 
 import os
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import labels
 
 if not os.path.isdir("/sys/fs/selinux"):
     raise ImportError("this host has no SELinux")
@@ -21,7 +21,7 @@ def _read(name):
 
 def is_selinux_enabled():
     """Return 1 if SELinux is enabled, else 0."""
-    return int(files.selinux_enabled())
+    return int(labels.selinux_enabled())
 
 
 def is_selinux_mls_enabled():
@@ -75,7 +75,7 @@ def lgetfilecon_raw(path):
 
 def matchpathcon(path, mode):  # the binding's signature
     """Return [status, the policy's default context for `path`]."""
-    context = files.default_context(path)
+    context = labels.default_context(path)
     return [0, ":".join(context)] if context else [-1, ""]
 
 

@@ -1,0 +1,53 @@
+"""Carry extended attributes, among them ACLs, from one file to another."""
+
+import os
+
+from pyplay.remote.module_utils import labels
+
+TYPE_CHECKING = False  # `typing` is slow to import
+if TYPE_CHECKING:
+    from typing import Any
+
+_ACL = "system.posix_acl_access"
+
+
+def read_xattrs(source: "Any", label: bool = False) -> dict:
+    """Return the ACLs and `user.*` attributes of a path or an open file, and with `label` its SELinux label."""
+    try:
+        names = os.listxattr(source)
+    except (AttributeError, OSError):  # Python offers extended attributes only on Linux
+        return {}
+    values = {}
+    for name in names:
+        if name.startswith(("user.", "system.posix_acl")) or (label and name == labels.XATTR):
+            try:
+                values[name] = os.getxattr(source, name)
+            except OSError:
+                continue
+    return values
+
+
+def write_xattrs(target: "Any", values: dict, mode: int) -> None:
+    """Set extended attributes, skipping any that cannot be set.
+
+    The ACL is adjusted to `mode` first, as chmod would do. That way it never grants more than `mode`, even briefly.
+    """
+    for name, value in values.items():
+        try:
+            os.setxattr(target, name, _acl_with_mode(value, mode) if name == _ACL else value)
+        except OSError:
+            continue
+
+
+def _acl_with_mode(acl: bytes, mode: int) -> bytes:
+    """Return an ACL, in the kernel's binary format, with its owner, group and other entries set from `mode`.
+
+    Source: acl(5), the correspondence between ACL entries and file permission bits; linux/posix_acl_xattr.h.
+    """
+    entries = [acl[start : start + 8] for start in range(4, len(acl), 8)]
+    tags = [int.from_bytes(entry[:2], "little") for entry in entries]
+    bits = {1: mode >> 6 & 7, 0x10 if 0x10 in tags else 4: mode >> 3 & 7, 0x20: mode & 7}  # owner, mask or group, other
+    return acl[:4] + b"".join(
+        entry[:2] + bits[tag].to_bytes(2, "little") + entry[4:] if tag in bits else entry
+        for tag, entry in zip(tags, entries)
+    )
