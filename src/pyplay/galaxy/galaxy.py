@@ -133,7 +133,7 @@ class GalaxyServer:
         branch = str(branch or "master")
         selected = version or newest_role(links) or branch
         url = links.get(selected)
-        if not url and user and repository and (selected in {*links, branch} or not links):
+        if not url and user and repository and (selected in {*links, branch, "master"} or not links):
             url = f"https://github.com/{user}/{repository}/archive/{selected}.tar.gz"
         if not url:
             available = ", ".join(sorted(links)) or "none"

@@ -19,7 +19,9 @@ if TYPE_CHECKING:
 _SEMVER = re.compile(
     r"(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?", re.ASCII
 )
-_SHORT_VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)?", re.ASCII)
+_NUMBERS = re.compile(r"[0-9]+(?:\.[0-9]+){0,2}(?=[-+]|\Z)", re.ASCII)
+_SURPLUS = re.compile(r"\A([0-9]+\.[0-9]+\.[0-9]+)[.A-Za-z][.0-9A-Za-z]*", re.ASCII)
+"""What follows the third number, as in `1.2.3.4` or `1.2.3rc1`. ansible-galaxy ignores it in a range."""
 _TAG = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,127}", re.ASCII)
 _RELEASE = re.compile(r"v?[0-9]{1,20}(?:\.[0-9]+)*(?:\+.*)?", re.ASCII)
 _PRE_RELEASE = re.compile(r"v?[0-9]+(?:\.[0-9]+)+(?:-.+|\.?(?:a|b|rc|alpha|beta|dev|pre)[0-9.]*)", re.ASCII)
@@ -65,7 +67,7 @@ class Range:
 
     def __init__(self, text: str = ANY) -> None:
         self.text = text.strip() or ANY
-        self._clauses = [_parse_clause(part) for part in self.text.split(",") if part.strip() != ANY]
+        self._clauses = [_parse_clause(part) for part in self.text.split(",") if part.strip().lstrip("=!<>") != ANY]
 
     @property
     def exact(self) -> str | None:
@@ -92,8 +94,16 @@ def _parse_clause(text: str) -> tuple[str, Version]:
     if match is None:
         raise ValueError(f"'{text.strip()}' is not a version constraint such as >=1.2.3")
     sign = match[1] or "=="
-    bound = ".".join([*match[2].split("."), "0", "0"][:3]) if _SHORT_VERSION.fullmatch(match[2]) else match[2]
-    return "==" if sign == "=" else sign, Version(bound)
+    return "==" if sign == "=" else sign, Version(padded(_SURPLUS.sub(r"\1", match[2])))
+
+
+def padded(text: str) -> str:
+    """Return a version with three numbers and without leading zeros, as Terraform and ansible-galaxy read `1.02`."""
+    match = _NUMBERS.match(text)
+    if match is None:
+        return text
+    numbers = [number.lstrip("0") or "0" for number in match[0].split(".")]
+    return ".".join([*numbers, "0", "0"][:3]) + text[match.end() :]
 
 
 def is_version(text: str) -> bool:

@@ -257,7 +257,8 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
     [
         ({"shasum": "0" * 64}, "the registry says"),
         ({"filename": "other.zip"}, "do not list other.zip"),
-        ({"filename": "../../x.zip"}, "a plain `filename`"),
+        ({"filename": "../../x.zip"}, "do not list ../../x.zip"),
+        ({"filename": "x\n.zip"}, "a plain `filename`"),
         ({"filename": None}, "a plain `filename`"),
         ({"download_url": None}, "is missing `download_url`"),
         ({"download_url": "http://localhost/a.zip"}, "is not https"),
@@ -279,6 +280,21 @@ def test_an_archive_that_a_registry_cannot_prove_is_refused(
     with pytest.raises(ContentError, match=why):
         registry(origin.site).fetch(DEMO, "1.0.0", LINUX, tmp_path / "a", no_progress)
     assert not (tmp_path / "a").exists()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("line", ["{} {}", "{}\t{}\r", "  {} *{}", "{}  {} more", "{0}  {1}\n" + "0" * 64 + "  {1}"])
+def test_checksums_are_split_at_any_white_space(
+    origin: OriginRegistry, signer: Signer, tmp_path: Path, line: str
+) -> None:
+    origin.add("1.0.0", LINUX)
+    answers, at = origin.site.answers, "/files/demo_1.0.0_SHA256SUMS"
+    sums = line.format(*answers[at].body.decode().split()).encode()
+    answers[at], answers[f"{at}.sig"] = Answer(sums), Answer(signer.sign(sums))
+    origin.site.json("/v1/providers/acme/demo/versions", '{"versions": [{"version": "1.00"}]}')
+    source = registry(origin.site)
+    source.fetch(DEMO, *source.versions(DEMO), LINUX, tmp_path / "a", no_progress)
+    assert (tmp_path / "a").read_bytes().startswith(b"PK")
 
 
 def test_a_registry_without_signatures_is_trusted_where_that_is_allowed(origin: OriginRegistry, tmp_path: Path) -> None:
@@ -367,7 +383,7 @@ def test_constraints_choose_as_terraform_does(text: str, newest: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "text", ["v1.2", "1.x", "1.*", "=> 1", "1.2.3.4", "1,", ",", "latest", "~> ", "1 2", "1.2-beta", "1" * 500]
+    "text", ["v1.2", "1.x", "1.*", "=> 1", "1.2.3.4", "1,", ",", "latest", "~> ", "1 2", "1" * 500]
 )
 def test_an_invalid_constraint_is_refused(text: str) -> None:
     with pytest.raises(ValueError, match=r"."):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.galaxy.versions import COMPARISONS, Version
+from pyplay.galaxy.versions import COMPARISONS, Version, padded
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -55,10 +55,7 @@ class Constraint:
             [number for number in match.groups()[1:4] if number is not None],
             match[5] or "",
         )
-        if pre and len(numbers) < 3:
-            raise ValueError(f"'{text.strip()}' has a pre-release suffix on an incomplete version")
-        full_version = ".".join([*numbers, "0", "0"][:3]) + pre
-        bound = Version(full_version)
+        bound = Version(padded(".".join(numbers) + pre))
         if sign == "=":
             self._exact_versions.add(bound.text)
         if sign == "~>":

@@ -22,7 +22,7 @@ from pyplay.galaxy.mirror.provider_source import no_platform_error
 from pyplay.galaxy.network.cli_config import cli_config_paths, read_cli_config
 from pyplay.galaxy.network.urls import checked_url, display_url, resolve_link
 from pyplay.galaxy.server import as_mapping, mappings_in
-from pyplay.galaxy.versions import is_version
+from pyplay.galaxy.versions import is_version, padded
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -32,8 +32,7 @@ if TYPE_CHECKING:
     from pyplay.galaxy.server import Progress
 
 _SERVICE = "providers.v1"
-_SUM = re.compile(r"([0-9a-fA-F]{64}) [ *](\S.*)", re.ASCII)
-_FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+~-]*", re.ASCII)
+_SUM = re.compile(r"\s*([0-9a-fA-F]{64})\s+\*?(\S+)", re.ASCII)
 _MAX_SUMS, _MAX_SIGNATURE = 4 << 20, 1 << 16
 _LINKS = ("shasums_url", "shasums_signature_url")
 _HELP = "report this to the registry's maintainer"
@@ -134,7 +133,7 @@ class Registry:
         versions = as_mapping(document).get("versions", False)
         if not is_list(versions) and versions is not None:  # a server in Go writes an empty list as null
             raise _registry_error(document_url, "has no `versions` list")
-        entries = {_text(entry, "version"): entry for entry in mappings_in(versions)}
+        entries = {padded(_text(entry, "version")): entry for entry in mappings_in(versions)}
         if versions and not any(entries):
             raise _registry_error(document_url, "lists only entries without `version`")
         return {version: _platforms(entry) for version, entry in entries.items() if is_version(version)}
@@ -151,7 +150,7 @@ class Registry:
             raise ContentError.of("bad-registry", message, help=_HELP) from error
         table = as_mapping(document)
         url, file, sha256 = (_text(table, key) for key in ("download_url", "filename", "shasum"))
-        if not url or not _FILE.fullmatch(file):
+        if not url or not file.isprintable() or not file:  # only the list of checksums is asked for the file
             raise _registry_error(document_url, "is missing `download_url` or a plain `filename`")
         keys: Any = table.get("signing_keys")
         armours = (_text(key, "ascii_armor") for key in mappings_in(as_mapping(keys).get("gpg_public_keys")))
@@ -191,7 +190,7 @@ class Registry:
         sums = self._web.content(sums_url, _MAX_SUMS)
         if keys:
             check_signature(sums, self._web.content(signature_url, _MAX_SIGNATURE), keys, display_url(sums_url))
-        matches = map(_SUM.fullmatch, sums.decode("utf-8", errors="replace").splitlines())
+        matches = map(_SUM.match, reversed(sums.decode("utf-8", errors="replace").split("\n")))  # the first counts
         return {match[2]: match[1].lower() for match in matches if match is not None}
 
 
