@@ -18,9 +18,9 @@ from pyplay.base.diagnostics.deprecated import SETTINGS, deprecated, old_form
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean, shell_word
-from pyplay.base.source import inputs
+from pyplay.base.source import inputs, pasted
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.decoding import INI_COMMENT, decode, decode_utf8
+from pyplay.base.source.decoding import BOM, INI_COMMENT, decode, decode_utf8
 from pyplay.base.source.ownership import is_world_writable, other_owner
 
 if TYPE_CHECKING:
@@ -29,6 +29,12 @@ if TYPE_CHECKING:
     from pyplay.base.config.setting import Setting
 
 OWN_SECTION = "pyplay"
+OTHER_SECTIONS = (
+    r"(galaxy_server\.|callback_|inventory_plugin|vars_).*|.*_(lookup|become_plugin|connection|callback)"
+    r"|tags|powershell|winrm|profile_tasks|inventory_plugins"
+)
+"""The sections that are not checked, because they belong to third-party plugins or may have keys of any name."""
+_MORE_SECTIONS = ("galaxy", "jinja2", "persistent_connection")  # of the settings that are read only when needed
 _MACRO = r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}"
 _VERSION = r"\d{1,4}\.\d{1,4}\.\d{1,4}"
 _DELIMITER = r"[=:]"
@@ -109,6 +115,7 @@ def read_settings(
             parser.home = value
     if whole:
         errors += _unknown_key_errors(table, config, path)
+        warnings += _unread_parts(table, path) if path and inputs.is_file(path) else ()
     if errors:
         raise OptionsError(errors)
     warnings += _deprecated_settings(environ, config, path, compat)
@@ -247,13 +254,16 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
     """Return the ini file at `path` as `{section: {key: value}}`, with lower-case keys. Raises OptionsError."""
     import configparser  # noqa: PLC0415  # only if there is a file
 
-    parser = configparser.RawConfigParser(inline_comment_prefixes=(";",))
+    parser, text = configparser.RawConfigParser(inline_comment_prefixes=(";",)), ""
     try:
-        parser.read_string(decode_utf8(inputs.read_bytes(inputs.named_by_user(path)), path, comment=INI_COMMENT))
+        text = decode_utf8(inputs.read_bytes(inputs.named_by_user(path)), path, comment=INI_COMMENT)
+        parser.read_string(text)
     except PlaybookError as error:
         raise OptionsError(error.diagnostics) from error
     except configparser.Error as error:
         line = getattr(error, "lineno", None) or next((n for n, _ in getattr(error, "errors", ())), 0)
+        if "".join(text.split("\n")[line - 1 : line]).startswith(BOM):
+            raise OptionsError([pasted.second_bom(Origin(path, line, 1), Severity.ERROR)]) from error
         duplicate, reason = "", str(error).split("\n")[0]
         if isinstance(error, configparser.DuplicateOptionError):  # as in ansible-core, this makes the file unusable
             duplicate = f"'{error.option}'"
@@ -313,6 +323,26 @@ def _unknown_key_errors(
             place, length = _locate_source(f"[{OWN_SECTION}] {key}", path)
             message = f"[{OWN_SECTION}] has no setting '{key}'"
             yield Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, valid_keys))
+
+
+def _unread_parts(table: Sequence[Setting], path: str) -> Iterator[Diagnostic]:
+    """Yield a warning for each section that is nearly a known one, and for the characters that `pasted` names."""
+    text = decode(inputs.read_bytes(path), path)
+    yield from pasted.in_ini(text, path)
+    known = {OWN_SECTION, *_MORE_SECTIONS, *(section for row in table for section, _ in row.ini)}
+    headers = list(re.finditer(r"(?m)^\[(.+?)\]", text))
+    for header in headers:
+        name = header[1]
+        if name in known or re.fullmatch(OTHER_SECTIONS, name):
+            continue
+        if name == "DEFAULT" and any(other[1] == "defaults" for other in headers):  # every section inherits from it
+            continue
+        if hint := did_you_mean(name.strip(), known):
+            origin = pasted.place_of(text, header.start(), Origin(path, 1))
+            message = f"the section [{name}] is not read, so its settings have no effect"
+            yield Diagnostic(
+                "unknown-section", message, origin, length=len(name) + 2, help=hint, severity=Severity.WARNING
+            )
 
 
 class _ValueParser:

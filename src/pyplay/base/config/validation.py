@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.base.config.catalogue import all_rows
-from pyplay.base.config.settings_load import OWN_SECTION, find_key, read_config
+from pyplay.base.config.settings_load import OTHER_SECTIONS, OWN_SECTION, find_key, read_config
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 
@@ -15,11 +15,6 @@ if TYPE_CHECKING:
 
     from pyplay.base.config.setting import Setting
 
-OTHER_SECTIONS = re.compile(
-    r"(galaxy_server\.|callback_|inventory_plugin|vars_).*|.*_(lookup|become_plugin|connection|callback)"
-    r"|tags|powershell|winrm|profile_tasks|inventory_plugins"
-)
-"""The sections that are not checked, because they belong to third-party plugins or may have keys of any name."""
 OTHER_VARIABLES = re.compile(
     r"ANSIBLE_(GALAXY_SERVER|TEST|LOOKUP|CALLBACK|INVENTORY_PLUGIN|VARS_PLUGIN|RUNAS|PSRP|WINRM)_.*"
 )
@@ -37,7 +32,7 @@ def unknown_in_file(path: str, plugin_rows: Sequence[Setting]) -> list[Diagnosti
     errors: list[Diagnostic] = []
     for section, values in read_config(path).items():
         if section not in known_keys:
-            if not OTHER_SECTIONS.fullmatch(section):
+            if not re.fullmatch(OTHER_SECTIONS, section):
                 hint = did_you_mean(section, known_keys)
                 errors.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=hint))
             continue

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.pasted import late_vault_header
 from pyplay.base.source.vault import encrypt, is_vault_text, vault_text_of
 
 if TYPE_CHECKING:
@@ -80,6 +81,8 @@ def encrypt_contents(data: bytes, secret: VaultSecret, *, name: str, salt: bytes
 def decrypt_contents(data: bytes, secrets: VaultSecrets, *, name: str) -> Unlocked:
     """Decrypt the contents `data` of the file `name`. Raises AuthorError."""
     if not is_vault_text(data):
+        if fault := late_vault_header(data, _display_name(name)):
+            raise VaultFileError([fault])
         raise VaultFileError.of("not-encrypted", f"{_display_name(name)} is not encrypted")
     return secrets.unlock(vault_text_of(data), Origin(_display_name(name)))
 

@@ -18,7 +18,7 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.memory import note_input
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.source import decoding, limits, scalars
+from pyplay.base.source import decoding, limits, pasted, scalars
 from pyplay.base.source.as_typed import restore_text
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceList, SourceMap, TemplateKey, Trusted, VaultPath
@@ -93,6 +93,8 @@ def read_text(path: str, *, vault: VaultSecrets | None = None) -> tuple[str, boo
         secret = is_vault_text(data)
         if secret:
             data = VaultText(vault_text_of(data), Origin(path, 1, 1), vault).reveal_bytes()
+        elif fault := pasted.late_vault_header(data, path):
+            raise PlaybookError([fault])
         note_input(path, len(data))
         return decoding.decode(data, path), secret
 

@@ -1,4 +1,4 @@
-"""Check YAML text for characters that an editor does not show: stray bytes (see `decoding`) and no-break spaces.
+"""Check YAML text for characters that are hard to see: stray bytes (see `decoding`), no-break spaces and `pasted` ones.
 
 A no-break space looks like a space, but to YAML it is a letter. Text pasted from a web page can therefore be valid and
 mean something else. Such a space is found by parsing the text a second time, with ordinary spaces around
@@ -8,13 +8,14 @@ the indentation and the keys.
 from __future__ import annotations
 
 import re
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 import yaml
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.base.source import decoding, limits
+from pyplay.base.source import decoding, limits, pasted
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -27,7 +28,8 @@ _LINE_SYNTAX = re.compile(
 )
 """Matches the indentation, dashes and key of a line."""
 _AROUND_VALUE = re.compile(rf"\A(?:[\w.-]++:)?{_SPACE}|{_SPACE}(?=\Z|#|\w+=)")
-_MAX_WARNINGS = 20
+_IN_CURLY_QUOTES = re.compile(f"[{pasted.CURLY_QUOTES}][^{pasted.CURLY_QUOTES}]*+[{pasted.CURLY_QUOTES}]")
+_OPENS_VALUE = re.compile(rf"\A[ -]*+(?:[\w.-]++: ++)?[{pasted.CURLY_QUOTES}]")
 _HINT = "replace it with an ordinary space; if it is meant to be part of a value, quote the value"
 
 
@@ -39,11 +41,31 @@ def checked(text: str, start: Origin, on_warning: Callable[[Diagnostic], object]
     """
     if re.search(decoding.STRAY_BYTE, text):
         text = _without_stray_bytes(text, start)
-    if re.search(_SPACE, text):
-        for warning in _check_spaces(text, start):
-            if on_warning:
-                on_warning(warning)
+    warnings = _check_spaces(text, start) if re.search(_SPACE, text) else []
+    if re.search(f"[{decoding.BOM}{pasted.CURLY_QUOTES}]", text):
+        warnings += islice(_check_pasted(text, start), pasted.MAX_WARNINGS)
+    for warning in warnings:
+        if on_warning:
+            on_warning(warning)
     return text
+
+
+def _check_pasted(text: str, start: Origin) -> Iterator[Diagnostic]:
+    """Yield a warning for each value in curly quotes. Raises PlaybookError if one, or a BOM, breaks a line."""
+    for event in _events(text):
+        if isinstance(event, yaml.ScalarEvent) and not event.style and _IN_CURLY_QUOTES.fullmatch(event.value):
+            yield pasted.curly_quotes(
+                Origin(start.path, start.line + event.start_mark.line, event.start_mark.column + 1)
+            )
+        elif mark := getattr(event, "problem_mark", None):
+            line, origin = (
+                "".join(text.split("\n")[mark.line : mark.line + 1]),
+                Origin(start.path, start.line + mark.line),
+            )
+            if line.startswith(decoding.BOM):
+                raise PlaybookError([pasted.second_bom(origin._replace(column=1), Severity.ERROR)])
+            if quote := _OPENS_VALUE.search(line):
+                raise PlaybookError([pasted.curly_quotes(origin._replace(column=quote.end()), Severity.ERROR)])
 
 
 def _events(text: str) -> Iterator[Any]:
@@ -67,7 +89,7 @@ def _without_stray_bytes(text: str, start: Origin) -> str:
         if isinstance(event, yaml.ScalarEvent) and _PLACEHOLDER in event.value:
             stray = re.compile(decoding.STRAY_BYTE).search(text, _offset(text, event))
             if stray:
-                raise PlaybookError([decoding.stray_byte_error(stray[0], _origin(text, stray.start(), start))])
+                raise PlaybookError([decoding.stray_byte_error(stray[0], pasted.place_of(text, stray.start(), start))])
     return replaced
 
 
@@ -82,15 +104,17 @@ def _check_spaces(text: str, start: Origin) -> list[Diagnostic]:
         if isinstance(expected, yaml.Event) and type(event) is not type(expected):
             line_start = text.rfind("\n", 0, position) + 1
             changed = [offset for offset, character in enumerate(text) if character != cleaned[offset]]
-            origin = _origin(text, next((offset for offset in changed if offset >= line_start), changed[-1]), start)
+            origin = pasted.place_of(
+                text, next((offset for offset in changed if offset >= line_start), changed[-1]), start
+            )
             message = "this is a no-break space, which YAML does not treat as a space"
             raise PlaybookError.of("no-break-space", message, origin, label="not an ordinary space", help=_HINT)
         if isinstance(event, yaml.Event):
             position = _offset(text, event)
         unquoted = event.value if isinstance(event, yaml.ScalarEvent) and not event.style else ""
-        if len(warnings) < _MAX_WARNINGS and _AROUND_VALUE.search(unquoted):
+        if len(warnings) < pasted.MAX_WARNINGS and _AROUND_VALUE.search(unquoted):
             space = re.compile(_SPACE).search(text, _offset(text, event))
-            origin = _origin(text, space.start() if space else 0, start)
+            origin = pasted.place_of(text, space.start() if space else 0, start)
             message = "this no-break space becomes part of the text around it"
             warnings.append(Diagnostic("no-break-space", message, origin, help=_HINT, severity=Severity.WARNING))
     return warnings
@@ -99,7 +123,3 @@ def _check_spaces(text: str, start: Origin) -> list[Diagnostic]:
 def _offset(text: str, event: Any) -> int:
     """Return where `event` starts in `text`."""
     return min(event.start_mark.index, len(text))
-
-
-def _origin(text: str, offset: int, start: Origin) -> Origin:
-    return Origin(start.path, start.line + text.count("\n", 0, offset), offset - text.rfind("\n", 0, offset))

@@ -272,6 +272,9 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
     named = next((reason for name, reason in reasons if name == "auto" and reason.code != NO_PLUGIN_KEY), None)
     notes = () if named else tuple(f"{name}: {_line_prefix(reason)}{reason.message}" for name, reason in reasons)
     likeliest = named or _most_likely(source, reasons, looks_like_yaml=text.lstrip().startswith(_YAML_STARTS))
+    if (end := suffix(source)) != end.lower() and end.lower() in (".yml", ".yaml", ".json", ".toml"):
+        reason, hint = "its extension is not in lower case", f"rename it to end in {end.lower()}"
+        likeliest = Diagnostic("unparsed-inventory", reason, Origin(source), help=hint)
     return Diagnostic(
         "unparsed-inventory",
         f"{source} cannot be read as an inventory" + (f": {likeliest.message}" if likeliest else ""),

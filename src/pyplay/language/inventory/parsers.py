@@ -11,7 +11,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.encodings import HEAD_SIZE
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.base.source import inputs
+from pyplay.base.source import inputs, pasted
 from pyplay.base.source.decoding import HASH_COMMENT, require_utf8, stray_bytes, to_utf8
 from pyplay.base.source.paths import suffix
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, short_name
@@ -153,9 +153,17 @@ def _parse_ini(source: str, context: ParseContext) -> Fragment:
     for stray in islice(stray_bytes(text, source, comment=r"^\s*;|#"), 1):
         message = "this line is not UTF-8 text; its bytes are used as they are"
         context.on_warning(replace(stray, message=message, severity=Severity.WARNING))
+    for warning in (warnings := pasted.in_ini(text, source)):
+        context.on_warning(warning)
     from pyplay.language.inventory.ini import parse_ini  # noqa: PLC0415
 
-    return parse_ini(text, source, earlier=context.inventory.groups, merging=context.inventory.merging)
+    try:
+        return parse_ini(text, source, earlier=context.inventory.groups, merging=context.inventory.merging)
+    except InventoryError as error:
+        lines = {fault.origin.line for fault in error.diagnostics if fault.origin}
+        if causes := [each for each in warnings if each.origin and each.origin.line in lines]:
+            raise InventoryError([replace(causes[0], severity=Severity.ERROR)]) from error
+        raise
 
 
 def _is_toml(source: str, _context: ParseContext) -> bool:

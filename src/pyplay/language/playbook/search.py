@@ -8,14 +8,15 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
+from pyplay.base.source.paths import suffix
 from pyplay.language.collections.finder import owner_of, split_name
 from pyplay.language.playbook.workspace import similar_file
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.base.diagnostics.model import Origin
     from pyplay.language.playbook.context import Context
     from pyplay.language.playbook.workspace import Workspace
 
@@ -161,4 +162,8 @@ def role_file(workspace: Workspace, role_path: str, kind: str, name: str) -> str
         return None
     base = os.path.normpath(join(role_path, kind, name))
     endings = EXTENSIONS if name in _IMPLICIT_FILES else ("", *EXTENSIONS[:-1])
-    return workspace.first_existing(base + ending for ending in endings)
+    found = workspace.first_existing(base + ending for ending in endings)
+    if not found and (unread := workspace.first_existing(base + ending.upper() for ending in EXTENSIONS[:-1])):
+        message = f"{unread} is not read, because its extension is not in lower case"
+        workspace.warn("role-file", message, Origin(unread), hint=f"rename it to end in {suffix(unread).lower()}")
+    return found

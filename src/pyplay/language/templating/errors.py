@@ -35,6 +35,7 @@ _FOREIGN_OPERATORS = (
     (re.compile(r"^'=' after|'end of (?:print statement|statement block)', got '='"), "'==' compares"),
     (re.compile(r"^unexpected char '&'"), "write 'and' instead of '&&'"),
     (re.compile(r"^unexpected char '!'"), "write 'not' instead of '!'"),
+    (re.compile("^unexpected char '[\u2018-\u201e]'"), "write a straight quote instead of this curly one"),
     (re.compile(r"got '\|'$"), "write 'or' instead of '||'"),
 )
 """Operators from other languages: the parser message that each one causes, and the hint to show for it."""

@@ -5,10 +5,11 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import to_utf8
-from pyplay.base.source.vault import HEAD_SIZE
+from pyplay.base.source.pasted import HEAD_SIZE, late_vault_header
 from pyplay.language.templating.lookups.search import candidates, find_file
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 
@@ -61,6 +62,8 @@ def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
             start = stream.read(HEAD_SIZE)
             if decrypt and to_utf8(start).startswith(VAULT_HEADER):
                 return Content.of(read_bytes(call, path))
+            if decrypt:
+                _warn_of_late_header(call, start, path)
             digest, size = hashlib.sha1(start, usedforsecurity=False), len(start)
             while data := stream.read(_CHUNK_SIZE):
                 digest.update(data)
@@ -74,9 +77,17 @@ def read_bytes(call: ActionCall, path: str, *, decrypt: bool = True) -> bytes:
     """Return a local file's bytes, decrypted if it is a vault file and `decrypt` is true. Raises ActionFailed."""
     reader = call.templar.environment.read_bytes
     try:
-        return reader(path) if decrypt and reader is not None else inputs.read_bytes(path)
+        data = reader(path) if decrypt and reader is not None else inputs.read_bytes(path)
     except OSError as error:
         raise ActionFailed(f"cannot read {path}: {error.strerror or error}") from error
+    if decrypt:
+        _warn_of_late_header(call, data, path)
+    return data
+
+
+def _warn_of_late_header(call: ActionCall, data: bytes, path: str) -> None:
+    if fault := late_vault_header(data, path):
+        call.templar.notices.append(replace(fault, severity=Severity.WARNING))
 
 
 def preserved_mode(path: str) -> str:
