@@ -51,11 +51,9 @@ OPTIONS = {
 def run(module):
     """Run the command, unless `creates` or `removes` shows that it is not needed."""
     args = module.args
-    line = args["_raw_params"] if args["_raw_params"] is not None else args["cmd"]
     if args["_uses_shell"]:
-        if not line or args["executable"] == "":
-            module.fail("executable is empty: name a shell, or omit it" if line else "no command given", rc=256)
-        return commands.run(module, line, line, args["executable"] or module.shell)
+        return commands.run_in_shell(module)
+    line = args["_raw_params"] if args["_raw_params"] is not None else args["cmd"]
     if args["executable"]:
         module.warn("'executable' is no longer supported here: use the shell module instead")
     if line is None:

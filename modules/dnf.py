@@ -68,6 +68,7 @@ OPTIONS = {
             "type": "str",
             "default": "auto",
             "choices": ["auto", "dnf", "dnf4", "dnf5", "yum", "yum4"],
+            "aliases": ["use"],
             "doc": "Which version of dnf to use; auto and yum use the one that is installed.",
         },
         "validate_certs": {"type": "bool", "default": True, "doc": "Check certificates, for packages given as URLs."},

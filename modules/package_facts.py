@@ -17,24 +17,7 @@ OPTIONS = {
             "type": "list",
             "elements": "str",
             "default": ["auto"],
-            "doc": "Package managers to query; auto stands for all supported ones.",
-            "choices": [
-                "auto",
-                "rpm",
-                "yum",
-                "dnf",
-                "dnf5",
-                "zypper",
-                "apt",
-                "portage",
-                "pkg",
-                "pkg5",
-                "pkgng",
-                "pacman",
-                "apk",
-                "pkg_info",
-                "openbsd_pkg",
-            ],
+            "doc": "Package managers to query, such as apt or rpm, in any case; auto stands for all supported ones.",
         },
         "strategy": {
             "type": "str",
@@ -50,12 +33,21 @@ OPTIONS = {
         "ansible_facts": "The fact packages, which maps each name to a list with one entry per installed version."
     },
 }
+NAMES = (
+    "auto", "rpm", "yum", "dnf", "dnf5", "zypper", "apt", "portage", "pkg", "pkg5", "pkgng", "pacman", "apk",
+    "pkg_info", "openbsd_pkg",
+)  # fmt: skip
 
 
 def run(module):
     """Query the package managers, and return the `packages` fact."""
     args = module.args
-    names = args["manager"]
+    names = [name.lower() for name in args["manager"]]
+    unknown = [name for name in names if name not in NAMES]
+    if unknown:
+        module.fail(
+            "Unsupported package managers requested: %s. Use one of: %s" % (", ".join(unknown), ", ".join(NAMES))
+        )
     if "auto" in names:
         at = names.index("auto")
         names = names[:at] + list(packages.MANAGERS) + names[at + 1 :]

@@ -6,6 +6,7 @@ OPTIONS = {
     "options": {
         "_raw_params": {"type": "str", "doc": "The command line in free form, passed to the shell unchanged."},
         "cmd": {"type": "str", "doc": "The command line, as a named option."},
+        "argv": {"type": "list", "elements": "str", "doc": "The command as a list of words, each of which is quoted."},
         "executable": {"type": "path", "doc": "Absolute path of the shell; /bin/sh if unset."},
         "chdir": {"type": "path", "doc": "The directory to run in; `creates` and `removes` are relative to it."},
         "creates": {"type": "path", "doc": "Skip the command if this path or glob exists."},
@@ -14,8 +15,8 @@ OPTIONS = {
         "stdin_add_newline": {"type": "bool", "default": True, "doc": "End `stdin` with a newline."},
         "strip_empty_ends": {"type": "bool", "default": True, "doc": "Strip trailing newlines from the output."},
     },
-    "mutually_exclusive": [["_raw_params", "cmd"]],
-    "required_one_of": [["_raw_params", "cmd"]],
+    "mutually_exclusive": [["_raw_params", "cmd", "argv"]],
+    "required_one_of": [["_raw_params", "cmd", "argv"]],
     "free_form": True,
     "check_mode": "partial",
     "diff": False,
@@ -35,13 +36,7 @@ OPTIONS = {
 
 def run(module):
     """Run the command line, unless `creates` or `removes` shows that it is not needed."""
-    args = module.args
-    line = args["_raw_params"] if args["_raw_params"] is not None else args["cmd"]
-    if not line.strip():
-        module.fail("no command given", rc=256)
-    if args["executable"] == "":
-        module.fail("executable is empty: name a shell, or omit it")
-    return commands.run(module, line, line, args["executable"] or module.shell)
+    return commands.run_in_shell(module)
 
 
 if __name__ == "__main__":

@@ -82,7 +82,7 @@ def test_arguments_are_converted_and_completed(given_args: dict[str, Any], expec
         ({"path": "/a", "state": "fil"}, "bad-choice", "state", "did you mean 'file'"),
         ({"path": "/a", "force": "perhaps"}, "wrong-type", "force", "neither true nor false"),
         ({"path": "/a", "size": "3.5", "force": 1}, "wrong-type", "size", "not an integer"),
-        ({"path": "/a", "size": True, "force": 1}, "wrong-type", "size", "not an integer"),
+        ({"path": "/a", "size": [1], "force": 1}, "wrong-type", "size", "not an integer"),
         ({"path": "/a", "tags": ["x"]}, "wrong-type", "tags[0]", "not an integer"),
         ({"path": "/a", "src": "b", "secret": "c"}, "exclusive-options", "src", "mutually exclusive: src|secret"),
         ({"path": "/a", "state": "link"}, "missing-option", "src", "state=link requires option: src"),

@@ -40,6 +40,19 @@ def run(module: object, cmd: object, command: object, executable: object = None)
     return _execute(module, result, command, executable)
 
 
+def run_in_shell(module: object) -> dict:
+    """Like `run`, for the task's command line, or its words in `argv`, in a shell."""
+    args = module.args
+    cmd = line = args["_raw_params"] or args["cmd"] or args["argv"]
+    if not cmd or args["executable"] == "":
+        module.fail("executable is empty: name a shell, or omit it" if cmd else "no command given", rc=256)
+    if isinstance(cmd, list):
+        import shlex  # noqa: PLC0415  # see `split`
+
+        line = " ".join(map(shlex.quote, cmd))
+    return run(module, cmd, line, args["executable"] or module.shell)
+
+
 def reason_to_skip(args: dict) -> tuple:
     """Return why `creates` or `removes` makes the command unnecessary, as (path, its state), or () if it must run."""
     if args["creates"] and _glob_matches(args["creates"]):

@@ -98,9 +98,7 @@ def _is_number(text: str) -> bool:
 
 
 def to_int(value: object) -> int:
-    """Convert a number or a string to an integer. 3.0 is accepted, but 3.5 and true are not."""
-    if isinstance(value, bool):
-        raise ConversionError("%r is not an integer" % (value,))
+    """Convert a number or a string to an integer. 3.0 is accepted, but 3.5 is not. A boolean stays, as in Ansible."""
     if isinstance(value, int):
         return value
     try:
@@ -123,7 +121,7 @@ def to_float(value: object) -> float:
     """Convert a number or a string to a float."""
     if isinstance(value, float):
         return value
-    if isinstance(value, (int, str)) and not isinstance(value, bool):
+    if isinstance(value, (int, str)):
         try:
             return float(value)
         except ValueError:
@@ -146,14 +144,14 @@ def to_path(value: object) -> str:
 
 
 def to_list(value: object) -> list:
-    """Convert a value to a list. A string is split at commas, and a number becomes a list of one item."""
+    """Convert a value to a list. A string is split at commas, and a number or boolean becomes one item."""
     if isinstance(value, list):
         return value
     if isinstance(value, (tuple, set, frozenset)):
         return list(value)
     if isinstance(value, str):
         return value.split(",")
-    if isinstance(value, (int, float)) and not isinstance(value, bool):
+    if isinstance(value, (int, float)):
         return [str(value)]
     raise ConversionError("%s cannot be converted to a list" % _describe(value))
 

@@ -148,9 +148,14 @@ def _unknown_option_diagnostics(task: Task, table: OptionTable, unknown_names: l
             origin or task.origin,
             length=length,
             help=_unknown_option_help(name, option_names, task, origin),
-            severity=Severity.WARNING if policy == "ignored" else Severity.ERROR,
+            severity=Severity.WARNING if policy == "ignored" or _may_be_omitted(task.args[name]) else Severity.ERROR,
             key=name,
         )
+
+
+def _may_be_omitted(value: Any) -> bool:
+    """Whether a value may become `omit`, which removes its option. A template with text around it cannot."""
+    return isinstance(value, str) and is_unknown(value) and value.strip()[0] + value.strip()[-1] == "{}"
 
 
 def _unknown_option_help(name: str, option_names: Sequence[str], task: Task, origin: Origin | None) -> str:

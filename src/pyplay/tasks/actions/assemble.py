@@ -24,6 +24,11 @@ TRAITS = {
     "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
     "whole_file": True,
 }
+OPTIONS = {
+    "extends": "assemble",
+    "options": {},
+    "also": ["follow", "force"],  # those of `copy`, which installs what the controller has assembled
+}
 
 _CONTROLLER_OPTIONS = ("remote_src", "regexp", "delimiter", "ignore_hidden", "decrypt", "src")
 
