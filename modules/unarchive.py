@@ -7,6 +7,7 @@ The archive comes from the controller unless `remote_src` is set.
 # controller until the module requests it. A *member* is one entry of the archive, such as a file or directory.
 
 import bisect
+import contextlib
 import errno
 import fnmatch
 import functools
@@ -29,7 +30,6 @@ from pyplay.remote.module_utils import (
     links,
     parents,
     phrases,
-    process,
     scratch,
     staging,
     tar_options,
@@ -109,66 +109,99 @@ def crc_of(read, size):
     return value
 
 
+def is_tar_header(block):
+    """Whether these bytes are a member's header, with the right checksum."""
+    try:
+        tarfile.TarInfo.frombuf(block, "utf-8", "surrogateescape")
+    except tarfile.HeaderError:
+        return False
+    return True
+
+
 class Tar:
-    """A tar archive: uncompressed, or compressed with gzip, bzip2, xz or zstd."""
+    """A tar archive, compressed or not."""
 
     handler = "TarArchive"
-    FORMATS = {"-z": ("r:gz", "gzip"), "-j": ("r:bz2", "bzip2"), "-J": ("r:xz", "xz"), "": ("r:", "tar")}  # noqa: RUF012
-    """By tar's flag: the mode for `tarfile`, and the program that tar needs."""
+    COMPRESSIONS = (
+        (rb"\x1f\x8b", ("-z", "r:gz", "gzip")),
+        (rb"BZh", ("-j", "r:bz2", "bzip2")),
+        (rb"\xfd7zXZ", ("-J", "r:xz", "xz")),
+        (rb"\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18", ("--zstd", None, "zstd")),
+        (rb"\x5d\0\0", ("--lzma", None, "xz")),
+        (rb"\x1f\x9d", ("", None, "gzip")),  # compress
+        (rb"LZIP", ("", None, "lzip")),
+        (rb"\x89LZO", ("", None, "lzop")),
+    )
+    """By a file's first bytes: tar's flag, the mode for `tarfile` if it has one, and the program that decompresses."""
 
     def __init__(self, module, path):
-        """Initialize with the archive's path."""
+        """Detect the compression of the archive at `path`. Raises OSError."""
         self.module = module
         self.path = path
-        self.compression_flag = ""
         self.unused_members = None  # from `can_open`
         self.directory, self.options = tar_options.split_directory(module.args["extra_opts"])
         self.in_place = tar_options.works_in_place(self.options)
-
-    def can_open(self):
-        """Detect the compression, and return whether the host's tar can list the archive."""
-        with open(self.path, "rb") as stream:
-            magic = stream.read(6)
-        for head, word in ((b"\x1f\x8b", "-z"), (b"BZh", "-j"), (b"\xfd7zXZ", "-J"), (b"\x28\xb5\x2f\xfd", "--zstd")):
-            if magic.startswith(head):
-                self.compression_flag = word
+        with open(path, "rb") as stream:
+            start = stream.read(tarfile.BLOCKSIZE)
+        is_plain = is_tar_header(start)
+        found = [way for magic, way in self.COMPRESSIONS if not is_plain and re.match(magic, start)]
+        self.compression_flag, self.mode, self.program = found[0] if found else ("", "r:", None)
+        self.is_recognized = is_plain or bool(found)
         if self.compression_flag == "-z":
             self.handler = "TgzArchive"
+
+    def can_open(self):
+        """Whether the host's tar can list the archive."""
         if self.module.find_program("tar") is None:
             return False
         return self._is_flawless() or self.module.run_command(self._argv("-t"))[0] == 0
 
     def _is_flawless(self):
         """Read the members, and return whether only padding follows them: `tarfile` takes a bad header for the end."""
-        mode, program = self.FORMATS.get(self.compression_flag, (None, None))
-        if mode is None or self.module.find_program(program) is None:
+        if self.mode is None or self.module.find_program(self.program or "tar") is None:
             return False
         try:
-            with tarfile.open(self.path, mode) as archive:
-                self.unused_members = [self._member(archive, info) for info in archive]
+            with tarfile.open(self.path, self.mode) as archive:
+                members = self._members_of(archive)
                 last = archive.getmembers()[-1]
                 archive.fileobj.seek(last.offset_data + last.size + -last.size % tarfile.BLOCKSIZE)
                 padding = archive.fileobj.read(files.CHUNK)
         except Exception:  # each decompressor has its own errors, and tar has the last word
             return False
+        self.unused_members = members
         return not last.sparse and 2 * tarfile.BLOCKSIZE <= len(padding) < files.CHUNK and not any(padding)
 
     def _argv(self, verb):
         return ["tar", verb] + ([self.compression_flag] if self.compression_flag else []) + ["-f", self.path]
 
     def members(self):
-        """Return the archive's entries. Python cannot read zstd, so the zstd program decompresses such an archive."""
+        """Return the archive's entries."""
         members, self.unused_members = self.unused_members, None  # the caller renames them
         if members is not None:
             return members
-        if self.compression_flag in self.FORMATS:
-            with tarfile.open(self.path, self.FORMATS[self.compression_flag][0]) as archive:
-                return [self._member(archive, info) for info in archive]
-        _, data, _ = process.run(["zstd", "-dcq", self.path], binary=True)
-        import io  # noqa: PLC0415  # needed only for zstd
+        with self._opened() as archive:
+            return self._members_of(archive)
 
-        with tarfile.open(fileobj=io.BytesIO(data)) as archive:
-            return [self._member(archive, info) for info in archive]
+    @contextlib.contextmanager
+    def _opened(self):
+        """Yield the archive, to be read once. A program decompresses it, since Python may lack the format."""
+        if self.program is None:
+            with tarfile.open(self.path, "r:") as archive:
+                yield archive
+            return
+        import subprocess  # noqa: PLC0415  # `tarfile` has read most archives by now
+
+        with open(self.path, "rb") as source, subprocess.Popen(
+            [self.module.find_program(self.program, required=True), "-dc"],
+            stdin=source,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+        ) as program, tarfile.open(fileobj=program.stdout, mode="r|") as archive:
+            yield archive
+
+    def _members_of(self, archive):
+        archive.ignore_zeros = bool({"-i", "--ignore-zeros"}.intersection(self.options))
+        return [self._member(archive, info) for info in archive if info.type != b"V"]  # V is a volume's label
 
     def _member(self, archive, info):
         kind = "other"
@@ -242,7 +275,7 @@ class Tar:
         if not offsets:
             return {"cmd": [], "rc": 0, "out": "", "err": ""}
         with tempfile.NamedTemporaryFile(prefix=".pyplay-", dir=scratch.directory()) as selection:
-            with tarfile.open(self.path) as source, tarfile.open(selection.name, "w") as target:
+            with self._opened() as source, tarfile.open(selection.name, "w") as target:
                 for info in source:
                     if info.offset in offsets:
                         target.addfile(info, source.extractfile(info) if info.isreg() else None)
@@ -279,6 +312,17 @@ def zip_name(info):
     return info.filename if is_decoded else os.fsdecode(info.filename.encode("cp437"))
 
 
+def can_read(archive, info):
+    """Whether `zipfile` can read an entry. It lacks some methods, such as Deflate64, and is given no password."""
+    if info.compress_type in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED) and not info.flag_bits & 1:
+        return True
+    try:
+        archive.open(info).close()
+    except (NotImplementedError, RuntimeError):
+        return False
+    return True
+
+
 class Zip:
     """A zip archive."""
 
@@ -290,6 +334,7 @@ class Zip:
         """Initialize with the archive's path."""
         self.module = module
         self.path = path
+        self.needs_unzip = bool(module.args["extra_opts"])  # `members` may find another reason
         self.ready_parent = None  # the last file's directory: it exists, and is inside the private stage
 
     def can_open(self):
@@ -309,7 +354,9 @@ class Zip:
                 mode = unix & 0o777 or (0 if info.create_system == 3 else None)  # 3 is Unix
                 member = Member(name, kind, mode, info.file_size, zip_time(info))
                 member.checksum = info.CRC
-                if kind == "link":
+                if not can_read(archive, info):
+                    self.needs_unzip = True
+                elif kind == "link":
                     member.link = archive.read(info).decode("utf-8", "surrogateescape")
                 listed.append(member)
         return listed
@@ -325,13 +372,8 @@ class Zip:
 
     def unpack(self, names, excluded, args, top):
         """Unpack into the directory `top`, with the permissions that the archive has; return unzip's result."""
-        if args["extra_opts"]:
-            argv = [self.module.find_program("unzip", required=True), "-o", *args["extra_opts"], self.path, *names]
-            argv += ["-x"] + excluded if excluded else []
-            rc, out, err = self.module.run_command(argv, cwd=top)
-            if rc > 1:
-                self.module.fail("unzip failed: %s" % (err or out).strip(), rc=rc)
-            return {"cmd": argv + ["-d", args["dest"]], "rc": rc, "out": out, "err": err}
+        if self.needs_unzip:
+            return self._run_unzip(names, excluded, args, top)
         directories = []
         with zipfile.ZipFile(self.path) as archive:
             for info, member in zip(archive.infolist(), self.members()):
@@ -340,6 +382,21 @@ class Zip:
         for path, member in reversed(directories):  # done last, because a directory's mode may forbid writing
             self._apply_attributes(path, member)
         return {"cmd": [], "rc": 0, "out": "", "err": ""}
+
+    def _run_unzip(self, names, excluded, args, top):
+        skipped = list(excluded)
+        for member in self.members():
+            existing = files.lstat(os.path.join(top, member.name)) if args["keep_newer"] else None
+            is_newer = existing is not None and member.kind == "file" and existing.st_mtime > member.mtime
+            is_matched = any(fnmatch.fnmatch(member.name, pattern) for pattern in excluded)
+            if is_newer or not (is_matched or is_selected(member.name, [], excluded)):
+                skipped.append(re.sub(r"([][*?\\]|^-)", r"\\\1", member.name))
+        argv = [self.module.find_program("unzip", required=True), "-o", *args["extra_opts"], self.path, *names]
+        argv += ["-x"] + skipped if skipped else []
+        rc, out, err = self.module.run_command(argv, cwd=top)
+        if rc > 1 or "skipping:" in err:  # a wrong password for some members is only a warning
+            self.module.fail("unzip failed: %s" % (err or out).strip(), rc=rc)
+        return {"cmd": argv + ["-d", args["dest"]], "rc": rc, "out": out, "err": err}
 
     def _put(self, archive, info, member, args, top):
         """Unpack one member. For a new directory, return [(path, member)]."""
@@ -508,7 +565,10 @@ def differs(member, destination, args):
     if member.kind == "directory":
         return not stat.S_ISDIR(file_stat.st_mode) or _directory_differs(member, file_stat, args)
     if member.kind == "link":
-        return not stat.S_ISLNK(file_stat.st_mode) or destination.link(member.name) != member.link
+        if not stat.S_ISLNK(file_stat.st_mode):
+            return True
+        link = destination.link(member.name)
+        return zlib.crc32(os.fsencode(link)) != member.checksum if member.link is None else link != member.link
     if member.kind != "file":
         return False
     if not stat.S_ISREG(file_stat.st_mode):
@@ -634,8 +694,11 @@ class LocalArchive:
 
 def choose_handler(module, path):
     """Return the handler for the archive's format; fail if it is not an archive."""
-    for kind in (Zip, Tar):
-        archive = kind(module, path)
+    try:
+        tar = Tar(module, path)
+    except OSError as error:
+        module.fail("Source '%s' not readable: %s" % (module.args["src"], error.strerror or error))
+    for archive in [tar] if tar.is_recognized else [Zip(module, path), tar]:  # a zip is known only by its end
         if archive.can_open():
             return archive
     return module.fail(
@@ -646,24 +709,37 @@ def choose_handler(module, path):
 def unpack(module, archive, members, destination):
     """Unpack into a staging directory and move the complete files into place. Return the program's result.
 
-    If the tar options only work in the real destination, the archive is unpacked there directly.
+    Where that would not do the same, or needs room that the old files take, this unpacks into the destination itself.
     """
     args = module.args
-    if archive.in_place:
-        top = files.descriptor_path(destination.tree.fd, destination.tree.path)
-        return archive.unpack(args["include"], args["exclude"], args, top)
-    keeps_existing = bool(args["keep_newer"] or args["extra_opts"])
-    names = {member.name for member in members}
-    with staging.Stage(destination.tree) as stage:
-        for member in members:
-            stage.mirror(member.name, keeps_existing and member.kind != "directory")
-            if member.kind == "hard" and member.link not in names:
-                stage.mirror_file(os.path.normpath(member.link))
-        stage.copy_attributes(keeps_existing)
-        result = archive.unpack(args["include"], args["exclude"], args, stage.path)
-        set_staged_attributes(module, members, stage.path)
-        stage.move()
-    return result
+    if not archive.in_place and not fits_only_in_place(members, destination):
+        keeps_existing = bool(args["keep_newer"] or args["extra_opts"])
+        names = {member.name for member in members}
+        with staging.Stage(destination.tree) as stage:
+            for member in members:
+                stage.mirror(member.name, keeps_existing and member.kind != "directory")
+                if member.kind == "hard" and member.link not in names:
+                    stage.mirror_file(os.path.normpath(member.link))
+            if stage.is_near:
+                stage.copy_attributes(keeps_existing)
+                result = archive.unpack(args["include"], args["exclude"], args, stage.path)
+                set_staged_attributes(module, members, stage.path)
+                stage.move()
+                return result
+    top = files.descriptor_path(destination.tree.fd, destination.tree.path)
+    return archive.unpack(args["include"], args["exclude"], args, top)
+
+
+def fits_only_in_place(members, destination):
+    """Whether the volume has no room for the members beside the files that they replace, but enough without those."""
+    volume = os.statvfs(destination.tree.fd)
+    block = volume.f_frsize or 1
+    lack = sum(-(-member.size // block) for member in members) - volume.f_bavail
+    if lack + len(members) <= 0:  # the stage and its directories take some too
+        return False
+    old = [destination.lstat(member.name) for member in members if member.kind == "file"]
+    freed = sum(file_stat.st_blocks * 512 // block for file_stat in old if file_stat and file_stat.st_nlink == 1)
+    return freed > 0 and lack <= freed
 
 
 def set_staged_attributes(module, members, top):

@@ -21,7 +21,7 @@ _NOT_WRITABLE = (errno.EACCES, errno.EPERM, errno.EROFS)
 
 def remove_abandoned(directory: int) -> None:
     """Remove the stages that killed runs left in a directory. A locked stage is still in use, so it is kept."""
-    for name in os.listdir(directory):
+    for name in temporaries.names_in(directory):
         if not name.startswith(PREFIX):
             continue
         try:
@@ -84,6 +84,19 @@ class Stage:
         parent_path = tree.path if self.fallback_directory is None else scratch.directory()
         self.path = files.descriptor_path(self.fd, os.path.join(parent_path, self.name, "d"))
         self.directories["."] = None
+        # Whether all that is mirrored so far can be listed, and filled by renaming. Otherwise `move` has to copy.
+        self.is_near = self.fallback_directory is None and self._reaches(tree.fd)
+
+    def _reaches(self, directory_fd: int) -> bool:
+        """Whether a directory is readable and on the stage's mount. Linux compares mounts before it looks for names."""
+        try:
+            os.rename(PREFIX + "none", PREFIX + "none", src_dir_fd=self.private_fd, dst_dir_fd=directory_fd)
+        except OSError as error:
+            if error.errno == errno.EXDEV:
+                return False
+        return os.fstat(directory_fd).st_dev == os.fstat(self.fd).st_dev and os.access(
+            ".", os.R_OK, dir_fd=directory_fd
+        )
 
     def _make(self, directory_fd: int) -> str:
         """Create a private directory in `directory_fd`, open and lock it as `self.private_fd`, and return its name."""
@@ -140,9 +153,9 @@ class Stage:
                     return
                 relative_path = os.path.join(*walked_parts, part)
                 if stat.S_ISDIR(file_stat.st_mode):
-                    open_directories.append(os.open(part, _OPEN_DIRECTORY, dir_fd=open_directories[-1]))
+                    open_directories.append(trees.open_for_entries(part, _OPEN_DIRECTORY, open_directories[-1]))
                     walked_parts.append(part)
-                    self._mirror_directory(relative_path)
+                    self._mirror_directory(relative_path, open_directories[-1])
                     continue
                 if not stat.S_ISLNK(file_stat.st_mode) or (include_file and not parts):
                     if parts or include_file:
@@ -159,10 +172,11 @@ class Stage:
             for fd in open_directories:
                 os.close(fd)
 
-    def _mirror_directory(self, relative_path: str) -> None:
+    def _mirror_directory(self, relative_path: str, real_fd: int) -> None:
         if relative_path not in self.directories:
             os.mkdir(relative_path, 0o700, dir_fd=self.fd)
             self.directories[relative_path] = None
+            self.is_near = self.is_near and self._reaches(real_fd)
 
     def _add_placeholder(self, relative_path: str, file_stat: object) -> None:
         """Create an empty file in the stage that stands for a file in the tree, and has the same times."""

@@ -9,12 +9,12 @@ LIST_OPTIONS = ("--verbose", "--block-number", "--numeric-owner", "--show-transf
 """Options that make `tar -t` print the format that `parse_listing` reads."""
 
 _DIRECTORY = re.compile(r"(?:-C|--dir[a-z]*=?)(.*)", re.DOTALL)
-_IN_PLACE = re.compile(r"-[a-z]*[CPGg]|--(dir|ab|listed|inc|to-c|ba|su|recursive)")
-"""Matches the options with which tar cannot extract into a staging directory, even if they are abbreviated.
-
-They are --directory, --absolute-names, --listed-incremental, --incremental, --to-command, --backup, --suffix and
---recursive-unlink.
-"""
+_STAGED = re.compile(
+    r"[^-]|-[ijJkmopSvz]+$|--(anchored|bzip2|delay-dir|exclude|group|gunzip|gzip|ignore-|keep-|mode|no-|numeric-owner"
+    r"|one-top-level|owner|preserve-perm|same-|show-|skip-old|sparse|strip|touch|transform|ungzip|verbose|warning"
+    r"|wildcards|xform|xz|zstd)"
+)
+"""Matches values, and the options with which tar does the same in a staging directory as in the destination."""
 
 
 def split_directory(options: list) -> tuple:
@@ -45,8 +45,8 @@ def stripped_components(options: list) -> int:
 
 
 def works_in_place(options: list) -> bool:
-    """Whether the options make tar touch files that are not in the archive, so that `staging` cannot be used."""
-    return any(_IN_PLACE.match(option) for option in options)
+    """Whether an option may depend on the files in the destination, as --overwrite does, which rules out `staging`."""
+    return not all(_STAGED.match(option) for option in options if option)
 
 
 def parse_listing(output: bytes) -> list:

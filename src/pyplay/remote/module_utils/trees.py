@@ -61,7 +61,7 @@ class Tree:
         """Open the directory at `path`. If it is already open, pass its file descriptor. Raises OSError."""
         self.path = path
         self.strict = strict
-        self.fd = os.open(path, os.O_RDONLY | os.O_DIRECTORY) if directory_fd is None else os.dup(directory_fd)
+        self.fd = open_for_entries(path, os.O_RDONLY | os.O_DIRECTORY) if directory_fd is None else os.dup(directory_fd)
 
     def __enter__(self) -> "Tree":
         return self
@@ -88,7 +88,7 @@ class Tree:
                     os.close(open_directories.pop())
                     continue
                 try:
-                    open_directories.append(os.open(part, _OPEN_DIRECTORY, dir_fd=open_directories[-1]))
+                    open_directories.append(open_for_entries(part, _OPEN_DIRECTORY, open_directories[-1]))
                     continue
                 except OSError as error:
                     if error.errno not in (errno.ELOOP, errno.ENOTDIR):
@@ -161,6 +161,14 @@ class Subdirectory:
 
     def __exit__(self, *exc_info: object) -> None:
         os.close(self.fd)
+
+
+def open_for_entries(path: str, flags: int, directory_fd: object = None) -> int:
+    """Open a directory. If the user may not list it, the file descriptor only serves to reach its entries."""
+    try:
+        return os.open(path, flags, dir_fd=directory_fd)
+    except PermissionError:
+        return os.open(path, flags | getattr(os, "O_PATH", 0), dir_fd=directory_fd)
 
 
 def _read_link(name: str, directory_fd: int) -> str:
