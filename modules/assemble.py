@@ -58,9 +58,9 @@ def join_fragments(module, directory):
         return module.fail(str(error))
 
 
-def validate(data, command):
+def validate(data, command, dest):
     """Validate `data` in a temporary directory, as needed in check mode and before a backup. Raises ModuleFailed."""
-    with replacing.Replacement(os.path.join(scratch.directory(), "assembled")) as new:
+    with replacing.Replacement(os.path.join(scratch.directory(), os.path.basename(dest))) as new:
         new.write(data)
         return new.validate(command)
 
@@ -87,7 +87,7 @@ def run(module):
     result = {"src": args["src"], "dest": args["dest"]}
     validates_first = module.terms is None if module.check_mode else args["backup"]
     if command and data != original.data and validates_first:
-        result["validation"], args["validate"] = validate(data, command), None
+        result["validation"], args["validate"] = validate(data, command, args["dest"]), None
     result = textfile.finish(module, original, data, "OK", result, validation=True, follow=False)
     del args["path"]
     args["validate"] = command

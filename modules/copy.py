@@ -327,9 +327,10 @@ def _write(module, source, path, wanted, directory):
                 "the content of %s has the checksum %s, not %s" % (path, new.checksum, source.expected_checksum),
                 checksum=new.checksum,
             )
+        if source.times:
+            new.take_xattrs(source.read_path)
         new.validate(module.args["validate"])
         if source.times:
-            xattrs.write_xattrs(new.fd, xattrs.read_xattrs(source.read_path), 0o600)
             os.utime(new.fd, ns=source.times)
         return new.commit()
 

@@ -37,7 +37,11 @@ OPTIONS = {
             "default": False,
             "doc": "Create the link even if its target is missing or a file is in the way.",
         },
-        "follow": {"type": "bool", "default": True, "doc": "If the path is a link, manage its target."},
+        "follow": {
+            "type": "bool",
+            "default": True,
+            "doc": "If the path, or the `src` of a hard link, is a link, use its target.",
+        },
         "modification_time": {"type": "str", "doc": "preserve, now, or a time in `modification_time_format`."},
         "modification_time_format": {
             "type": "str",
@@ -54,7 +58,6 @@ OPTIONS = {
         "_if_new": {"type": "bool", "doc": "Leave the attributes of an existing directory alone."},
         "_diff_peek": {"type": "bool", "doc": "Only report the file's size and whether it looks binary."},
     },
-    "required_if": [["state", "hard", ["src"]]],
     "file_options": True,
     "check_mode": "full",
     "diff": True,
@@ -398,7 +401,7 @@ def _put_link(task, make, source):
     The link is created under a temporary name and then renamed, so that the path is never missing.
     """
     try:
-        links.replace_with_link(task.path, make, source)
+        links.replace_with_link(task.path, make, source, task.follow)
     except OSError as error:
         files.fail(task.path, "cannot create the link %s: %s" % (task.path, error.strerror or error), src=task.src)
 
@@ -421,13 +424,19 @@ def _set_link_attributes(task):
 def ensure_hard(task, file_stat):
     """Create a hard link to `src`."""
     kind = files.kind_of(file_stat)
+    if task.src is None:
+        if kind != "hard":
+            task.module.fail("src is required for creating new hardlinks, and %s is none yet" % task.path)
+        task.set_attributes(task.path)
+        set_times(task, task.path)
+        return task.result("dest", src=None)
     try:
-        source = os.stat(task.src)
+        sources = [os.stat(task.src)] + ([] if task.follow else [os.lstat(task.src)])
     except OSError:
         text = "src %s does not exist, but a hard link needs it" % task.src
         attributes = files.describe(task.path) if os.path.exists(task.path) else {}
         task.module.fail(text, lacks=("path", task.src), dest=task.path, src=task.src, **attributes)
-    if kind in ("hard", "file") and (file_stat.st_ino, file_stat.st_dev) == (source.st_ino, source.st_dev):
+    if kind not in ("absent", "directory") and any(os.path.samestat(file_stat, source) for source in sources):
         pass
     elif kind == "absent":
         task.record_state_change("absent", "hard")

@@ -276,7 +276,8 @@ def store(module, result, response, dest, expected):
     parent_exists = os.path.isdir(os.path.dirname(dest) or ".")
     discards_content = module.check_mode or not parent_exists
     wanted = file_attributes.WantedAttributes.from_args(args)
-    with ChecksumSink() if discards_content else replacing.Replacement(download_path, wanted, follow=False) as new:
+    how = {"wanted": wanted, "follow": False, "like_linked": True}
+    with ChecksumSink() if discards_content else replacing.Replacement(download_path, **how) as new:
         try:
             for block in urls.blocks(urls.body(response, args["decompress"])):
                 new.write(block)
@@ -306,7 +307,7 @@ def store(module, result, response, dest, expected):
         if download_path == dest:
             new.commit()
         else:
-            with replacing.Replacement(dest, wanted, follow=False) as final:
+            with replacing.Replacement(dest, **how) as final:
                 new.pass_to(final)
                 final.commit()
         result["md5sum"] = files.md5_or_none(dest)

@@ -74,11 +74,11 @@ def create_copy(source: int, name: str, directory: int, ids: "tuple[int, int]", 
     try:
         while os.sendfile(fd, source, None, 1 << 24):
             pass
-        if ids != (-1, -1):
-            os.fchown(fd, *ids)
         if times:
             xattrs.write_xattrs(fd, xattrs.read_xattrs(source), 0o600)
             os.utime(fd, ns=times)
+        if ids != (-1, -1) and any(new not in (-1, old) for new, old in zip(ids, os.fstat(fd)[4:6])):
+            os.fchown(fd, *ids)  # which ends capabilities
         os.fchmod(fd, mode)
         os.link(labels.PROC_FD + str(fd), name, dst_dir_fd=directory)
     except OSError:

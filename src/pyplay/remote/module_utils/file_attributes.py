@@ -313,6 +313,7 @@ def copy_attributes(source: int, target: int, file_stat: os.stat_result) -> None
     `file_stat` is the stat result of `source`. Raises OSError.
     """
     target_stat = os.fstat(target)
+    xattrs.drop_inherited_acls(target)
     if (target_stat.st_uid, target_stat.st_gid) != (file_stat.st_uid, file_stat.st_gid):
         try_chown(target, file_stat.st_uid, file_stat.st_gid)
     mode = stat.S_IMODE(file_stat.st_mode)

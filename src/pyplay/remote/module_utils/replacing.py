@@ -8,7 +8,6 @@ import stat
 from pyplay.remote.module_utils import file_attributes, files, labels, scratch, temporaries, xattrs
 from pyplay.remote.module_utils.file_attributes import Changes, WantedAttributes
 from pyplay.remote.module_utils.modes import current_umask
-from pyplay.remote.module_utils.module import ModuleFailed
 
 TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
@@ -92,6 +91,7 @@ class Replacement:
         directory: "int | None" = None,
         temporary_base: str = "",
         tidy: bool = True,
+        like_linked: bool = False,
     ) -> None:
         """Create the temporary file. Raises ModuleFailed if the directory is not writable.
 
@@ -104,8 +104,10 @@ class Replacement:
             temporary_base: A file name from which to derive the temporary file's name, instead of from `path`. If
                 this process is killed, the next replacement of the file with that name removes the leftover.
             tidy: If false, leftovers are not searched for, because `has_leftovers` has found none.
+            like_linked: If a symlink is replaced, the attributes start as those of the file that it points to.
         """
         self.tidy = tidy
+        self.like_linked = like_linked
         self.path = path
         self.original = original
         self.given_directory_fd = (
@@ -120,6 +122,7 @@ class Replacement:
         self.wanted = wanted or WantedAttributes()
         self.digest = None
         self.size = 0
+        self.keeps_xattrs = True  # those of the old file
         self.temporary = ""
         self.fd = -1
         self.directory_fd = -1  # the directory of the temporary file
@@ -129,7 +132,7 @@ class Replacement:
         try:
             self._open(parent, prefix)
         except OSError as error:
-            if not (self.wanted.unsafe and error.errno in _CANNOT_RENAME):
+            if not (self.wanted.unsafe and os.path.isdir(parent)):
                 files.fail(path, "cannot write to the directory %s: %s" % (parent, error.strerror or error))
             self.in_target_directory = False
             self._open(scratch.directory(), prefix)  # `commit` will copy the content from there
@@ -137,11 +140,11 @@ class Replacement:
     def _open(self, directory: str, prefix: str) -> None:
         self._close_directory()
         if self.in_target_directory and self.given_directory_fd >= 0:
-            self.directory_fd = os.open(".", os.O_RDONLY | os.O_DIRECTORY, dir_fd=self.given_directory_fd)
+            self.directory_fd = os.dup(self.given_directory_fd)
         elif not os.path.isdir(directory):
             raise OSError(errno.ENOENT, "it does not exist")
         else:
-            self.directory_fd = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
+            self.directory_fd = files.open_directory(directory)
         if self.tidy or not self.in_target_directory:
             temporaries.remove_abandoned(self.directory_fd, prefix)
         while True:
@@ -149,12 +152,7 @@ class Replacement:
             flags = os.O_RDWR | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW
             self.fd = os.open(name, flags, 0o600, dir_fd=self.directory_fd)
             self.temporary = os.path.join(directory, name)
-            try:
-                fcntl.flock(self.fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except OSError:
-                # The file system has no locks. That is safe, because other runs remove only the files that they can
-                # lock.
-                pass
+            _lock(self.fd)
             if os.fstat(self.fd).st_nlink:
                 return
             os.close(self.fd)  # another run removed it as a leftover before it was locked
@@ -199,44 +197,44 @@ class Replacement:
         with open(self.fd, "rb", buffering=0, closefd=False) as stream:
             copy_stream(stream, other)
 
+    def take_xattrs(self, source: str) -> None:
+        """Give the complete new content the extended attributes of `source`, instead of those of the old file."""
+        xattrs.write_xattrs(self.fd, xattrs.read_xattrs(source), 0o600)
+        self.keeps_xattrs = False
+
     @property
     def checksum(self) -> str:
         """The SHA-1 of the content so far."""
         return self.digest.hexdigest() if self.digest is not None else files.digest_of(b"")
 
-    def validate(self, command: "Any", owner: bool = True) -> "Any":
-        """Validate the new content with `command`, in which %s stands for the path of the temporary file.
+    def validate(self, command: "str | None") -> "dict | None":
+        """If there is a command, give the complete content its final attributes, and pass it to `validation.run`.
 
-        If `owner` is true, the file first gets its final owner, mode and other attributes. Returns a dictionary with
-        `rc`, `stdout` and `stderr`, or None if there is no command. Raises ModuleFailed if validation fails.
+        Raises ModuleFailed.
         """
         if not command:
             return None
-        if "%s" not in command:
-            raise ModuleFailed("validate must contain %%s: %s has no placeholder for the file" % command, {})
-        import shlex  # noqa: PLC0415  # most tasks have no validate
+        from pyplay.remote.module_utils import validation  # noqa: PLC0415  # most tasks have no validate
 
-        from pyplay.remote.module_utils import process  # noqa: PLC0415  # most tasks have no validate
-
-        if owner:
+        try:
+            self._hand_over()
             self._set_final_attributes(None, None, Changes())
-        try:
-            argv = [word.replace("%s", self.temporary) for word in shlex.split(command)]
-        except ValueError as error:
-            text = "Invalid command syntax in validate: %s: %s" % (error, command)
-            raise ModuleFailed(text, {}) from None
-        try:
-            rc, out, err = process.run(argv)
+            return validation.run(command, self.temporary, self.path)
         except OSError as error:
-            rc, out, err = error.errno or 1, "", "cannot run %s: %s" % (argv[0], error.strerror or error)
-        if rc != 0:
-            detail = (err or out).strip()
-            raise ModuleFailed(
-                "failed to validate: rc:%d while checking the new content of %s%s"
-                % (rc, self.path, ": " + detail if detail else ""),
-                {"exit_status": rc, "stdout": out, "stderr": err},
-            )
-        return {"rc": rc, "stdout": out, "stderr": err}
+            return files.fail(self.path, "cannot replace %s: %s" % (self.path, error.strerror or error))
+
+    def _hand_over(self) -> None:
+        """Give the temporary file the target's extension, which many checkers need. Stop writing, so it can run."""
+        name, extension = os.path.basename(self.temporary), temporaries.shortened(os.path.splitext(self.base)[1])
+        reader = os.open(files.descriptor_path(self.fd, self.temporary), os.O_RDONLY | os.O_NONBLOCK)
+        _lock(reader)
+        writer, self.fd = self.fd, reader
+        is_same = os.path.sameopenfile(reader, writer)
+        os.close(writer)
+        if not is_same:
+            raise OSError(errno.EBUSY, "another process replaced its temporary file")
+        os.rename(name, name + extension, src_dir_fd=self.directory_fd, dst_dir_fd=self.directory_fd)
+        self.temporary += extension
 
     def _set_final_attributes(self, initial_mode: "Any", gid: "Any", changes: Changes) -> None:
         """Give the temporary file its final attributes.
@@ -259,6 +257,9 @@ class Replacement:
                 if stat.S_ISREG(old.file_stat.st_mode):
                     self._set_attributes(old.name, old.file_stat, initial_mode, changes)
                     return
+                if self.like_linked and stat.S_ISLNK(old.file_stat.st_mode) and os.path.isfile(self.target):
+                    self._set_attributes_of_linked(initial_mode, changes)
+                    return
         except (FileNotFoundError, NotADirectoryError):
             pass
         temporary_stat = os.fstat(self.fd)
@@ -270,6 +271,12 @@ class Replacement:
             "", os.stat_result((mode, 0, 0, 1, temporary_stat.st_uid, group, 0, 0, 0, 0)), initial_mode, changes
         )
 
+    def _set_attributes_of_linked(self, initial_mode: "Any", changes: Changes) -> None:
+        """Start from the file that the link points to, without its privileges: the link's owner has chosen it."""
+        with files.FileHandle(os.path.realpath(self.target)) as linked:
+            mode = linked.file_stat.st_mode & 0o777 if initial_mode is None else initial_mode
+            self._set_attributes(linked.name, linked.file_stat, mode, changes, capable=False)
+
     def _label_new_file(self) -> None:
         """Give the temporary file the context that the policy has for the target. It has inherited its directory's."""
         try:
@@ -280,11 +287,14 @@ class Replacement:
             if error.errno != errno.EOPNOTSUPP:  # the mount decides the context
                 raise
 
-    def _set_attributes(self, source: str, file_stat: os.stat_result, initial_mode: "Any", changes: Changes) -> None:
+    def _set_attributes(
+        self, source: str, file_stat: os.stat_result, initial_mode: "Any", changes: Changes, capable: bool = True
+    ) -> None:
         """Set the temporary file's attributes: those in `self.wanted`, and for the rest those of another file.
 
         `source` is the path from which extended attributes are copied, or "" for none. `file_stat` supplies the owner,
-        group and mode. If `initial_mode` is given, it replaces that mode.
+        group and mode. If `initial_mode` is given, it replaces that mode. Capabilities are copied if `capable`,
+        unless the owner or group changes, as with chown.
         """
         wanted, temporary_stat = self.wanted, os.fstat(self.fd)
         mode = stat.S_IMODE(file_stat.st_mode) if initial_mode is None else initial_mode
@@ -312,12 +322,22 @@ class Replacement:
             os.fchown(self.fd, *requested)
         name = files.descriptor_path(self.fd, self.temporary)
         if source:
-            xattrs.write_xattrs(name, xattrs.read_xattrs(source, label=True), mode)
+            self._keep_xattrs(source, mode, capable and not {"owner", "group"} & set(changes.after))
         if any(wanted.context) and labels.selinux_enabled():
             file_attributes.apply_context(name, wanted.context, changes, False, self.path)
         os.fchmod(self.fd, mode)
         if stat.S_IMODE(os.fstat(self.fd).st_mode) == stat.S_IMODE(before.st_mode):
             changes.drop("mode")  # the file system has no modes, or ignores a bit
+
+    def _keep_xattrs(self, source: str, mode: int, capable: bool) -> None:
+        values = xattrs.read_xattrs(source, label=True)
+        if not capable:
+            values.pop(xattrs.CAPABILITY, None)
+        if self.keeps_xattrs:
+            xattrs.drop_inherited_acls(self.fd)
+        else:
+            values = {name: value for name, value in values.items() if name == labels.XATTR}
+        xattrs.write_xattrs(self.fd, values, mode)
 
     @staticmethod
     def _owner_before(file_stat: os.stat_result, temporary_stat: os.stat_result) -> tuple:
@@ -393,6 +413,14 @@ class Replacement:
             self._apply_to_open_file(target.fileno(), self.target, self.wanted.copy_with(attributes=None), Changes())
 
 
+def _lock(fd: int) -> None:
+    """Mark a temporary file as in use. Without locks that is safe too: other runs remove only what they can lock."""
+    try:
+        fcntl.flock(fd, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except OSError:
+        return
+
+
 def copy_stream(stream: "Any", new: "Replacement") -> None:
     """Copy a stream into a replacement. Raises OSError."""
     for block in iter(lambda: stream.read(files.CHUNK), b""):
@@ -411,7 +439,7 @@ def replace_content(
 
     `original` is the file that `data` is derived from, if any. If `follow` is false, a link at `path` is replaced.
     """
-    with Replacement(path, wanted, follow, original) as new:
+    with Replacement(path, wanted, follow, original, like_linked=True) as new:
         try:
             new.write(data)
         except OSError as error:

@@ -3,6 +3,7 @@
 import fcntl
 import os
 import stat
+import sys
 
 TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
@@ -14,7 +15,12 @@ def temporary_prefix(base: str) -> str:
 
     Random digits are appended to it.
     """
-    return ".%s.pyplay-" % base[:200]
+    return ".%s.pyplay-" % shortened(base)
+
+
+def shortened(name: str) -> str:
+    """Return the start of a name, in whole characters. Two such parts fit into the 255 bytes of a temporary name."""
+    return os.fsencode(name)[:100].decode(sys.getfilesystemencoding(), "ignore")
 
 
 def has_leftovers(directory: "Any") -> bool:
@@ -25,12 +31,24 @@ def has_leftovers(directory: "Any") -> bool:
         return True
 
 
+def names_in(directory: int) -> "list[str]":
+    """Return the names in a directory from `files.open_directory`, or none if the user may only write to it."""
+    try:
+        fd = os.open(".", os.O_RDONLY | os.O_DIRECTORY, dir_fd=directory)
+    except PermissionError:
+        return []
+    try:
+        return os.listdir(fd)
+    finally:
+        os.close(fd)
+
+
 def remove_abandoned(directory: int, prefix: str) -> None:
     """Remove the temporary files that killed runs left behind, which are the files whose names start with `prefix`.
 
     A locked file is still in use by another run, so it is kept.
     """
-    for name in os.listdir(directory):
+    for name in names_in(directory):
         if not name.startswith(prefix):
             continue
         fd = -1

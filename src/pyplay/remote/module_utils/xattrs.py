@@ -4,22 +4,23 @@ import os
 
 from pyplay.remote.module_utils import labels
 
-TYPE_CHECKING = False  # `typing` is slow to import
-if TYPE_CHECKING:
-    from typing import Any
-
+CAPABILITY = "security.capability"
 _ACL = "system.posix_acl_access"
+_OF_THE_CONTENT = ("security.ima", "security.evm")  # signatures, which would be wrong on another file
 
 
-def read_xattrs(source: "Any", label: bool = False) -> dict:
-    """Return the ACLs and `user.*` attributes of a path or an open file, and with `label` its SELinux label."""
+def _names(path: "str | int") -> "list[str]":
     try:
-        names = os.listxattr(source)
+        return os.listxattr(path)
     except (AttributeError, OSError):  # Python offers extended attributes only on Linux
-        return {}
+        return []
+
+
+def read_xattrs(source: "str | int", label: bool = False) -> dict:
+    """Return the extended attributes of a path or an open file, but its SELinux label only with `label`."""
     values = {}
-    for name in names:
-        if name.startswith(("user.", "system.posix_acl")) or (label and name == labels.XATTR):
+    for name in _names(source):
+        if name not in _OF_THE_CONTENT and (label or name != labels.XATTR):
             try:
                 values[name] = os.getxattr(source, name)
             except OSError:
@@ -27,7 +28,14 @@ def read_xattrs(source: "Any", label: bool = False) -> dict:
     return values
 
 
-def write_xattrs(target: "Any", values: dict, mode: int) -> None:
+def drop_inherited_acls(path: "str | int") -> None:
+    """Remove the ACLs that a new file has got from its directory, since it stands for a file that has its own."""
+    for name in _names(path):
+        if name.startswith("system.posix_acl"):
+            os.removexattr(path, name)
+
+
+def write_xattrs(target: "str | int", values: dict, mode: int) -> None:
     """Set extended attributes, skipping any that cannot be set.
 
     The ACL is adjusted to `mode` first, as chmod would do. That way it never grants more than `mode`, even briefly.

@@ -300,12 +300,13 @@ class FileAttributes:
         with open(fd, "rb", buffering=0) as source:
             file_stat = os.fstat(fd)
             with replacing.Replacement(
-                dest, file_attributes.WantedAttributes(unsafe=unsafe_writes), follow=False
+                dest, file_attributes.WantedAttributes(unsafe=unsafe_writes), follow=False, like_linked=keep_dest_attrs
             ) as new:
                 replacing.copy_stream(source, new)
                 if keep_dest_attrs:
                     new.commit()
                 else:
+                    new.take_xattrs(files.descriptor_path(fd, src))
                     new.commit(mode=stat.S_IMODE(file_stat.st_mode), gid=file_stat.st_gid)
         os.unlink(src)
 

@@ -116,6 +116,8 @@ class File(PathSurvey):
         """Return the path, and the directories that are made for it."""
         args, paths = self.args, self.paths
         state, path = args["state"], args["path"]
+        if state == "hard" and args["src"] is None:  # that only sets attributes
+            state = "file"
         if state == "hard" and paths.is_directory(path):
             path = os.path.join(path, os.path.basename(args["src"]))
         if state == "link" or (state is None and args["src"]):

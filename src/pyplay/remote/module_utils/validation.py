@@ -1,0 +1,44 @@
+"""Run the command in a task's option `validate`."""
+
+import os
+import shlex
+
+from pyplay.remote.module_utils import process, scratch
+from pyplay.remote.module_utils.module import ModuleFailed
+
+
+def run(command: str, temporary: str, path: str) -> dict:
+    """Check the file `temporary`, the new content of `path`, and return `rc`, `stdout` and `stderr`.
+
+    In `command`, %s stands for the file and %% for a percent sign. Raises ModuleFailed, or OSError.
+    """
+    if "%s" not in command:
+        raise ModuleFailed("validate must contain %%s: %s has no placeholder for the file" % command, {})
+    try:
+        words = shlex.split(command)
+    except ValueError as error:
+        raise ModuleFailed("Invalid command syntax in validate: %s: %s" % (error, command), {}) from None
+    if shlex.quote(temporary) != temporary and any("%s" in word and " " in word for word in words):
+        temporary = _plain_name(temporary)  # that word is a script, as for `sh -c`
+    words = [os.path.expanduser(os.path.expandvars(word)) for word in words]
+    argv = ["%".join(part.replace("%s", temporary) for part in word.split("%%")) for word in words]
+    try:
+        rc, out, err = process.run(argv)
+    except OSError as error:
+        rc, out, err = error.errno or 1, "", "cannot run %s: %s" % (argv[0], error.strerror or error)
+    if rc != 0:
+        detail = (err or out).strip()
+        raise ModuleFailed(
+            "failed to validate: rc:%d while checking the new content of %s%s"
+            % (rc, path, ": " + detail if detail else ""),
+            {"exit_status": rc, "stdout": out, "stderr": err},
+        )
+    return {"rc": rc, "stdout": out, "stderr": err}
+
+
+def _plain_name(path: str) -> str:
+    """Return the path of a link to `path` that needs no quotes."""
+    extension = os.path.splitext(path)[1]
+    link = os.path.join(scratch.directory(), os.urandom(6).hex() + (extension if extension[1:].isalnum() else ""))
+    os.symlink(path, link)
+    return link

@@ -1,0 +1,192 @@
+"""What replacing and staging assume about volumes, names, attributes and archives. `parity/random_modules` draws more."""
+
+from __future__ import annotations
+
+import io
+import os
+import struct
+import subprocess
+import tarfile
+import tempfile
+import zipfile
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from private_system import in_child, in_private_system
+
+from pyplay.remote.module_utils.module import call
+
+if TYPE_CHECKING:
+    from conftest import RunModule
+
+CAPABILITY, ACL = "security.capability", "system.posix_acl_access"
+LOW_PORTS = struct.pack("<5I", 0x2000001, 1 << 10, 0, 0, 0)
+as_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+
+
+def sh(script: str, directory: Path) -> None:
+    subprocess.run(["sh", "-ec", script], cwd=directory, check=True, capture_output=True)
+
+
+def unpack(module: RunModule, top: Path, **more: Any) -> dict[str, Any]:
+    (top / "t").mkdir(exist_ok=True)
+    return module("unarchive", src=next(top.glob("x*")), dest=top / "t", remote_src=True, **more)
+
+
+@pytest.mark.parametrize(
+    ("name", "command"),
+    [
+        ("a.service", """sh -c 'test "${0##*.}" = service' %s"""),
+        ("a", "%s"),
+        ("it's a.conf", "sh -c 'grep -q true %s'"),
+        ("a", """sh -c 'test "$0" = %% -a ${#0} = 1' %% %s"""),
+        ("a", "$CHECKER %s"),
+        ("長" * 83 + ".conf", "test -s %s"),
+        ("a." + "b" * 253, "test -s %s"),
+    ],
+    ids=["extension", "executed", "odd name in a script", "percent sign", "variable", "long name", "long extension"],
+)
+def test_validate_gets_a_file_that_checkers_accept(
+    module: RunModule, tmp_path: Path, monkeypatch, name, command
+) -> None:
+    monkeypatch.setenv("CHECKER", "cat")
+    result = module("copy", content="#!/bin/sh\ntrue\n", dest=tmp_path / name, mode="0755", validate=command)
+    assert not result.get("failed"), result
+    assert [path.name for path in tmp_path.iterdir()] == [name]
+
+
+@as_root
+@pytest.mark.parametrize(("more", "kept"), [({}, True), ({"owner": "0"}, True), ({"owner": "1"}, False)])
+def test_capabilities_stay_until_the_owner_changes(module: RunModule, tmp_path: Path, more, kept) -> None:
+    (tmp_path / "s").mkdir()
+    (program := tmp_path / "s/program").write_text("old")
+    os.setxattr(program, CAPABILITY, LOW_PORTS)
+    module("copy", src=program, dest=tmp_path / "one", remote_src=True, validate="true %s", **more)
+    module("copy", src=tmp_path / "s", dest=tmp_path / "tree", remote_src=True, **more)
+    backup = module("copy", content="new", dest=program, backup=True, **more)["backup_file"]
+    copies = (program, tmp_path / "one", tmp_path / "tree/s/program", backup)
+    assert [CAPABILITY in os.listxattr(path) for path in copies] == [kept, kept, kept, True]
+
+
+@pytest.mark.needs("setfacl")
+def test_a_default_acl_reaches_only_new_files_of_its_own_directory(module: RunModule, tmp_path: Path) -> None:
+    sh("mkdir -p t/d s/d; echo a | tee t/old s/d/f; tar cf x -C s d/f; setfacl -dm u:1:rw t", tmp_path)
+    backup = module("copy", content="b", dest=tmp_path / "t/old", backup=True)["backup_file"]
+    module("copy", content="b", dest=tmp_path / "t/new")
+    unpack(module, tmp_path)
+    paths = [tmp_path / "t/new", tmp_path / "t/old", backup, tmp_path / "t/d/f"]
+    assert [ACL in os.listxattr(path) for path in paths] == [True, False, False, False]
+
+
+def test_a_directory_that_cannot_be_listed_is_written_to(load) -> None:
+    with tempfile.TemporaryDirectory() as name:
+        top = Path(name)
+        with zipfile.ZipFile(top / "x", "w") as archive:
+            archive.writestr("d/unpacked", "a")
+        sh("mkdir -p t/d; chmod 333 t t/d; chmod 755 .", top)
+        tasks = [
+            (load("copy"), {"content": "a", "dest": f"{top}/t/copied"}),
+            (load("file"), {"src": "copied", "dest": f"{top}/t/link", "state": "link"}),
+            (load("unarchive"), {"src": f"{top}/x", "dest": f"{top}/t", "remote_src": True}),
+        ]
+
+        def work() -> list[Any]:
+            "".encode("cp437")  # another user may be unable to import the codec
+            if os.geteuid() == 0:
+                os.setuid(65534)
+            return [call(each.run, each.OPTIONS, args, "m").get("msg") for each, args in tasks]
+
+        assert in_child(work) == [None] * 3
+        sh("chmod 755 t t/d", top)
+        assert sorted(path.name for path in (top / "t").rglob("*")) == ["copied", "d", "link", "unpacked"]
+
+
+def test_content_that_replaces_a_link_is_as_private_as_the_linked_file(module: RunModule, link: Path) -> None:
+    sh("mkdir parts; echo new > parts/a; chmod 4700 real; ln -s real other", link.parent)
+    module("assemble", src=link.with_name("parts"), dest=link)
+    module("get_url", url=link.as_uri(), dest=link.with_name("other"), force=True)
+    assert [link.with_name(name).lstat().st_mode for name in ("link", "other")] == [0o100700] * 2
+
+
+def test_a_hard_link_without_follow_names_the_link(module: RunModule, link: Path) -> None:
+    given = {"src": link, "dest": link.with_name("alias"), "state": "hard", "follow": False}
+    assert [module("file", **given)["changed"] for _ in range(2)] == [True, False]
+    assert link.with_name("alias").lstat().st_ino == link.lstat().st_ino
+
+
+def test_an_existing_hard_link_needs_no_src(module: RunModule, tmp_path: Path) -> None:
+    sh("touch a alone; ln a b", tmp_path)
+    assert module("file", path=tmp_path / "b", state="hard", mode="0400")["mode"] == "0400"
+    assert "src is required" in module("file", path=tmp_path / "alone", state="hard")["msg"]
+
+
+@pytest.mark.parametrize("cut", [False, True])
+def test_a_tar_that_ends_with_a_jar_is_no_zip(module: RunModule, tmp_path: Path, cut) -> None:
+    with zipfile.ZipFile(jar := io.BytesIO(), "w") as inner:
+        inner.writestr("A.class", "code")
+    with tarfile.open(tmp_path / "x", "w") as archive:
+        entry = tarfile.TarInfo("z.jar")
+        entry.size = len(jar.getvalue())
+        archive.addfile(entry, io.BytesIO(jar.getvalue()))
+    if cut:
+        os.truncate(tmp_path / "x", 512 + entry.size)
+    assert unpack(module, tmp_path).get("failed", False) is cut
+    assert [path.name for path in (tmp_path / "t").iterdir()] == ([] if cut else ["z.jar"])
+
+
+@pytest.mark.needs("unzip")
+def test_unzip_takes_over_for_a_method_that_python_lacks(module: RunModule, tmp_path: Path) -> None:
+    with zipfile.ZipFile(tmp_path / "x", "w") as archive:
+        for name in ("a", "d/excluded", "newer[1]"):
+            archive.writestr(zipfile.ZipInfo(name, (1990, 1, 1, 0, 0, 0)), "packed", zipfile.ZIP_DEFLATED)
+    data = bytearray((tmp_path / "x").read_bytes())
+    data[8] = data[data.find(b"PK\1\2") + 10] = 9  # Deflate64, which writes a short text as Deflate does
+    (tmp_path / "x").write_bytes(data)
+    sh("mkdir t; printf mine > 't/newer[1]'", tmp_path)
+    assert [unpack(module, tmp_path, exclude=["d"], keep_newer=True)["changed"] for _ in range(2)] == [True, False]
+    assert {path.name: path.read_text() for path in (tmp_path / "t").iterdir()} == {"a": "packed", "newer[1]": "mine"}
+
+
+@pytest.mark.needs("xz")
+@pytest.mark.parametrize(
+    ("script", "options"),
+    [
+        ("tar c a b | xz --format=lzma > x.lzma", []),
+        ("tar cf x --label=monday a b", []),
+        ("{ tar c a; tar c b; } > x", ["--ignore-zeros"]),
+    ],
+)
+def test_what_tar_reads_is_unpacked_once(module: RunModule, tmp_path: Path, script: str, options: list[str]) -> None:
+    sh(f"echo a > a; echo bb > b; {script}", tmp_path)
+    results = [unpack(module, tmp_path, extra_opts=options, list_files=True) for _ in range(2)]
+    assert [(result["changed"], result["files"]) for result in results] == [(True, ["a", "b"]), (False, ["a", "b"])]
+
+
+def test_tar_overwrites_in_place_if_it_is_told_to(module: RunModule, tmp_path: Path) -> None:
+    sh("mkdir t; echo new > a; tar cf x a; echo older > t/a; ln t/a twin", tmp_path)
+    unpack(module, tmp_path, extra_opts=["--overwrite"])
+    assert (tmp_path / "twin").read_text() == "new\n"
+
+
+@pytest.mark.parametrize(
+    ("volumes", "expected"),
+    [
+        pytest.param("small t; mkdir t/d; mount -t tmpfs large t/d", (False, 300 << 10, 2), id="a larger volume below"),
+        pytest.param("mkdir t/d; mount --bind t/d t/d", (False, 300 << 10, 2), id="a bind mount below"),
+        pytest.param(
+            "mount -t tmpfs -o size=400k t t; mkdir t/d; head -c 290k s/d/a > t/d/a",
+            (False, 300 << 10, 2),
+            id="room for one copy",
+        ),
+        pytest.param("small t; mkdir t/d; echo old > t/d/a", (True, 4, 1), id="no room"),
+    ],
+)
+def test_an_archive_is_unpacked_if_it_fits_where_it_goes(module: RunModule, tmp_path: Path, volumes, expected) -> None:
+    def work() -> tuple[bool, int, int]:
+        sh("mkdir -p t s/d; head -c 300k /dev/zero > s/d/a; ln s/d/a s/d/b; tar cf x --sort=name -C s d", tmp_path)
+        sh('small() { mount -t tmpfs -o size=64k small "$1"; }; ' + volumes, tmp_path)
+        failed, status = unpack(module, tmp_path).get("failed", False), (tmp_path / "t/d/a").stat()
+        return failed, status.st_size, status.st_nlink
+
+    assert in_private_system(tmp_path, (), work) == expected
