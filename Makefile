@@ -67,10 +67,10 @@ test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYPLAY_OLD_ORACLE="$(OLD_ORACLE_BIN)" $(PYTEST) -q -m '$(HERE)' $(SAMPLED) $(PARALLEL) $(TESTS)
 
 # Generated cases of modules, beside ansible-core: CASES for each module, starting at the seed FIRST.
-# EDGES=1 adds null and empty options, and delegation. WHERE=local or WHERE=lab leaves out the other cases.
+# EDGES=1 adds null and empty options, delegation and drawn surroundings. WHERE=local or WHERE=lab leaves out the other cases.
 # module-reach gives the share of ansible-core's statements that they reach. CACHE keeps ansible-core's records.
-test-modules: MODULE_FLAGS = $(if $(EDGES),--edges) $(if $(WHERE),--where $(WHERE))
-module-reach: MODULE_FLAGS = --measure --lines
+test-modules: MODULE_FLAGS = $(if $(EDGES),--edges --surroundings) $(if $(WHERE),--where $(WHERE))
+module-reach: MODULE_FLAGS = --measure --lines $(if $(OURS),--ours --edges --surroundings)
 test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
 		$(if $(filter local,$(WHERE)),,lab/with-hosts) $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) \

@@ -10,6 +10,7 @@ prints each case that differs, with lines of the form "pyplay's for ansible-core
 ansible-core runs only for the outcomes that `agreed` does not know.
 
 The measure runs only ansible-core, on the same cases and on the module's written case; `reach` describes what it counts.
+With `--ours`, it runs only pyplay, without the written case.
 The cache keeps ansible-core's record and trace of each case, and several processes can share it. A changed `prepare`, `reset`
 or `observe` makes all cases of that table new, and changed values give other random cases. Chosen cases stay.
 The figures in the manual are those of the default seeds.
@@ -37,7 +38,7 @@ from module_cases import CASES, read
 from random_modules.compare import judge
 from random_modules.draw import POSIX, Draw, draw, is_random, picked, specifications
 from random_modules.edges import edges
-from random_modules.reach import listing, measure, summary
+from random_modules.reach import Reach, listing, measure, measure_ours, summary
 from random_modules.runs import Pair, environment, keep
 from random_modules.surroundings import WRITERS, surrounded
 from random_modules.written import written_trace
@@ -63,6 +64,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--where", choices=PLACES, help="only the cases of this machine, or those of the lab")
     parser.add_argument("--show", action="store_true", help="also print ansible-core's record of each case")
     parser.add_argument("--measure", action="store_true", help="give the share of statements that is reached")
+    parser.add_argument("--ours", action="store_true", help="with --measure, trace pyplay instead")
     parser.add_argument("--kept", action="store_true", help="with --measure, run nothing: count what the cache has")
     parser.add_argument("--lines", action="store_true", help="with --measure, list the unreached lines")
     return parser.parse_args()
@@ -107,13 +109,21 @@ def _compare(pair: Pair, cases: list[Draw], *, show: bool) -> int:
     return int(totals["all"]["differ"] > 0)
 
 
-def _measure(pair: Pair, names: list[str], cases: list[Draw], *, lines: bool, kept: bool) -> int:
+def _measure(pair: Pair, names: list[str], cases: list[Draw], *, kept: bool) -> dict[str, dict[str, Reach]]:
     cases = [case for case in cases if not kept or pair.path_of(case).exists()]
     written = [read(CASES / f"{name}.yml") for name in names]
     written = [case for case in written if case.where in PLACES and (not kept or pair.kept(case.sections).exists())]
     traces = [record["trace"] for batch in _batches(cases) for record in pair.core_records(batch)]
     traces += [written_trace(pair, case.name) for case in written]
-    reaches = {name: measure(pair.oracle, name, traces) for name in names}
+    return {name: measure(pair.oracle, name, traces) for name in names}
+
+
+def _measure_ours(pair: Pair, names: list[str], cases: list[Draw]) -> dict[str, dict[str, Reach]]:
+    records = [record for batch in _batches(cases) for record in pair.our_records(batch, traced=True)]
+    return measure_ours(names, [record["trace"] for record in records])
+
+
+def _report(reaches: dict[str, dict[str, Reach]], *, lines: bool) -> int:
     if lines:
         sys.stdout.writelines(listing(reach) for parts in reaches.values() for reach in parts.values())
     sys.stdout.write(summary(reaches))
@@ -129,8 +139,10 @@ def main() -> int:
         hosts = os.environ.get("PYPLAY_PARITY_HOSTS", "h1,h2").split(",")
         pair = Pair(Path(top), os.environ["PYPLAY_ORACLE"], servers, (hosts[0], hosts[1]), options.cache)
         cases = _cases(pair, names, options)
+        if options.measure and options.ours:
+            return _report(_measure_ours(pair, names, cases), lines=options.lines)
         if options.measure:
-            return _measure(pair, names, cases, lines=options.lines, kept=options.kept)
+            return _report(_measure(pair, names, cases, kept=options.kept), lines=options.lines)
         return _compare(pair, cases, show=options.show)
 
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import yaml
 from agreed import Comparison, rules
 from module_cases import Case, differences, kinder, shape
+from random_modules import surroundings
 from random_modules.draw import modules, table
 
 if TYPE_CHECKING:
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
 SHARED = yaml.safe_load(Path(__file__).with_name("documented.yml").read_text(encoding="utf-8"))
 DOCUMENTED = SHARED + [entry for name in modules("local", "lab") for entry in table(name).get("documented", [])]
+DOCUMENTED += surroundings.TABLE["documented"]
 TRAFFIC = re.compile(r"sent [\d,]+ bytes .*? bytes/sec|speedup is [\d.,]+")
 """rsync's statistics, which depend on the time and on the order of a directory."""
 
@@ -80,6 +82,7 @@ def _comparisons(pair: Pair, case: Draw, ours: Record) -> dict[str, Comparison]:
     ends = [(_status(ours[run]["result"]), _normal(ours[run]["result"], own), ours[run]["host"]) for run in case.runs]
     facts = pair.path_of(case).name, ours.get("broken"), ends, rules(_differences, differences, kinder)
     excuses = SHARED, own.get("documented"), [ours[run]["result"].get("warnings") for run in case.runs]
+    excuses += (surroundings.TABLE["documented"],) if "target" in case.keywords else ()
     return {"agree": Comparison(pair.oracle, facts), "documented": Comparison(pair.oracle, facts, excuses)}
 
 

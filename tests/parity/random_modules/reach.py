@@ -26,6 +26,12 @@ KINDS = {
     "race": "runs only if the host changes between two system calls, or a call fails that cannot be made to fail",
 }
 SAME_FILE = {"modules/systemd": "modules/systemd_service"}
+REPOSITORY = Path(__file__).resolve().parents[3]
+SHARED = (
+    "copies directories file_attributes files flags labels links modes parents replacing scratch staging tar_options "
+    "temporaries textfile trees validation walks xattrs"
+)
+"""pyplay's shared code for files."""
 
 Trace = dict[str, list[int]]
 """The lines that were reached, by file: `modules/NAME` or `action/NAME`."""
@@ -111,6 +117,19 @@ def measure(oracle: str, module: str, traces: list[Trace]) -> dict[str, Reach]:
         if counted:
             reached = sum(not seen.isdisjoint(lines) for _, lines in counted)
             found[part] = Reach(path, reached, sorted(missed.keys() - kinds.keys()), Counter(kinds.values()))
+    return found
+
+
+def measure_ours(modules: list[str], traces: list[Trace]) -> dict[str, dict[str, Reach]]:
+    """Return what the traces of pyplay reach of its modules, and of its shared code for files. Nothing is left out."""
+    paths = {name: REPOSITORY / f"modules/{name}.py" for name in modules}
+    paths |= {f"shared/{name}": REPOSITORY / f"src/pyplay/remote/module_utils/{name}.py" for name in SHARED.split()}
+    found: dict[str, dict[str, Reach]] = {}
+    for name, path in paths.items():
+        seen = {line for trace in traces for line in trace.get(f"modules/{name}", ())}
+        counted = [lines for _, lines in statements(ast.parse(path.read_bytes()))] if path.exists() else []
+        missed = [lines[0] for lines in counted if seen.isdisjoint(lines)]
+        found[name] = {"modules": Reach(path, len(counted) - len(missed), missed, Counter())} if counted else {}
     return found
 
 

@@ -48,7 +48,7 @@ system() { aside /etc/os-release; printf 'ID=%s\nNAME=%s\nVERSION_ID=%s\n' $1 $1
 """
 """What states in the lab may call, see `draw`. The last line takes back what the previous case has done with it."""
 XATTR = f"""
-xattr() {{ {PYTHON} -ISc 'import os, sys; os.setxattr(*sys.argv[1:], b"x")' "$@" 2>/dev/null || true; }}
+xattr() {{ {PYTHON} -ISc 'import os, sys; os.setxattr(*sys.argv[1:3], bytes.fromhex(sys.argv[3]))' "$@" 2>/dev/null || true; }}
 """
 XATTRS = f"""
 find . ! -type l -exec {PYTHON} -ISc 'import os, sys
@@ -80,9 +80,9 @@ def shell(directory: str, *lines: str) -> dict[str, Any]:
     return {"raw": "{% raw %}sh -c " + shlex.quote(script) + "{% endraw %}"}
 
 
-def stand_in(top: str) -> dict[str, Any]:
+def stand_in(top: str, names: Sequence[str] = ("traced_python.py", "warm_python.py")) -> dict[str, Any]:
     """Return a task that empties `top` and writes the interpreter `python` there, from files of this directory."""
-    parts = [(HERE / name).read_text() for name in ("traced_python.py", "warm_python.py")]
+    parts = [(HERE / name).read_text() for name in names]
     text = "\n".join([f"#!{PYTHON} -IS", *parts, "main()"])
     return shell(
         top, "rm -rf ./*", f"printf %s {shlex.quote(text)} > python; chmod +x python; : > trace; chmod 666 trace"
@@ -128,9 +128,9 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
     return [*tasks, shell("$D", table(cases[-1].module).get("reset", ""), "chattr -R -ia $D", "true")]
 
 
-def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool) -> list[dict[str, Any]]:
-    tasks = [stand_in(top), *_tasks(cases)]
-    interpreter = {"ansible_python_interpreter": f"{top}/python"} if core else {}
+def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool, traced: bool) -> list[dict[str, Any]]:
+    tasks = [stand_in(top) if core else stand_in(top, ["traced_runner.py"]), *_tasks(cases)]
+    interpreter = {"ansible_python_interpreter": f"{top}/python"} if core or traced else {}
     login = {"ansible_user": "root", "ansible_become": False} if top == LAB_TOP else {}
     plays: list[dict[str, Any]] = []
     registered: list[str] = []
@@ -201,9 +201,9 @@ class Pair:
                 keep(path, record)
         return [new.get(path) or json.loads(path.read_text()) for path in paths]
 
-    def our_records(self, cases: list[Draw]) -> list[Record]:
+    def our_records(self, cases: list[Draw], *, traced: bool = False) -> list[Record]:
         """Return pyplay's record of each case. All cases must run in the same place."""
-        return self._run(cases, core=False)
+        return self._run(cases, core=False, traced=traced)
 
     def new_project(self) -> Path:
         """Return a fresh directory for the next `play`."""
@@ -239,13 +239,13 @@ class Pair:
         assert done.returncode == 0, (done.stdout[-3000:] + done.stderr[-3000:]).decode(errors="replace")
         return trace.read_text().splitlines()
 
-    def _run(self, cases: list[Draw], *, core: bool) -> list[Record]:
+    def _run(self, cases: list[Draw], *, core: bool, traced: bool = False) -> list[Record]:
         where, host, project = cases[0].where, self.hosts[not core], self.new_project()
         top = LAB_TOP if where == "lab" else f"{project}/host"
         places = {"$D": f"{top}/case", "$F": f"{top}/fixtures"}
         places["$ADDRESS"] = address_of(host) if where == "lab" else "127.0.0.2"
         places |= {name.replace("%", "$").upper(): value for name, value in self.servers.items()}
-        playbook = _playbook(cases, top, project / "results.json", core=core)
+        playbook = _playbook(cases, top, project / "results.json", core=core, traced=traced)
         text = re.sub(
             r"\$[A-Z]+\b", lambda found: places.get(found[0], found[0]), json.dumps(playbook, ensure_ascii=False)
         )

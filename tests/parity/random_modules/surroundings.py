@@ -37,12 +37,14 @@ def surrounded(module: str, seed: int, specification: Table) -> Draw:
     if module == "unarchive" and chance.random() < 0.7:
         case = _with_archive(case, chance)
     drawn = {name: chance.choice(lines) if chance.random() < SHARE else "" for name, lines in TABLE["layers"].items()}
-    name = drawn["name"] or "t"
+    fixed_name = TABLE["targets"].get(module)
+    name = "t" if fixed_name else drawn["name"] or "t"
     keywords: dict[str, Any] = {"target": name}
     if drawn["user"]:
         keywords |= {"become": True, "become_user": "nobody"}
-    state = [drawn["volume"], *case.state, f"cd $D; t=./{shlex.quote(name)}"]
-    state += ['if [ -e t ] || [ -h t ]; then mv t "$t"; fi'] if drawn["name"] else []
-    state += [drawn[layer] for layer in ("user", "target", "directory", "mounts")]
+    state = [drawn["volume"], *case.state, "cd $D", drawn["user"], re.sub(r"\bt\b", fixed_name or "t", drawn["target"])]
+    state += [f"t=./{shlex.quote(fixed_name or name)}"]
+    state += ['if [ -e t ] || [ -h t ]; then mv t "$t"; fi'] if name != "t" else []
+    state += [drawn["directory"], drawn["mounts"]]
     options = re.sub(r"\$D/t\b", lambda _: "$D/" + json.dumps(name)[1:-1], json.dumps(case.options))
     return Draw(module, f"surroundings {seed}", [line for line in state if line], json.loads(options), keywords)

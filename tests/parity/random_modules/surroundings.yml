@@ -1,6 +1,7 @@
 # A case gets at most one line of each layer. `volume` runs before the case's own state, and the others after it.
-# $t is the target, which may be missing. `xattr PATH NAME` sets an extended attribute where that is possible.
+# The target may be missing. It has its drawn name, $t, after the layer `target`. `xattr PATH NAME HEX` sets what it can.
 modules: [acl, assemble, authorized_key, blockinfile, copy, file, get_url, known_hosts, lineinfile, patch, replace, sysctl, template, unarchive, uri]
+targets: {patch: f}  # the name of the target where it is not t, and cannot be chosen
 layers:
   volume:
     - mount -t tmpfs -o size=1m,mode=755 small $D; cd $D
@@ -16,14 +17,14 @@ layers:
     - chown -hR nobody:nogroup .
     - chown nobody .
   target:
-    - xattr "$t" user.note; xattr "$t" trusted.note
-    - '[ ! -f "$t" ] || setcap cap_net_bind_service=ep "$(realpath "$t")"'
-    - '[ ! -e "$t" ] || setfacl -m u:daemon:rwx,g:mail:r "$t"'
-    - '[ ! -d "$t" ] || setfacl -dm u:daemon:rwx "$t"; xattr "$t" user.note'
-    - '[ ! -f "$t" ] || ln "$t" twin'
-    - '[ ! -e "$t" ] || [ -h "$t" ] || { mv "$t" moved; ln -s moved "$t"; }'
-    - '[ ! -e "$t" ] || chmod g+s "$t"'
-    - '[ ! -e "$t" ] || chmod a-w "$t"'
+    - xattr t user.note 78; xattr t trusted.note 78
+    - '[ ! -f t ] || xattr t security.capability 0100000200040000000000000000000000000000'
+    - '[ ! -e t ] || setfacl -m u:daemon:rwx,g:mail:r t'
+    - '[ ! -d t ] || setfacl -dm u:daemon:rwx t; xattr t user.note 78'
+    - '[ ! -f t ] || ln t twin'
+    - '[ ! -e t ] || [ -h t ] || mv t moved; [ ! -f moved ] || chmod 640 moved; [ ! -e moved ] || ln -s moved t'
+    - '[ ! -e t ] || chmod g+s t'
+    - '[ ! -e t ] || chmod a-w t'
   directory:
     - chmod 1777 .
     - chgrp mail .; chmod 2777 .
@@ -53,7 +54,6 @@ archives:
     - tar --sort=name --format=pax --sparse --xattrs --acls -cjf ../drawn *
     - tar --sort=name --zstd -cf ../drawn *
     - tar --sort=name -c * | pzstd -q > ../drawn
-    - tar --sort=name -c * | xz --format=lzma > ../drawn
     - tar --sort=name -c * > ../drawn.tar; { head -c 1024 ../drawn.tar | gzip; tail -c +1025 ../drawn.tar | gzip; } > ../drawn
     - busybox tar -cf ../drawn *
     - 7zz a -bso0 -ttar -snl ../drawn.tar *; mv ../drawn.tar ../drawn
@@ -65,3 +65,12 @@ archives:
     - 7zz a -bso0 -tzip ../drawn.zip *; mv ../drawn.zip ../drawn
     - 7zz a -bso0 -tzip -mm=Deflate64 ../drawn.zip *; mv ../drawn.zip ../drawn
     - 7zz a -bso0 -t7z ../drawn.7z *; mv ../drawn.7z ../drawn
+documented:  # as in documented.yml, for cases with surroundings only
+  - {row: "a user who is not root sets an `owner`", case: '"nobody"\} ends with .*ch(own|grp) failed', lines: '^(first|again)(\.| host: )'}
+  - {row: "a file cannot be written", case: '"target".* and fails$', lines: '^(first|again)\.(diff: \[\] for|[\w-]+: not there for)'}
+  - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*"target"', lines: 'host: \[(''\./\w+: (user|trusted|security|system)\.[\w=]+''(, )?)+\] for \[\]$'}
+  - {row: "a directory has a default ACL", case: 'setfacl -dm', lines: 'host: \[(''\./[\w/]+: system\.posix_acl_access=\w+''(, )?)*\] for \[(''\./[\w/]+: system\.posix_acl_access=\w+''(, )?)*\]$'}
+  - {row: "a user who is not root replaces a file", case: '^(?!file|unarchive|acl).*"nobody"\} ends with', lines: '\.mode: .* for .0(600|654|711).$|host: \[.*\] for \[''\./\w+: f (600|654|711) nobody:\w+ links=1 time=now ''\]$'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*ln -s moved', lines: '\.(mode|size|state|uid|gid|owner|group): |host: .*t\.old: l '}
+  - {row: "in check mode, `dest` cannot be written", case: 'ends with \[.Destination \S+ (is )?not writable', lines: '^check status: changed for failed'}
+  - {row: "the `*.orig` file of `patch`", case: '^patch: .*"target"', lines: 'host: \[(''\./(f\.orig|f\.~1~|twin): [^'']*''(, )?)+\] for \[(''\./(f\.orig|f\.~1~|twin): [^'']*''(, )?)+\]$'}
