@@ -102,3 +102,4 @@ nav:
       - internals/templating.md
       - internals/defences.md
       - internals/optimizations.md
+      - internals/assumptions.md

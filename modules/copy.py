@@ -154,7 +154,7 @@ def diff_side(prefix, data, header, limit):
 def content_diff(module, source, path, target, exists):
     """Return the diff between the file at `path` and the new content. The diff shows the file as `target`."""
     old, limit = b"", module.args["_diff_limit"]
-    if exists:
+    if exists and os.access(path, os.R_OK):
         old = files.read_bytes(path) if not limit or os.path.getsize(path) <= limit else None
     new = None
     if not limit or source.size is None or source.size <= limit:
@@ -291,6 +291,8 @@ def _update_attributes(module, source, path, wanted, result, directory):
 def _checksum(module, path, access_path):
     try:
         return files.checksum(access_path)
+    except PermissionError:
+        return None  # as in ansible-core, the file is replaced
     except OSError as error:
         return module.fail("cannot read %s: %s" % (path, error.strerror or error), path=path)
 
@@ -719,6 +721,8 @@ def copy_on_host(module):
         module.warn("with remote_src, %s does not keep its %s unless the task sets it" % (path, " and ".join(lost)))
     if module.check_mode and args["dest"].endswith("/") and not os.path.isdir(args["dest"]):
         result["msg"] = "the directory %s would be created" % args["dest"]
+    elif module.check_mode and module.terms is None and not os.path.isdir(os.path.dirname(path) or "."):
+        module.warn("%s; earlier tasks may create it" % (phrases.NO_DIRECTORY % os.path.dirname(path)))
     return result
 
 

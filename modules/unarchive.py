@@ -149,6 +149,8 @@ class Tar:
         self.is_recognized = is_plain or bool(found)
         if self.compression_flag == "-z":
             self.handler = "TgzArchive"
+        elif self.program == "zstd" and not start.startswith(b"\x28"):  # as from pzstd, which tar does not recognize
+            self.handler = "TarZstdArchive"
 
     def can_open(self):
         """Whether the host's tar can list the archive."""
@@ -726,6 +728,8 @@ def unpack(module, archive, members, destination):
                 set_staged_attributes(module, members, stage.path)
                 stage.move()
                 return result
+            ownership = file_attributes.WantedAttributes(args["owner"], args["group"])
+            file_attributes.apply(".", ownership, False, args["dest"], stage.fd)  # a refusal comes before any change
     top = files.descriptor_path(destination.tree.fd, destination.tree.path)
     return archive.unpack(args["include"], args["exclude"], args, top)
 

@@ -22,7 +22,7 @@ MARK = "<!-- generated: PYPLAY_WRITE_DOCS=1 pytest tests/test_diagnostics_docume
 MAX_MESSAGES = 3
 
 PAGES = (  # the first pattern that is found in `CODE FILE` names the page that explains a diagnostic
-    (r"^(not-utf8|no-break-space|input-too-large|too-deep|out-of-memory|too-many-\S+|template-(timeout|bom)) ", "[Limits](limits.md)"),
+    (r"^(not-utf8|no-break-space|second-bom|curly-quotes|vault-header|input-too-large|too-deep|out-of-memory|too-many-\S+|template-(timeout|bom)) ", "[Limits](limits.md)"),
     (r"deprecated\.py", "[Old projects](old-projects.md)"),
     (r"^(become|bug|runner|runner-ended|host-unreachable|task-failed) ", "[Troubleshooting](../guides/trouble.md)"),
     (r"^(handed-over|no-ansible-core|windows-module) ", "[A mixed fleet](../guides/mixed-fleet.md)"),

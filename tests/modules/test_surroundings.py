@@ -79,12 +79,12 @@ def test_a_default_acl_reaches_only_new_files_of_its_own_directory(module: RunMo
     assert [ACL in os.listxattr(path) for path in paths] == [True, False, False, False]
 
 
-def test_a_directory_that_cannot_be_listed_is_written_to(load) -> None:
+def test_what_cannot_be_read_can_be_written(load) -> None:
     with tempfile.TemporaryDirectory() as name:
         top = Path(name)
         with zipfile.ZipFile(top / "x", "w") as archive:
             archive.writestr("d/unpacked", "a")
-        sh("mkdir -p t/d; chmod 333 t t/d; chmod 755 .", top)
+        sh("mkdir -p t/d; echo old > t/copied; chmod 200 t/copied; chmod 333 t t/d; chmod 755 .", top)
         tasks = [
             (load("copy"), {"content": "a", "dest": f"{top}/t/copied"}),
             (load("file"), {"src": "copied", "dest": f"{top}/t/link", "state": "link"}),

@@ -14,6 +14,7 @@ from random_modules.compare import DOCUMENTED, judge, verdict
 from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, picked, specifications, table
 from random_modules.edges import edges
 from random_modules.runs import Pair, environment
+from random_modules.surroundings import surrounded
 from web import web
 
 SAMPLE = ["blockinfile", "command", "copy", "file", "get_url", "lineinfile", "stat", "template", "unarchive"]
@@ -47,6 +48,15 @@ def test_the_tables_have_every_option_and_a_sample_agrees() -> None:
     by_label = {case.label: case for case in edges("lineinfile", documented["lineinfile"])}
     cases += [by_label[label] for label in EDGES]
     assert differing(cases) == {}
+
+
+@pytest.mark.parity
+@pytest.mark.needs("7zz", "setfacl", "unshare", "zip", "zstd")
+@needs_oracle
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can mount")
+def test_a_sample_in_drawn_surroundings_agrees() -> None:
+    documented = specifications(ORACLE or "", ["copy", "lineinfile", "unarchive"], environment())
+    assert differing([surrounded(name, seed, documented[name]) for name in documented for seed in (101, 102)]) == {}
 
 
 @pytest.mark.parity

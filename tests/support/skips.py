@@ -6,6 +6,7 @@ import re
 from collections import Counter
 
 PACKAGES = {
+    "7zip": "7zz",
     "acl": "setfacl|getfacl",
     "at": "atq",
     "busybox": "busybox",
@@ -38,7 +39,9 @@ PACKAGES = {
     "tcsh": "tcsh",
     "unzip": "unzip",
     "xz-utils": "xz",
+    "zip": "zip",
     "zsh": "zsh",
+    "zstd": "zstd",
 }
 """Debian's packages, each with the words by which the reason of a skip names it."""
 

@@ -66,11 +66,17 @@ archives:
     - 7zz a -bso0 -tzip -mm=Deflate64 ../drawn.zip *; mv ../drawn.zip ../drawn
     - 7zz a -bso0 -t7z ../drawn.7z *; mv ../drawn.7z ../drawn
 documented:  # as in documented.yml, for cases with surroundings only
-  - {row: "a user who is not root sets an `owner`", case: '"nobody"\} ends with .*ch(own|grp) failed', lines: '^(first|again)(\.| host: )'}
+  - {row: "a user who is not root sets an `owner`", case: '"nobody"\} ends with .*(ch(own|grp) failed|Cannot change (group )?ownership)', lines: '^(first|again)(\.| host: )'}
   - {row: "a file cannot be written", case: '"target".* and fails$', lines: '^(first|again)\.(diff: \[\] for|[\w-]+: not there for)'}
   - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*"target"', lines: 'host: \[(''\./\w+: (user|trusted|security|system)\.[\w=]+''(, )?)+\] for \[\]$'}
   - {row: "a directory has a default ACL", case: 'setfacl -dm', lines: 'host: \[(''\./[\w/]+: system\.posix_acl_access=\w+''(, )?)*\] for \[(''\./[\w/]+: system\.posix_acl_access=\w+''(, )?)*\]$'}
   - {row: "a user who is not root replaces a file", case: '^(?!file|unarchive|acl).*"nobody"\} ends with', lines: '\.mode: .* for .0(600|654|711).$|host: \[.*\] for \[''\./\w+: f (600|654|711) nobody:\w+ links=1 time=now ''\]$'}
   - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*ln -s moved', lines: '\.(mode|size|state|uid|gid|owner|group): |host: .*t\.old: l '}
-  - {row: "in check mode, `dest` cannot be written", case: 'ends with \[.Destination \S+ (is )?not writable', lines: '^check status: changed for failed'}
+  - {row: "in check mode, `dest` cannot be written", case: 'ends with \[.(Destination .* not writable|.*Cannot change (group )?ownership)', lines: '^check status: changed for failed'}
   - {row: "the `*.orig` file of `patch`", case: '^patch: .*"target"', lines: 'host: \[(''\./(f\.orig|f\.~1~|twin): [^'']*''(, )?)+\] for \[(''\./(f\.orig|f\.~1~|twin): [^'']*''(, )?)+\]$'}
+  - {row: "`unarchive` leaves a directory", case: '^unarchive: (?=.*(keep_newer|zip|g\+s|chmod 2777|setfacl -dm)).*"target"', lines: '^again status: ok for changed'}
+  - {row: "`copy` or `get_url` has nothing", case: '^(copy|get_url): .*"target".* ends with .*Destination .* not writable', lines: 'status: ok for failed'}
+  - {row: "the file attributes", case: '"attr(ibutes)?": "\+.*"target"', lines: '^again\.diff\.\w+\.attributes: not there'}
+  - {row: "`patch` with the alias", case: '^patch: .*"patchfile"', lines: 'status: \w+ for ok|host: '}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*setfacl -dm', lines: 'host: \[\] for \[(''\./t(\.old|: system\.posix_acl)[^'']*''(, )?)+\]$'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*\.old: Operation not permitted', lines: 'status: \w+ for failed|host: '}
