@@ -85,10 +85,10 @@ def md5_of(data: bytes) -> object:
 
 
 def md5_or_none(path: str) -> object:
-    """Return a file's MD5, or None if the host's policy (FIPS) forbids it."""
+    """Return a file's MD5, or None if the file's mode or the host's policy (FIPS) forbids it."""
     try:
         return checksum(path, "md5")
-    except ValueError:
+    except (ValueError, PermissionError):
         return None
 
 
