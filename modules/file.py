@@ -459,7 +459,10 @@ def peek(path):
     try:
         with open(path, "rb") as stream:
             head = stream.read(8192)
-        return {"changed": False, "appears_binary": b"\0" in head, "size": os.path.getsize(path), "state": "file"}
+        size = os.path.getsize(path)
+        return dict(
+            files.describe(path), path=path, changed=False, appears_binary=b"\0" in head, size=size, state="file"
+        )
     except OSError as error:
         if error.errno in (errno.EISDIR, errno.ENOENT):
             return {"changed": False, "state": "directory" if error.errno == errno.EISDIR else "absent"}

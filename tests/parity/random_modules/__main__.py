@@ -40,7 +40,7 @@ from random_modules.draw import POSIX, Draw, draw, is_random, picked, specificat
 from random_modules.edges import edges
 from random_modules.reach import Reach, listing, measure, measure_ours, summary
 from random_modules.runs import Pair, environment, keep
-from random_modules.surroundings import WRITERS, surrounded
+from random_modules.surroundings import WRITERS, chosen, surrounded
 from random_modules.written import written_trace
 from web import web
 
@@ -80,7 +80,7 @@ def _cases(pair: Pair, names: list[str], options: argparse.Namespace) -> list[Dr
         seeds = range(options.first, options.first + options.count) if is_random(name) else ()
         cases += [*picked(name), *(draw(name, seed, specification) for seed in seeds)]
         if options.surroundings and name in WRITERS:
-            cases += [surrounded(name, seed, specification) for seed in seeds]
+            cases += [*chosen(name), *(surrounded(name, seed, specification) for seed in seeds)]
         cases += edges(name, specification) if options.edges else []
     cases = [case for case in cases if options.where in (None, case.where)]
     return [case for case in cases if re.search(options.only, f"{case.label} of {case}")]

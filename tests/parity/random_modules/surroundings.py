@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from random_modules.draw import Draw, Table, draw
+from random_modules.draw import Draw, Table, draw, lines_of
 
 TABLE = yaml.safe_load(Path(__file__).with_suffix(".yml").read_text(encoding="utf-8"))
 WRITERS: list[str] = TABLE["modules"]
@@ -29,6 +29,20 @@ def _with_archive(case: Draw, chance: random.Random) -> Draw:
     options |= {"src": "$F/drawn", "dest": "$D/t", "remote_src": chance.random() < 0.7}
     made = [archives["tree"], chance.choice(archives["contents"]), archives["age"], chance.choice(archives["programs"])]
     return replace(case, state=[*made, "cd $D", *case.state], options=options)
+
+
+def chosen(module: str) -> list[Draw]:
+    """Return the chosen cases of a module. Each runs once, unless its keywords say otherwise."""
+    return [
+        Draw(
+            module,
+            f"surroundings case {number}",
+            lines_of(state),
+            options,
+            {"runs": ["first"], "target": "t"} | dict(*keywords),
+        )
+        for number, (state, options, *keywords) in enumerate(TABLE["chosen"].get(module, []), 1)
+    ]
 
 
 def surrounded(module: str, seed: int, specification: Table) -> Draw:

@@ -65,6 +65,72 @@ archives:
     - 7zz a -bso0 -tzip ../drawn.zip *; mv ../drawn.zip ../drawn
     - 7zz a -bso0 -tzip -mm=Deflate64 ../drawn.zip *; mv ../drawn.zip ../drawn
     - 7zz a -bso0 -t7z ../drawn.7z *; mv ../drawn.7z ../drawn
+chosen:  # as `once` in a module's table, for what few draws reach
+  copy:
+    - [&tree "mkdir -p s/d t/d; for n in a b c d/e; do echo $n > s/$n; done; echo a > t/a; echo old > t/b; chmod 600 t/a; xattr t/b user.note 78", &batch {src: $D/s/, dest: $D/t, mode: "0644"}, &batches {diff: false, runs: [check, first, again]}]
+    - [[*tree, "ln -s a t/c; setfacl -m u:daemon:r t/b"], *batch, *batches]
+    - [*tree, {<<: *batch, force: false}, *batches]
+    - ["mkdir s t; echo a > s/a; head -c 99k /dev/zero > s/b; mount -t tmpfs -o size=64k small t", {src: $D/s/b, dest: $D/t/, remote_src: true}]
+    - ["echo old > t; setfacl -m u:daemon:rwx t", {src: $F/new, dest: $D/t, mode: "0640", backup: true}]
+    - ["echo old > t; chmod 200 t; chown -R nobody:nogroup .", {src: $F/new, dest: $D/t, remote_src: true}, &nobody {become: true, become_user: nobody}]
+    - ["echo old > t; xattr t security.capability 0100000200040000000000000000000000000000", {src: $F/new, dest: $D/t}]
+    - ["echo old > t; setfacl -m u:daemon:rwx t; echo s > s; xattr s user.note 78", {src: $D/s, dest: $D/t, remote_src: true, mode: preserve}]
+    - ["echo old > t; mount --bind t t", {src: $F/new, dest: $D/t, unsafe_writes: true}]
+    - ["echo old > t; setfacl -dm u:daemon:rwx .", {src: $F/new, dest: $D/t}]
+    - ["mkdir 'a b'", {src: $F/new, dest: $D/a b/t.conf, validate: "sh -c 'grep -q new %s'"}]
+    - ["", {content: "#!/bin/sh\n", dest: $D/t, mode: "0755", validate: "%s"}]
+    - ["echo a > t", {src: $F/new, dest: $D/t/}]
+    - ["mkdir -p t/new", {src: $F/new, dest: $D/t}]
+    - ["", {src: $F/missing, dest: $D/t, remote_src: true}]
+    - ["", {src: $F/tree, dest: $D/t, remote_src: true}, {runs: [check]}]
+    - ["mkdir -p t/tree", {src: $F/tree, dest: $D/t, remote_src: true, force: false}]
+    - ["", {src: $F/new, dest: $D/t, remote_src: true, checksum: "0000"}]
+    - ["", {src: $F/new, dest: $D/t, mode: "u+s,g+s,+t,+w"}]
+  file:
+    - [&linked "echo a > real; ln -s real t", {path: $D/t, state: file, mode: "0600"}]
+    - ["mkdir real; ln -s real t", {path: $D/t, state: directory, mode: "0700"}]
+    - ["", {path: $D/t, state: file}]
+    - ["mkdir t", {path: $D/t, state: file}]
+    - [&twins "echo a > t; ln t twin", {path: $D/t, state: file, mode: "0600"}]
+    - [*twins, {path: $D/t, mode: "0600"}]
+    - [*twins, {path: $D/t, state: hard, mode: "0600"}]
+    - [*linked, {path: $D/alias, src: $D/t, state: hard, follow: false}]
+    - ["mkdir t; echo a > t/a", {path: $D/t, state: directory, recurse: true, modification_time: "200101010000.00"}]
+    - ["", {path: $D/t, state: touch}, {runs: [check, first]}]
+    - ["", {path: $D/t, state: link, src: missing}]
+    - [*linked, {path: $D/t, state: link, src: $D/missing}]
+    - ["", {path: $D/t, state: link, src: nowhere, force: true, mode: "0600"}]
+    - ["echo a > t; chattr +d t", {path: $D/t, attributes: -d}]
+    - ["mkdir -p t/$(seq -s / 300)", {path: $D/t, state: absent}, {diff: false}]
+    - ["mkdir -p t/a; chown -R nobody .; chmod 0 t/a", {path: $D/t, state: absent}, *nobody]
+    - ["echo a > t", {path: $D/t, _diff_peek: true}]
+  lineinfile:
+    - [&lines "printf 'a\\nb' > t", {path: $D/t, line: c, insertbefore: BOF}]
+    - [*lines, {path: $D/t, line: b, insertafter: a, firstmatch: true}]
+    - [*lines, {path: $D/t, line: b, regexp: ^b}, {diff: false}]
+    - ["", {path: $D/t, line: b}]
+  known_hosts:
+    - ["echo '|1|ZFy5eQg/nAYdS7AFzhI6cnoP0AM=|itzbBvdl30tUPlqPtIwFI726+8M= ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dn' > t", {path: $D/t, name: a.example, state: absent}, {diff: false}]
+  patch:
+    - [&git "mkdir -p t/d t/v; echo a > t/d/a; echo b > t/v/b; printf '%s\\n' '--- a/d/a' '+++ /dev/null' '@@ -1 +0,0 @@' -a '--- a/v/b' '+++ b/v/b' '@@ -1 +1 @@' -b +c '--- /dev/null' '+++ b/v/n/c' '@@ -0,0 +1 @@' +c > p", &patch {src: $D/p, basedir: $D/t, strip: 1, remote_src: true}]
+    - [[*git, "mount --bind t/v t/v"], *patch]
+    - [[*git, "echo older > t/v/b.~1~"], {<<: *patch, backup: true}]
+  unarchive:
+    - [&packed "mkdir -p t $F/s/d; cd $F/s; head -c 300k /dev/zero > d/a; ln -f d/a d/b; ln -sf a d/l; touch -h -d @1100000000 d/*; tar --sort=name -cf ../x d; cd $D", &unpack {src: $F/x, dest: $D/t, remote_src: true}]
+    - [[*packed, "mount -t tmpfs -o size=400k small t; mkdir t/d; head -c 290k /dev/zero > t/d/a"], *unpack]
+    - [[*packed, "mount -t tmpfs -o size=64k small t; mkdir t/d; mount -t tmpfs large t/d"], *unpack]
+    - [[*packed, "mkdir t/d; echo old > t/d/a; ln t/d/a twin"], {<<: *unpack, extra_opts: [--overwrite]}]
+    - [[*packed, "mkdir t/in"], {<<: *unpack, extra_opts: [-C, in]}]
+    - [[*packed, "echo file > t/d"], *unpack]
+    - [[*packed, "mkdir -p t/d/a; chmod 700 t/d"], *unpack]
+    - [[*packed, "tar xf $F/x -C t; rm t/d/b"], {<<: *unpack, include: [d/b]}]
+    - [[*packed, "mkdir -p t/real t/e; ln -s ../real t/e/d; ln -s $D/t/real t/d; tar -cf $F/x -C $F/s d/a --transform 's|d/l|e/d/l|' d/l"], *unpack]
+    - [[*packed, "chown -R nobody:nogroup .; tar -cf $F/x --mode=a-w -C $F/s d"], *unpack, *nobody]
+    - ["mkdir t; cd $F; truncate -s 300k holes; touch -d @1100000000 holes; tar -Scf x holes", *unpack, {runs: [first, again]}]
+    - ["mkdir t; cd $F/packed; zip -qX ../z.jar top.txt; cd ..; touch -d @1100000000 z.jar; tar -cf x z.jar", *unpack]
+    - ["mkdir t; rm -f $F/x.zip; cd $F/packed; zip -qryP word ../x.zip app", {src: $F/x.zip, dest: $D/t, remote_src: true, extra_opts: [-P, word]}]
+    - ["mkdir t", {<<: *unpack, src: $F/missing}]
+    - [*packed, {<<: *unpack, dest: $D/missing}]
 documented:  # as in documented.yml, for cases with surroundings only
   - {row: "a user who is not root sets an `owner`", case: '"nobody"\} ends with .*(ch(own|grp) failed|Cannot change (group )?ownership)', lines: '^(first|again)(\.| host: )'}
   - {row: "a file cannot be written", case: '"target".* and fails$', lines: '^(first|again)\.(diff: \[\] for|[\w-]+: not there for)'}
@@ -80,3 +146,6 @@ documented:  # as in documented.yml, for cases with surroundings only
   - {row: "`patch` with the alias", case: '^patch: .*"patchfile"', lines: 'status: \w+ for ok|host: '}
   - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*setfacl -dm', lines: 'host: \[\] for \[(''\./t(\.old|: system\.posix_acl)[^'']*''(, )?)+\]$'}
   - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*\.old: Operation not permitted', lines: 'status: \w+ for failed|host: '}
+  - {row: "`copy` with `remote_src` fills", case: '^copy: .*size=64k.* and fails$', lines: 'host: \[\] for \[.\./t/MADE'}
+  - {row: "`file` removes an empty directory", case: '^file: .*chmod 0 .*rmtree failed', lines: 'status: changed for failed|host: \[\] for'}
+  - {row: "`unarchive` of a tar with a directory where `dest` has a file", case: '^unarchive: .*echo file > t/d"', lines: 'status: changed for ok|host: '}

@@ -54,14 +54,10 @@ def _check_pasted(text: str, start: Origin) -> Iterator[Diagnostic]:
     """Yield a warning for each value in curly quotes. Raises PlaybookError if one, or a BOM, breaks a line."""
     for event in _events(text):
         if isinstance(event, yaml.ScalarEvent) and not event.style and _IN_CURLY_QUOTES.fullmatch(event.value):
-            yield pasted.curly_quotes(
-                Origin(start.path, start.line + event.start_mark.line, event.start_mark.column + 1)
-            )
+            yield pasted.curly_quotes(pasted.place_of(text, _offset(text, event), start))
         elif mark := getattr(event, "problem_mark", None):
-            line, origin = (
-                "".join(text.split("\n")[mark.line : mark.line + 1]),
-                Origin(start.path, start.line + mark.line),
-            )
+            line = "".join(text.split("\n")[mark.line : mark.line + 1])
+            origin = Origin(start.path, start.line + mark.line)
             if line.startswith(decoding.BOM):
                 raise PlaybookError([pasted.second_bom(origin._replace(column=1), Severity.ERROR)])
             if quote := _OPENS_VALUE.search(line):

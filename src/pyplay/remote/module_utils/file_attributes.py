@@ -129,7 +129,7 @@ class Changes:
         """Begin with no difference."""
         self.before = {}
         self.after = {}
-        self.validation = None
+        self.validation: Any = None
 
     def add(self, name: str, before: "Any", after: "Any") -> None:
         """Note one difference."""

@@ -18,8 +18,9 @@ def run(command: str, temporary: str, path: str) -> dict:
         words = shlex.split(command)
     except ValueError as error:
         raise ModuleFailed("Invalid command syntax in validate: %s: %s" % (error, command), {}) from None
-    if shlex.quote(temporary) != temporary and any("%s" in word and " " in word for word in words):
-        temporary = _plain_name(temporary)  # that word is a script, as for `sh -c`
+    has_script = words[0].endswith("sh") or any("%s" in word and " " in word for word in words)
+    if has_script and shlex.quote(temporary) != temporary:
+        temporary = _plain_name(temporary)
     words = [os.path.expanduser(os.path.expandvars(word)) for word in words]
     argv = ["%".join(part.replace("%s", temporary) for part in word.split("%%")) for word in words]
     try:

@@ -26,7 +26,9 @@ TRAITS = {
 }
 OPTIONS = {
     "extends": "assemble",
-    "options": {},
+    "options": {
+        "src": {"type": "path", "required": True, "doc": "The directory of fragments, on the host or the controller."}
+    },
     "also": ["follow", "force"],  # those of `copy`, which installs what the controller has assembled
 }
 
