@@ -149,3 +149,11 @@ documented:  # as in documented.yml, for cases with surroundings only
   - {row: "`copy` with `remote_src` fills", case: '^copy: .*size=64k.* and fails$', lines: 'host: \[\] for \[.\./t/MADE'}
   - {row: "`file` removes an empty directory", case: '^file: .*chmod 0 .*rmtree failed', lines: 'status: changed for failed|host: \[\] for'}
   - {row: "`unarchive` of a tar with a directory where `dest` has a file", case: '^unarchive: .*echo file > t/d"', lines: 'status: changed for ok|host: '}
+  - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*setfacl -dm', lines: 'host: \[(''\./\w+: (user|trusted|security|system)\.[\w=]+''(, )?)+\] for \[''\./\w+: system\.posix_acl_access=\w+''\]$'}
+  - {row: "a name of more than 235 bytes", case: 'not writable by the current user.*File name too long', lines: 'status: \w+ for failed|host: '}
+  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup": (true|"yes")).*/tree.*"target"', lines: '^again status: ok for changed|host: \[(''\./t/(\w+MADE|l: l )[^'']*''(, )?)+\] for \[\]$'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*chmod g\+s', lines: '\.mode: .026|host: \[.\./t: f 26'}
+  - {row: "`patch` with a `dest` that", case: '^patch: .*exist or not writable', lines: 'status: \w+ for failed|host: '}
+  - {row: "only some hunks", case: '^patch: .*"backup".*"target".* and fails$', lines: 'host: \[\] for \[.\./f\.~1~'}
+  - {row: "`acl` when setfacl fails", case: '^acl: .*remount,bind,ro', lines: 'status: failed for changed .*Read-only'}
+  - {row: "`lineinfile` with `create` and `backrefs`", case: '^lineinfile: (?=.*"backrefs")(?=.*"create").*"target"', lines: '^(check|first) status: changed for ok \(.. for ..\)|host: \[.*size=0.\] for \[\]$'}
