@@ -154,12 +154,13 @@ def diff_side(prefix, data, header, limit):
 def content_diff(module, source, path, target, exists):
     """Return the diff between the file at `path` and the new content. The diff shows the file as `target`."""
     old, limit = b"", module.args["_diff_limit"]
-    if exists and os.access(path, os.R_OK):
+    is_hidden = exists and not os.access(path, os.R_OK)
+    if exists and not is_hidden:
         old = files.read_bytes(path) if not limit or os.path.getsize(path) <= limit else None
     new = None
     if not limit or source.size is None or source.size <= limit:
         new = b"".join(source.pieces())
-    diff = diff_side(("dst", "before"), old, target if exists else "", limit)
+    diff = {} if is_hidden else diff_side(("dst", "before"), old, target if exists else "", limit)
     if not exists:
         diff.pop("before_header", None)
     diff.update(diff_side(("src", "after"), new, module.args["_source"] or target, limit))

@@ -157,3 +157,4 @@ documented:  # as in documented.yml, for cases with surroundings only
   - {row: "only some hunks", case: '^patch: .*"backup".*"target".* and fails$', lines: 'host: \[\] for \[.\./f\.~1~'}
   - {row: "`acl` when setfacl fails", case: '^acl: .*remount,bind,ro', lines: 'status: failed for changed .*Read-only'}
   - {row: "`lineinfile` with `create` and `backrefs`", case: '^lineinfile: (?=.*"backrefs")(?=.*"create").*"target"', lines: '^(check|first) status: changed for ok \(.. for ..\)|host: \[.*size=0.\] for \[\]$'}
+  - {row: "a user who is not root replaces a file", case: '^(copy|template): .*"mode": "[^"]*X.*"nobody"\} ends with', lines: '\.mode: .0644. for .0755.$|host: \[.\./t: f 644 [^'']*.\] for \[.\./t: f 755 '}
