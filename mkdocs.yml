@@ -103,3 +103,4 @@ nav:
       - internals/templating.md
       - internals/defences.md
       - internals/optimizations.md
+      - internals/assumptions.md

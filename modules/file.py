@@ -5,7 +5,7 @@ import os
 import stat
 import time
 
-from pyplay.remote.module_utils import files, phrases
+from pyplay.remote.module_utils import file_attributes, files, links, modes, parents, phrases
 from pyplay.remote.module_utils.module import ModuleFailed
 
 TRAITS = {
@@ -37,7 +37,11 @@ OPTIONS = {
             "default": False,
             "doc": "Create the link even if its target is missing or a file is in the way.",
         },
-        "follow": {"type": "bool", "default": True, "doc": "If the path is a link, manage its target."},
+        "follow": {
+            "type": "bool",
+            "default": True,
+            "doc": "If the path, or the `src` of a hard link, is a link, use its target.",
+        },
         "modification_time": {"type": "str", "doc": "preserve, now, or a time in `modification_time_format`."},
         "modification_time_format": {
             "type": "str",
@@ -54,7 +58,6 @@ OPTIONS = {
         "_if_new": {"type": "bool", "doc": "Leave the attributes of an existing directory alone."},
         "_diff_peek": {"type": "bool", "doc": "Only report the file's size and whether it looks binary."},
     },
-    "required_if": [["state", "hard", ["src"]]],
     "file_options": True,
     "check_mode": "full",
     "diff": True,
@@ -81,7 +84,7 @@ class FileTask:
         self.src = args["src"]
         self.force = args["force"]
         self.follow = args["follow"]
-        self.wanted = files.WantedAttributes.from_args(args)
+        self.wanted = file_attributes.WantedAttributes.from_args(args)
         self.before = {"path": self.path}
         self.after = {"path": self.path}
         self.changed = False
@@ -108,10 +111,10 @@ class FileTask:
         """
         if self.check and initial_mode is not None and files.lstat(path) is None:
             file_stat = os.stat_result((initial_mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
-            files.predict(file_stat, self.wanted, path)
+            file_attributes.predict(file_stat, self.wanted, path)
             return
         name = path if directory_fd is None else os.path.basename(path)
-        changes = files.apply(name, self.wanted, self.check, path, directory_fd)
+        changes = file_attributes.apply(name, self.wanted, self.check, path, directory_fd)
         if changes and directory_fd is None and path in (self.path, os.path.realpath(self.path)):
             self.before.update(changes.before)
             self.after.update(changes.after)
@@ -262,7 +265,7 @@ def ensure_directory(task, file_stat):
             task.set_attributes(task.path, stat.S_IFDIR | 0o777)
             return task.result()
         try:
-            files.make_directories(task.path, wanted=task.wanted)
+            parents.make_directories(task.path, wanted=task.wanted)
         except OSError as error:
             files.fail(task.path, "cannot create the directory %s: %s" % (task.path, error.strerror or error))
         before, after = dict(task.before), dict(task.after)
@@ -317,7 +320,7 @@ def ensure_touch(task, file_stat):
     if file_stat is None:
         task.record_state_change("absent", "touch")
         if task.check:
-            task.set_attributes(target, stat.S_IFREG | 0o666 & ~files.current_umask())
+            task.set_attributes(target, stat.S_IFREG | 0o666 & ~modes.current_umask())
         else:
             try:
                 os.close(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o666))
@@ -398,7 +401,7 @@ def _put_link(task, make, source):
     The link is created under a temporary name and then renamed, so that the path is never missing.
     """
     try:
-        files.replace_with_link(task.path, make, source)
+        links.replace_with_link(task.path, make, source, task.follow)
     except OSError as error:
         files.fail(task.path, "cannot create the link %s: %s" % (task.path, error.strerror or error), src=task.src)
 
@@ -421,13 +424,19 @@ def _set_link_attributes(task):
 def ensure_hard(task, file_stat):
     """Create a hard link to `src`."""
     kind = files.kind_of(file_stat)
+    if task.src is None:
+        if kind != "hard":
+            task.module.fail("src is required for creating new hardlinks, and %s is none yet" % task.path)
+        task.set_attributes(task.path)
+        set_times(task, task.path)
+        return task.result("dest", src=None)
     try:
-        source = os.stat(task.src)
+        sources = [os.stat(task.src)] + ([] if task.follow else [os.lstat(task.src)])
     except OSError:
         text = "src %s does not exist, but a hard link needs it" % task.src
         attributes = files.describe(task.path) if os.path.exists(task.path) else {}
         task.module.fail(text, lacks=("path", task.src), dest=task.path, src=task.src, **attributes)
-    if kind in ("hard", "file") and (file_stat.st_ino, file_stat.st_dev) == (source.st_ino, source.st_dev):
+    if kind not in ("absent", "directory") and any(os.path.samestat(file_stat, source) for source in sources):
         pass
     elif kind == "absent":
         task.record_state_change("absent", "hard")
@@ -450,7 +459,10 @@ def peek(path):
     try:
         with open(path, "rb") as stream:
             head = stream.read(8192)
-        return {"changed": False, "appears_binary": b"\0" in head, "size": os.path.getsize(path), "state": "file"}
+        size = os.path.getsize(path)
+        return dict(
+            files.describe(path), path=path, changed=False, appears_binary=b"\0" in head, size=size, state="file"
+        )
     except OSError as error:
         if error.errno in (errno.EISDIR, errno.ENOENT):
             return {"changed": False, "state": "directory" if error.errno == errno.EISDIR else "absent"}
@@ -490,7 +502,7 @@ def run(module):
         file_stat = None
     state = args["state"]
     if module.check_mode and state != "absent":
-        for kind, name in files.unknown_names(task.wanted):
+        for kind, name in file_attributes.unknown_names(task.wanted):
             module.warn("there is no %s %s on the host: in a real run, an earlier task must create it" % (kind, name))
     if state is None:
         kind = files.kind_of(file_stat)

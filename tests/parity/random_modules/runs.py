@@ -47,6 +47,19 @@ system() { aside /etc/os-release; printf 'ID=%s\nNAME=%s\nVERSION_ID=%s\n' $1 $1
 [ ! -e $D/../aside ] || { for p in $(tac $D/../aside); do rm -rf $p; mv -T $p.aside $p 2>/dev/null; done; rm $D/../aside; }
 """
 """What states in the lab may call, see `draw`. The last line takes back what the previous case has done with it."""
+XATTR = f"""
+xattr() {{ {PYTHON} -ISc 'import os, sys; os.setxattr(*sys.argv[1:3], bytes.fromhex(sys.argv[3]))' "$@" 2>/dev/null || true; }}
+"""
+XATTRS = f"""
+find . ! -type l -exec {PYTHON} -ISc 'import os, sys
+for path in sys.argv[1:]:
+    for name in os.listxattr(path): print("%s: %s=%s" % (path, name, os.getxattr(path, name).hex()))' {{}} +
+"""
+UNMOUNT = r"""
+cd /; cut -d' ' -f2 /proc/self/mounts | grep ^$D | tac | while read -r m; do umount -l "$(printf %b "$m")"; done
+"""
+"""These three are for cases with `surroundings`, which have the keyword `target`."""
+OWN_KEYWORDS = ("where", "runs", "host", "target")
 
 Record = dict[str, Any]
 """For each run, the task's `result` and the lines of the `host`'s state. ansible-core's also has the `trace`."""
@@ -67,9 +80,9 @@ def shell(directory: str, *lines: str) -> dict[str, Any]:
     return {"raw": "{% raw %}sh -c " + shlex.quote(script) + "{% endraw %}"}
 
 
-def stand_in(top: str) -> dict[str, Any]:
+def stand_in(top: str, names: Sequence[str] = ("traced_python.py", "warm_python.py")) -> dict[str, Any]:
     """Return a task that empties `top` and writes the interpreter `python` there, from files of this directory."""
-    parts = [(HERE / name).read_text() for name in ("traced_python.py", "warm_python.py")]
+    parts = [(HERE / name).read_text() for name in names]
     text = "\n".join([f"#!{PYTHON} -IS", *parts, "main()"])
     return shell(
         top, "rm -rf ./*", f"printf %s {shlex.quote(text)} > python; chmod +x python; : > trace; chmod 666 trace"
@@ -83,11 +96,16 @@ def keep(path: Path, value: object) -> None:
     partial.replace(path)
 
 
+def _have_surroundings(cases: list[Draw]) -> bool:
+    return any("target" in case.keywords for case in cases)
+
+
 def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
     tasks: list[dict[str, Any]] = []
     looking: list[str] = []  # the last look at a case shares its task with the next start: tasks are expensive
     fresh = "cd / && { rm -rf $D || { chattr -R -ia $D; rm -rf $D; }; } 2>/dev/null; mkdir -p $D && cd $D || exit"
     functions = [FUNCTIONS] if cases[0].where == "lab" else []
+    functions += [XATTR, UNMOUNT] if _have_surroundings(cases) else []
     for number, case in enumerate(cases):
         looking += functions
         own = table(case.module)
@@ -97,21 +115,22 @@ def _tasks(cases: list[Draw]) -> list[dict[str, Any]]:
         start = shell("$D", *looking, fresh, own.get("reset", ""), "set -e", *case.state, "cd $D", AGE + " || true")
         tasks.append(start | {"register": f"start_{number}", "ignore_errors": True})
         keywords = {"diff": True, "ignore_errors": True, "ignore_unreachable": True, "timeout": 120}
-        keywords |= {name: value for name, value in case.keywords.items() if name not in ("where", "runs", "host")}
+        keywords |= {name: value for name, value in case.keywords.items() if name not in OWN_KEYWORDS}
         keywords["vars"] = case.keywords.get("vars", {}) | {"traced_case": number}
         for run in case.runs:
             task = {full_name(case.module): case.options, "register": f"result_{run}_{number}"}
             tasks.append(task | {"check_mode": run == "check"} | keywords | {"host": case.keywords.get("host", "host")})
-            looking = ["(", own.get("observe", ""), "cd $D", LOOK, "cat $D/../trace; : > $D/../trace", f"); echo {END}"]
+            look = LOOK + XATTRS if "target" in case.keywords else LOOK
+            looking = ["(", own.get("observe", ""), "cd $D", look, "cat $D/../trace; : > $D/../trace", f"); echo {END}"]
             if run != case.runs[-1]:
                 tasks.append(shell("$D", *looking) | {"register": f"host_{run}_{number}"})
     tasks.append(shell("$D", *looking, *functions) | {"register": f"start_{len(cases)}"})
     return [*tasks, shell("$D", table(cases[-1].module).get("reset", ""), "chattr -R -ia $D", "true")]
 
 
-def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool) -> list[dict[str, Any]]:
-    tasks = [stand_in(top), *_tasks(cases)]
-    interpreter = {"ansible_python_interpreter": f"{top}/python"} if core else {}
+def _playbook(cases: list[Draw], top: str, results: Path, *, core: bool, traced: bool) -> list[dict[str, Any]]:
+    tasks = [stand_in(top) if core else stand_in(top, ["traced_runner.py"]), *_tasks(cases)]
+    interpreter = {"ansible_python_interpreter": f"{top}/python"} if core or traced else {}
     login = {"ansible_user": "root", "ansible_become": False} if top == LAB_TOP else {}
     plays: list[dict[str, Any]] = []
     registered: list[str] = []
@@ -139,7 +158,15 @@ def _record(case: Draw, number: int, values: dict[str, Any], actions: list[str])
         traced += [line for line in lines if line.startswith("reached modules/")]
         host = sorted(line for line in lines if not line.startswith("reached modules/"))
         record[run] = {"result": values[f"result_{run}_{number}"], "host": host}
-    return record | {"trace": read_trace(traced)}
+    return _with_plain_name(record, case.keywords.get("target", "t")) | {"trace": read_trace(traced)}
+
+
+def _with_plain_name(record: Record, name: str) -> Record:
+    """Return a record in which the target is called `t` again, so that the excuses of the tables apply."""
+    if name == "t":
+        return record
+    shown = subprocess.run(["cat", "-v"], input=name, encoding="utf-8", capture_output=True, check=True).stdout
+    return json.loads(json.dumps(record).replace(json.dumps(name)[1:-1], "t").replace(json.dumps(shown)[1:-1], "t"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,9 +201,9 @@ class Pair:
                 keep(path, record)
         return [new.get(path) or json.loads(path.read_text()) for path in paths]
 
-    def our_records(self, cases: list[Draw]) -> list[Record]:
+    def our_records(self, cases: list[Draw], *, traced: bool = False) -> list[Record]:
         """Return pyplay's record of each case. All cases must run in the same place."""
-        return self._run(cases, core=False)
+        return self._run(cases, core=False, traced=traced)
 
     def new_project(self) -> Path:
         """Return a fresh directory for the next `play`."""
@@ -212,17 +239,18 @@ class Pair:
         assert done.returncode == 0, (done.stdout[-3000:] + done.stderr[-3000:]).decode(errors="replace")
         return trace.read_text().splitlines()
 
-    def _run(self, cases: list[Draw], *, core: bool) -> list[Record]:
+    def _run(self, cases: list[Draw], *, core: bool, traced: bool = False) -> list[Record]:
         where, host, project = cases[0].where, self.hosts[not core], self.new_project()
         top = LAB_TOP if where == "lab" else f"{project}/host"
         places = {"$D": f"{top}/case", "$F": f"{top}/fixtures"}
         places["$ADDRESS"] = address_of(host) if where == "lab" else "127.0.0.2"
         places |= {name.replace("%", "$").upper(): value for name, value in self.servers.items()}
-        playbook = _playbook(cases, top, project / "results.json", core=core)
+        playbook = _playbook(cases, top, project / "results.json", core=core, traced=traced)
         text = re.sub(
             r"\$[A-Z]+\b", lambda found: places.get(found[0], found[0]), json.dumps(playbook, ensure_ascii=False)
         )
-        actions = self.play(text, where, core=core)
+        own_mounts = ["unshare", "--mount"] if _have_surroundings(cases) else []
+        actions = self.play(text, where, core=core, before=own_mounts)
         text = (project / "results.json").read_text()
         for name, value in places.items():
             text = text.replace(value.rpartition("//")[2], name)

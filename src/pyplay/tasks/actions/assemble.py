@@ -24,6 +24,13 @@ TRAITS = {
     "touches": {"independent": True, "writes": ("dest",), "reads": ("src",)},
     "whole_file": True,
 }
+OPTIONS = {
+    "extends": "assemble",
+    "options": {
+        "src": {"type": "path", "required": True, "doc": "The directory of fragments, on the host or the controller."}
+    },
+    "also": ["follow", "force"],  # those of `copy`, which installs what the controller has assembled
+}
 
 _CONTROLLER_OPTIONS = ("remote_src", "regexp", "delimiter", "ignore_hidden", "decrypt", "src")
 
