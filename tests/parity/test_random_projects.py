@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -12,6 +13,7 @@ from projects import ORACLE, needs_oracle
 from random_projects.compare import first_difference, read
 from random_projects.documented import COURSE, DISPLAY, ONE_LINE, documented
 from random_projects.generate import Project, project
+from random_projects.repeats import as_includes, with_repeats, written_part
 from random_projects.runs import Pair
 from random_projects.shrink import shrink
 from seeds import seeds
@@ -40,6 +42,25 @@ def test_random_projects_agree_or_differ_as_documented(pair: Pair, batch: int) -
         if made.ordered and "union" not in str(made.files):  # others may differ between two runs of ansible-core
             difference = pair.difference(made)
             assert difference is None or difference.documented, f"seed {seed}: {difference}"
+
+
+@pytest.mark.parity
+@needs_oracle
+@pytest.mark.parametrize("seed", seeds(range(12), fresh=20))
+def test_a_block_that_loops_or_retries_equals_its_includes(pair: Pair, seed: int) -> None:
+    for made in map(with_repeats, range(100 * seed, 100 * seed + 100)):
+        if made.ordered and "union" not in str(made.files):
+            ours = read(*pair.pyplay.run(made))
+            if ours.crashed or re.search("item=|attempt 2", str(ours.banners)):
+                break
+    includes = as_includes(made)
+    core = read(*pair.expected(includes))
+    if difference := first_difference(written_part(core), written_part(ours), ordered=False):
+        of_includes = pair.difference(includes)
+        assert of_includes, difference
+        assert of_includes.documented, of_includes
+        same = written_part(read(*pair.pyplay.run(includes)))
+        assert first_difference(same, written_part(ours), ordered=False) is None
 
 
 @pytest.mark.parity

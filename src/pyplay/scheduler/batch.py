@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.playbook.tags import matches
-from pyplay.language.playbook.walk import WithEndsOfRoles
+from pyplay.language.playbook.walk import WithEndsOfRoles, tasks_of
 from pyplay.scheduler.failed_hosts import without
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.render import Renderer
@@ -66,7 +66,9 @@ class Batch:
         self._included_by: dict[int, Task] = {}  # by task id
 
     def is_selected(self, task: Task) -> bool:
-        """Whether --tags, --skip-tags and --target select `task`."""
+        """Whether --tags, --skip-tags and --target select `task`. A block that repeats is selected by its tasks."""
+        if task.repeat is not None:
+            return task.body is None or any(map(self.is_selected, tasks_of([task.body])))
         options, targeted = self.context.options, self.context.targeted
         if targeted is not None and not targeted(task):
             return False
@@ -131,10 +133,11 @@ class Batch:
         self._drop_failed((host,))
 
     def fail_all(self, hosts: Iterable[str]) -> None:
-        """Fail `hosts` at their current positions; enclosing blocks may rescue them."""
+        """Fail `hosts` at their current positions; enclosing blocks may rescue them, but do not retry."""
         live_hosts = [host for host in hosts if host in self.live]
         self._unrescued.update(live_hosts)
         self._cleared.difference_update(live_hosts)
+        self.iterator.give_up(live_hosts)
         self.iterator.fail_all(live_hosts)
         self._drop_failed(live_hosts)
 

@@ -7,10 +7,11 @@ distinct call is loaded here once, and its tasks are queued for the hosts that m
 from __future__ import annotations
 
 from collections import Counter
+from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
@@ -88,6 +89,8 @@ class Includes:
         file raises PlaybookError. If `keep` is set, the loaded blocks are cached for hosts that reach the task later.
         """
         admitted = {host: made for host, made in calls.items() if self._admit(task, host, len(made))}
+        if self._batch.context.loader.pauses(task):
+            admitted = {host: [*made[:1], *map(_after_pause, made[1:])] for host, made in admitted.items()}
         groups = self._group_calls(task, admitted)
         self._load(task, groups)
         if keep:
@@ -199,6 +202,9 @@ class Includes:
         if task.kind is TaskKind.INCLUDE_ROLE:
             return self._load_role_blocks(task, group, params, handler=handler)
         loader = self._batch.context.loader
+        if task.repeat is not None:
+            group.path, item = task.origin.shown, self._item_text(task, group)
+            return [loader.load_block(task, call.args, handler=handler, params=params, key=group.key, item=item)]
         name = str(call.args.get("file") or call.args.get("_raw_params") or "")
         group.path = loader.find_tasks(name, task, handler=handler) or ""
         if not group.path:
@@ -214,6 +220,13 @@ class Includes:
             ):
                 raise MissingIncludeError(error.diagnostics) from error
             raise
+
+    def _item_text(self, task: Task, group: _IncludeGroup) -> str:
+        """Return what the banners of a block's tasks say of their item."""
+        if not self._batch.is_no_log(task, group.hosts[0]):
+            with suppress(AuthorError):  # a plan may not know the item
+                return f"item={group.label}"
+        return f"item={CENSORED_ITEM}"
 
     def _load_role_blocks(self, task: Task, group: _IncludeGroup, params: Variables, *, handler: bool) -> list[Block]:
         args = group.call.args
@@ -253,6 +266,10 @@ class Includes:
         context.reporter.included(group.path, group.hosts, CENSORED_ITEM if private else group.label, task.id)
         for host in group.hosts:
             context.stats.ok(host)
+
+
+def _after_pause(call: IncludeCall) -> IncludeCall:
+    return replace(call, args={**call.args, "waits": True})
 
 
 def include_origin(task: Task) -> Origin:

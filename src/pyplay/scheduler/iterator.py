@@ -152,6 +152,14 @@ class PlayIterator:
         """Fail the current task of all `hosts` (any_errors_fatal, run_once)."""
         self._change(hosts, "fail", states.fail)
 
+    def give_up(self, hosts: Iterable[str]) -> None:
+        """Make the attempts that `hosts` are in their last ones."""
+        self._change(hosts, "give up", states.give_up)
+
+    def end_loop(self, hosts: Iterable[str]) -> None:
+        """Skip the remaining items of the innermost block that loops on `hosts`."""
+        self._change(hosts, "end loop", states.end_loop)
+
     def finish(self, hosts: Iterable[str]) -> None:
         """End the play for `hosts`. A host whose failure has not been rescued yet ends as failed."""
         self._change(hosts, "finish", states.finish)

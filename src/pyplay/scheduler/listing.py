@@ -8,7 +8,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.language.inventory.patterns import select as select_hosts
 from pyplay.language.playbook.compile import compile_play
 from pyplay.language.playbook.tags import matches
-from pyplay.language.playbook.walk import walk
+from pyplay.language.playbook.walk import AsWritten
 from pyplay.scheduler.render import Renderer, flattened, host_pattern
 
 if TYPE_CHECKING:
@@ -93,8 +93,7 @@ def list_plays(
 
 
 def _tasks(play: Play, renderer: Renderer, options: RunOptions) -> Iterator[ListedTask]:
-
-    for task, position in walk(compile_play(play)):
+    for task, position in AsWritten().walk(compile_play(play)):
         # Ansible does not list `rescue` and `always` either.
         if not (task.implicit or position.cleanup) and matches(renderer.tags(task), options.tags, options.skip_tags):
             yield ListedTask(

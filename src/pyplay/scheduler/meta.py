@@ -44,7 +44,8 @@ def run_meta(
     """
     raw = task.args.get("_raw_params")
     try:
-        name = _action_name(batch.renderer.value(raw, hosts[0], task), origin_of(raw) or task.origin)
+        value = batch.renderer.value(raw, hosts[0], task)
+        name = value if task.repeat else _action_name(value, origin_of(raw) or task.origin)
     except AuthorError as error:
         if not (batch.has_others(hosts) and batch.was_led_by_data(task, hosts[0])):
             raise
@@ -92,6 +93,8 @@ def _act(name: str, batch: Batch, task: Task, hosts: Sequence[str]) -> None:
             if task.role is None:
                 raise PlaybookError.of("end-role-outside", "meta end_role is not inside a role", task.origin)
             batch.end_role(hosts, task.role)
+        case "end_loop":  # the `break_when` of a block
+            batch.iterator.end_loop(hosts)
         case "reset_connection":
             for host in hosts:
                 context.pool.reset_connection(host)

@@ -164,7 +164,8 @@ class Renderer:
                 text = "" if value is None or value is OMIT else str(value)
             except AuthorError:
                 text = self._render_parts(text, host, task)
-        return task.titled((text or "").rstrip() or _default_name(task)).lstrip()
+        name = task.titled((text or "").rstrip() or _default_name(task)).lstrip()
+        return f"{name} ({', '.join(task.passes)})" if task.passes else name
 
     def _render_parts(self, text: str, host: str | None, task: Task) -> str:
         """Render each expression in `text` separately, replacing failed ones with their errors."""

@@ -61,6 +61,9 @@ class Results:
         result = self._context.changes.take(result)
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
+        is_failure = result.failed and not (result.ignored or result.halts or result.unreachable)
+        if is_failure and self.is_retried(task, result.host) != result.retried:  # a resumed run replays the flag
+            result = replace(result, retried=not result.retried)
         with UNINTERRUPTED:  # a change must not be recorded without its notifications
             self._context.observer.result_received(self._batch.iterator, task, result)
             self._record(result, hosts)
@@ -131,6 +134,8 @@ class Results:
         A rescue sets `ansible_failed_task` and `ansible_failed_result` for all `hosts`.
         """
         host, is_rescued = result.host, False
+        if result.retried and self.is_retried(task, host):  # a plan gives up instead
+            return self.fail_host(task, host)
         if result.halts:
             self._batch.halt(host)
             self._context.stats.failed(host)
@@ -146,6 +151,11 @@ class Results:
             self._context.stats.failed(host)
         self._mark_fatal(task, result)
         return is_rescued
+
+    def is_retried(self, task: Task, host: str) -> bool:
+        """Whether a failure of `task` makes `host` begin a block again."""
+        del task
+        return self._batch.iterator.state(host).is_retried
 
     def fail_host(self, task: Task, host: str) -> bool:
         """Advance `host` past the failure of `task`; return whether it enters a rescue."""

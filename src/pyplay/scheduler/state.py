@@ -121,6 +121,12 @@ class HostState:
         return any(frame.phase is Phase.TASKS and frame.block.rescue for frame in self.frames)
 
     @property
+    def is_retried(self) -> bool:
+        """Whether a failure at this point would lead to another attempt of a block, and not to a `rescue`."""
+        guards = [frame.block for frame in self.frames if frame.phase is Phase.TASKS and frame.block.rescue]
+        return bool(guards) and guards[-1].is_retried
+
+    @property
     def position(self) -> Position:
         """The position of the task that was entered last."""
         numbers: list[int] = []
@@ -212,6 +218,23 @@ def fail(state: HostState) -> HostState:
     return replace(state, frames=frames, failed=not frames)
 
 
+def give_up(state: HostState) -> HostState:
+    """Return `state` without the attempts that a failure would lead to."""
+    frames = (
+        replace(frame, block=Block(tasks=frame.block.tasks))
+        if frame.phase is Phase.TASKS and frame.block.is_retried
+        else frame
+        for frame in state.frames
+    )
+    return replace(state, frames=tuple(frames))
+
+
+def end_loop(state: HostState) -> HostState:
+    """Return the state after the innermost include, with all its remaining items."""
+    depth = max(number for number, frame in enumerate(state.frames) if frame.route is not None)
+    return replace(state, frames=state.frames[:depth])
+
+
 def finish(state: HostState) -> HostState:
     """Return the state of a host that ends early (end_host, end_batch, end_play).
 
@@ -226,7 +249,7 @@ def _has_unrescued_failure(frames: Iterable[Frame]) -> bool:
     guarded = unrescued = False
     for frame in frames:
         unrescued = unrescued or (frame.failed and not guarded)
-        guarded = guarded or (frame.phase is Phase.TASKS and bool(frame.block.rescue))
+        guarded = guarded or (frame.phase is Phase.TASKS and bool(frame.block.rescue) and not frame.block.is_retried)
     return unrescued
 
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source import inputs
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Repeat, TaskKind
 from pyplay.language.templating.lookups.search import candidates
 from pyplay.tasks.arguments import render_apply, render_arguments
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import IncludeCall
+from pyplay.tasks.keywords import attempts_of, delay_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -26,6 +27,8 @@ async def render_include(
     context: TaskContext, task: Task, templar: Templar, item_vars: Variables
 ) -> tuple[Result, IncludeCall | None]:
     """Return an item's result, and what it includes unless it is skipped. Raises AuthorError."""
+    if task.repeat is not None:
+        return {"changed": False, "failed": False}, await _repeat_block(context, task, templar, item_vars)
     args = await context.evaluator.run(render_arguments, task, templar, context.names)
     if _has_null_file(args):
         condition = _empty_string_condition(task.when)
@@ -36,6 +39,16 @@ async def render_include(
     apply = await context.evaluator.run(render_apply, task, templar) if task.apply else None
     include = IncludeCall(args=args, item_vars=dict(item_vars), vars=dict(task.vars), apply=apply)
     return {"changed": False, "failed": False}, include
+
+
+async def _repeat_block(context: TaskContext, task: Task, templar: Templar, item_vars: Variables) -> IncludeCall | None:
+    """Return the call for an item or attempt of a block, after the wait before it (see `playbook.repeats`)."""
+    args = dict(task.args)
+    if task.repeat is Repeat.BLOCK:
+        args["attempts"] = await context.evaluator.run(attempts_of, templar, task)
+    elif not context.options.planning:
+        await context.sleep(await context.evaluator.run(delay_of, templar, task))
+    return None if task.repeat is Repeat.PAUSE else IncludeCall(args=args, item_vars=dict(item_vars))
 
 
 def note_included_file(args: ModuleOptions, templar: Templar) -> None:

@@ -26,6 +26,7 @@ from textwrap import dedent
 
 from command_line import CommandLine
 from random_projects.generate import Project, project
+from random_projects.repeats import with_repeats
 from waiting import wait_until
 
 KINDS = ("failure", "lost connection", "signal", "kill")
@@ -159,9 +160,10 @@ class Tracing:
 
     def _block(self, block):
         block = self._sections(block)
-        if self._fails:  # a rescue would swallow the break, and `always` would run twice
+        if self._fails:  # a rescue or a retry would swallow the break, and `always` would run twice
             tasks = [*block["block"], *block.pop("always", ())]
-            block.pop("rescue", None)
+            for key in ("rescue", "retries", "until", "delay"):
+                block.pop(key, None)
             return block | {"block": tasks, "always": [self._tracer({"name": "cleanup"})]}
         for task in block["block"] if "rescue" in block else ():
             task.update({"ignore_errors": False} if "fail" in task else {})
@@ -188,10 +190,11 @@ class Tracing:
 class Example:
     """One project in the directory `root`, which is emptied first."""
 
-    def __init__(self, seed: int, kind: str, root: Path) -> None:
+    def __init__(self, seed: int, kind: str, root: Path, *, repeats: bool = False) -> None:
         shutil.rmtree(root, ignore_errors=True)
         (root / "state").mkdir(parents=True)
-        self.state, self.pyplay, self.tracing = root / "state", CommandLine(root), Tracing(project(seed), kind)
+        made = with_repeats(seed) if repeats else project(seed)
+        self.state, self.pyplay, self.tracing = root / "state", CommandLine(root), Tracing(made, kind)
         self.pyplay.environ |= {"ANSIBLE_ERROR_ON_MISSING_HANDLER": "false", "ANSIBLE_HOST_KEY_CHECKING": "false"}
         self.pyplay.write({name: dedent(text) for name, text in SCRIPTS.items()})
 
@@ -222,12 +225,12 @@ class Example:
             return {name.rpartition(" : ")[2] for (name,) in history.execute(query)}
 
 
-def check(seed: int, directory: Path) -> str:
-    """Try the example of `seed`, and return what it was. Raises AssertionError."""
+def check(seed: int, directory: Path, *, repeats: bool = False) -> str:
+    """Try the example of `seed`, and return what it was. With `repeats`, blocks loop and retry. Raises AssertionError."""
     rng, kind = Random(seed), KINDS[seed % len(KINDS)]
     places = []
     for _ in range(30):  # many random projects fail by themselves
-        example = Example(rng.randrange(10**9), kind, directory / "project")
+        example = Example(rng.randrange(10**9), kind, directory / "project", repeats=repeats)
         if example.run().code == 0:
             expected, unfit = example.traces(), {"cleanup", *example.failing_tasks()}
             places = [

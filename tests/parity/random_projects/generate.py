@@ -47,10 +47,10 @@ class Project:
 
 def project(seed: int) -> Project:
     """Return the project of `seed`, always the same."""
-    return _Maker(Random(seed)).project()
+    return Maker(Random(seed)).project()
 
 
-class _Maker(Expressions):
+class Maker(Expressions):
     def __init__(self, rng: Random) -> None:
         super().__init__(rng)
         self.files: dict[str, Any] = {}

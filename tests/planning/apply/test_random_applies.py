@@ -7,6 +7,7 @@ import pytest
 from random_projects.controller_reads import reading_project
 from random_projects.file_tasks import file_project
 from random_projects.generate import project
+from random_projects.repeats import with_repeats
 from seeds import seeds
 
 RECAP = re.compile(r"^\S+ +: ok=.*", re.MULTILINE)
@@ -33,9 +34,10 @@ def outcome(pyplay, made, *command):
     return (done.code, RECAP.findall(done.out), files), done.out + done.err
 
 
+@pytest.mark.parametrize("draw", [project, with_repeats])
 @pytest.mark.parametrize("seed", seeds(range(16), fresh=30))
-def test_an_apply_ends_as_a_run(pyplay, seed):
-    for made in map(project, range(100 * seed, 100 * seed + 100)):
+def test_an_apply_ends_as_a_run(pyplay, seed, draw):
+    for made in map(draw, range(100 * seed, 100 * seed + 100)):
         if made.ordered and "/out/" in str(made.files) and not (ran := outcome(pyplay, made)[0])[0]:
             break
     applied, output = outcome(pyplay, made, *APPLY)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.prefixes import POSIX_PREFIX, short_name
 from pyplay.language.playbook.action_table import DATA
+from pyplay.language.playbook.keywords import is_loop
 from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.shipping.build import ModuleBuilder
 
@@ -18,6 +19,15 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 UNSEEN = "what ansible-core refuses only while it runs, such as a filter's argument that only pyplay accepts"
+
+
+def _portable_form(keyword: str) -> str:
+    name, _, holder = keyword.partition(" ")
+    if not holder:
+        return f"write it under `vars`, as `pyplay_{name}`"
+    if is_loop(name):
+        return "move the block to a file, and put the loop on an `include_tasks` of that file"
+    return "move the block to a file that counts its attempts, and includes itself from `rescue`"
 
 
 class PortableCheck:
@@ -31,7 +41,7 @@ class PortableCheck:
         """Check all that has been loaded. `connections` holds those of the inventory, each with a place of use."""
         loader, settings = self._project.loader, self._project.settings
         for keyword, origin in loader.own_keywords:
-            self._add(f"the keyword {keyword}", origin, f"write it under `vars`, as `pyplay_{keyword}`")
+            self._add(f"the keyword {keyword}", origin, _portable_form(keyword))
         if settings.compat:
             self._add(
                 f"the old syntax of `compat = {settings.compat}`",

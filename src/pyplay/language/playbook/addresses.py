@@ -31,9 +31,10 @@ _INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
 class AddressScope:
     """Assigns unique addresses to the direct children of `address`, such as the tasks of one file."""
 
-    __slots__ = ("_counts", "_prefix")
+    __slots__ = ("_counts", "_prefix", "address")
 
     def __init__(self, address: str = "") -> None:
+        self.address = address
         self._prefix = address and address + SEPARATOR
         self._counts: dict[str, int] = {}
 

@@ -163,7 +163,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="How the host is reached: ssh, local, …"),
     Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_ALL,
             doc="When the debugger starts: always, never, on_failed, on_unreachable, on_skipped."),
-    Keyword("delay", Takes.NUMBER, TASKS, When.ITEM, allows=_ALL,
+    Keyword("delay", Takes.NUMBER, BLOCKS | TASKS, When.ITEM, allows=_ALL,
             doc="Seconds between retries of `until`."),
     Keyword("delegate_facts", Takes.BOOL, BELOW_PLAY, When.ITEM, inherited=True, allows=_ALL,
             doc="Assign facts to the host that the task is delegated to."),
@@ -199,10 +199,10 @@ TABLE: tuple[Keyword, ...] = (
             doc="Topics that notify this handler."),
     Keyword("local_action", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
             doc="Like `action`, delegated to localhost."),
-    Keyword("loop", Takes.ANY, TASKS, When.TASK, on_include=True, allows=_ALL, needs_playbook=True,
-            doc="A list; the task runs once for each of its items."),
-    Keyword("loop_control", Takes.LOOP_CONTROL, TASKS, When.TASK, on_include=True, allows=_IF_WAITING, described=False,
-            harmless=lambda control: not (control.pause or control.break_when),
+    Keyword("loop", Takes.ANY, BLOCKS | TASKS, When.TASK, on_include=True, allows=_ALL, needs_playbook=True,
+            doc="A list; the task or block runs once for each of its items."),
+    Keyword("loop_control", Takes.LOOP_CONTROL, BLOCKS | TASKS, When.TASK, on_include=True, allows=_IF_WAITING,
+            described=False, harmless=lambda control: not (control.pause or control.break_when),
             doc="Loop options: loop_var, index_var, label, pause, extended, break_when."),
     Keyword("max_fail_percentage", Takes.NUMBER, PLAYS, When.PLAY,
             doc="End the play if more than this percentage of a batch fails."),
@@ -231,7 +231,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("remote_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The user to log in as."),
     Keyword("rescue", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run if a task in the block fails."),
-    Keyword("retries", Takes.INT, TASKS, When.ITEM, allows=_IF_WAITING, needs_playbook=True,
+    Keyword("retries", Takes.INT, BLOCKS | TASKS, When.ITEM, allows=_IF_WAITING, needs_playbook=True,
             doc="The number of retries for `until`."),
     Keyword("roles", Takes.ROLES, PLAYS, When.NEVER, doc="Roles that run between `pre_tasks` and `tasks`."),
     Keyword("run_once", Takes.BOOL, COMMON, When.TASK, inherited=True, on_include=True, allows=_ALL, task_only=True,
@@ -247,8 +247,9 @@ TABLE: tuple[Keyword, ...] = (
             doc="Maximum number of hosts that run the task at the same time."),
     Keyword("timeout", Takes.NUMBER, COMMON, When.ITEM, inherited=True, on_include=True, allows=_IF_WAITING,
             doc="Time limit for the task, in seconds."),
-    Keyword("until", Takes.CONDITIONS, TASKS, When.RESULT, allows=_IF_WAITING, needs_playbook=True, reads_result=True,
-            doc="Retry the task until these conditions are true."),
+    Keyword("until", Takes.CONDITIONS, BLOCKS | TASKS, When.RESULT, allows=_IF_WAITING, needs_playbook=True,
+            reads_result=True,
+            doc="Retry the task or block until these conditions are true."),
     Keyword("validate_argspec", Takes.ANY, PLAYS, When.PLAY,
             doc="Whether variables are checked against the playbook's argument specification."),
     Keyword("vars", Takes.VARS, COMMON, When.ITEM, on_include=True, on_import=True, allows=_ALL,
@@ -273,7 +274,8 @@ LIFECYCLE = (
 )  # fmt: skip
 VARS_PROMPT = ("name", "prompt", "private", "encrypt", "confirm", "default", "salt", "salt_size", "unsafe")
 LOOP_PREFIX = "with_"
-
+REPEATING = ("loop", "loop_control", "retries", "until", "delay")
+"""The keywords that repeat a block. An include's `apply` does not take them."""
 
 ON_IMPORT_PLAYBOOK = ("import_playbook", "name", "vars", "tags", "when")
 
@@ -287,6 +289,11 @@ RESULT_READERS = tuple(row.field for row in TASK_FIELDS if row.reads_result)
 
 DESTINATION = tuple(row for row in TASK_FIELDS if "same_destination" not in row.allows)
 """The keywords that may decide where and as whom a task runs."""
+
+
+def is_loop(key: object) -> bool:
+    """Whether `key` is `loop` or `with_…`."""
+    return key == "loop" or (isinstance(key, str) and key.startswith(LOOP_PREFIX))
 
 
 def keywords_of(kind: str) -> Mapping[str, Keyword]:

@@ -38,8 +38,7 @@ if TYPE_CHECKING:
 class PlaybookLoader:
     """Loads the playbooks and includes of one run. Each file is read only once.
 
-    `tasks`, `roles` and `plays` hold every object created so far, by id. `rescues` lists the contents of all `rescue`
-    sections.
+    `tasks`, `roles` and `plays` hold every object created so far, by id.
     """
 
     def __init__(
@@ -56,7 +55,7 @@ class PlaybookLoader:
         self._plays = PlayParser(self._workspace, self._tasks, self._roles)
         self.tasks: dict[int, Task] = self._workspace.tasks
         self.own_keywords = self._workspace.own_keywords
-        self.rescues = self._workspace.rescues
+        self.pauses = self._tasks.repeats.pauses
         self.roles: dict[int, Role] = self._workspace.roles
         self.plays: dict[int, Play] = self._workspace.plays
         self.tag_changes = 0  # the calls of `add_tags`
@@ -138,6 +137,8 @@ class PlaybookLoader:
             apply: The rendered form of `parent.apply`.
             key: If the include has a loop, the `[key]` suffix that identifies the item (see `addresses.py`).
         """
+        if parent.body is not None:  # a run calls `load_block`
+            return [parent.body]
         workspace = self._workspace
         with workspace.collecting_errors():
             context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
@@ -152,6 +153,16 @@ class PlaybookLoader:
             inner = context.enter_file(file, path, parent.origin, dynamic=True)
             return [Block(tasks=self._tasks.parse_list(workspace.read(file), inner, file, None), role=inner.role)]
         return []
+
+    def load_block(
+        self, parent: Task, args: ModuleOptions, *, handler: bool, params: Variables, key: str, item: str
+    ) -> Block:
+        """Return one item or attempt of the block that `parent` repeats. See `load_tasks` and `Repeats.load`."""
+        block = Block(role=parent.role)
+        with self._workspace.collecting_errors():
+            context = self._include_context(parent, handler=handler, params=params, key=key)
+            block.tasks = self._tasks.repeats.load(parent, context, args, item)
+        return block
 
     def load_task_text(self, text: str, name: str, parent: Task) -> Block:
         """Return the tasks in `text`, as if `parent` had included a file called `name`. Raises PlaybookError."""

@@ -37,6 +37,24 @@ class TaskKind(StrEnum):
     INCLUDE_ROLE = "include_role"
 
 
+class Repeat(StrEnum):
+    """The tasks that make a block loop or retry (see `repeats.py`)."""
+
+    BLOCK = "block"  # includes the block
+    PAUSE = "pause"  # waits between two items
+    BREAK = "break_when"  # ends the loop
+    UNTIL = "until"  # fails the attempt unless the block's `until` holds
+    RETRY = "retry"  # waits, and includes the next attempt
+
+
+@dataclass(frozen=True, slots=True)
+class Attempt:
+    """The retried block around a task: how the addresses in it begin, and whether it has begun again."""
+
+    address: str
+    is_repeated: bool
+
+
 @dataclass(slots=True, kw_only=True)
 class LoopControl:
     """`loop_control` of a task; values may be templates."""
@@ -184,6 +202,11 @@ class Task:
     outer: Mapping[str, tuple[Any, ...]] = field(default_factory=dict[str, tuple[Any, ...]])
     # includes
     apply: Mapping[str, Any] | None = None  # `apply` of include_tasks / include_role, raw keywords
+    # blocks that loop or retry
+    repeat: Repeat | None = None
+    body: Block | None = None  # of `Repeat.BLOCK`: the block as it is written. Its tasks never run
+    passes: tuple[str, ...] = ()  # the items and attempts that the task belongs to, for its banner
+    attempt: Attempt | None = None
     # Where relative paths are searched, nearest first. The subdirectory (files, templates, vars) is not appended yet.
     search_dirs: tuple[str, ...] = ()
 
@@ -218,6 +241,7 @@ class Block:
     implicit: bool = True
     role: Role | None = None
     ends_role: bool = False  # the last block of a role: hosts that pass it have completed the role
+    is_retried: bool = False  # an attempt, whose `rescue` is the next attempt
     origin: Origin | None = None
     keywords: Mapping[str, Any] = field(default_factory=dict[str, Any])  # its own, raw; for plugins
 

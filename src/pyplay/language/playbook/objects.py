@@ -178,7 +178,7 @@ def check_keys(workspace: Workspace, raw: SourceMap, kind: str) -> None:
     """Record an error for each key of `raw` that is not a keyword of `kind`."""
     table, synonyms = keywords.keywords_of(kind), keywords.SYNONYMS[kind]
     for key in raw:
-        if key not in table and key not in synonyms:
+        if key not in table and key not in synonyms and not ("loop" in table and keywords.is_loop(key)):
             report_unknown_keyword(workspace, raw, key, kind)
 
 

@@ -28,7 +28,7 @@ _INCLUDE_OPTIONS = ("file", "apply", RAW, VARIABLE)
 def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap:
     """Rewrite the legacy `include` task `raw` as import_tasks or include_tasks, with a warning."""
     target = use.args.get("file", use.args.get(RAW))
-    loops = any(key == "loop" or key.startswith(keywords.LOOP_PREFIX) for key in map(str, raw))
+    loops = any(map(keywords.is_loop, raw))
     name = "include_tasks" if loops or is_template(target) else "import_tasks"
     _warn(workspace, use, name)
     dropped_keys = ("include", "ansible.builtin.include", "ansible.legacy.include", "action", "args")
@@ -40,7 +40,7 @@ def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap:
     options = SourceMap({} if target is None else {"file": target}, use.origin, use.origins)
     if name == "include_tasks":
         block = keywords.keywords_of(keywords.BLOCK)
-        applied_keys = [key for key in fields if key in block and not block[key].on_include]
+        applied_keys = [key for key in fields if key in block and block[key].inherited and not block[key].on_include]
         if applied_keys:
             options["apply"] = SourceMap({key: fields.pop(key) for key in applied_keys}, raw.origin, raw.key_origins)
     fields[name] = options

@@ -127,7 +127,7 @@ class PlayParser:
         for other in raw:
             if other == key or other in keywords.ON_IMPORT_PLAYBOOK:
                 continue
-            if other in keywords.keywords_of(keywords.BLOCK):
+            if other in keywords.keywords_of(keywords.BLOCK) and other not in keywords.REPEATING:
                 self.workspace.warn(
                     "no-effect", f"'{other}' has no effect on '{key}'", raw.key_origins.get(other), length=len(other),
                     hint="put it on the imported plays",

@@ -31,6 +31,7 @@ Schema = dict[str, Any]
 _SCALAR = ["string", "number", "boolean", "null"]
 _VARIABLE = "^[A-Za-z_][A-Za-z0-9_]*$"
 _TASKS: Schema = {"type": ["array", "null"], "items": {"$ref": "#/$defs/item"}}
+_LOOPS: Schema = {"patternProperties": {f"^{LOOP_PREFIX}": {}}}
 _TYPE_SCHEMAS: Mapping[Takes, Schema] = {
     Takes.ANY: {},
     Takes.BOOL: {"type": ["boolean", "string", "integer", "null"]},
@@ -76,7 +77,7 @@ def playbook_schema(modules: Mapping[str, Mapping[str, Mapping[str, Any]]] | Non
         "$defs": {
             keywords.PLAY: _object(keywords.PLAY) | {"required": ["hosts"], "additionalProperties": False},
             keywords.ROLE: _role(),
-            keywords.BLOCK: _object(keywords.BLOCK) | {"required": ["block"], "additionalProperties": False},
+            keywords.BLOCK: _object(keywords.BLOCK) | _LOOPS | {"required": ["block"], "additionalProperties": False},
             keywords.TASK: _task(schemas),
             "item": {"anyOf": [{"$ref": f"#/$defs/{keywords.BLOCK}"}, {"$ref": f"#/$defs/{keywords.TASK}"}]},
             "import_playbook": _import_playbook(),
@@ -112,7 +113,7 @@ def _task(modules: Mapping[str, Schema]) -> Schema:
     return {
         "type": "object",
         "properties": {**modules, **task["properties"], **handler["properties"]},
-        "patternProperties": {f"^{LOOP_PREFIX}": {}},
+        **_LOOPS,
         "not": {"required": ["block"]},
     }
 

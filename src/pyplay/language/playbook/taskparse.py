@@ -25,6 +25,7 @@ from pyplay.language.playbook.arguments import (
 from pyplay.language.playbook.imports import StaticImports
 from pyplay.language.playbook.model import Block, Task, TaskKind
 from pyplay.language.playbook.objects import OWN_VARIABLES, as_items, check_keys, read_keywords, report_unknown_keyword
+from pyplay.language.playbook.repeats import Repeats, repeat_keys
 from pyplay.language.playbook.workspace import is_template
 
 if TYPE_CHECKING:
@@ -44,6 +45,7 @@ class TaskParser:
         self.workspace = workspace
         self.contexts: dict[int, Context] = {}
         self.imports = StaticImports(workspace, self.parse_list, import_role)
+        self.repeats = Repeats(self)
 
     def parse_list(
         self, raw: Any, context: Context, what: str = "tasks", origin: Origin | None = None
@@ -60,7 +62,7 @@ class TaskParser:
                 items += self._parse_task(item, context)
         return items
 
-    def _parse_block(self, raw: SourceMap, context: Context) -> Block:
+    def _parse_block(self, raw: SourceMap, context: Context) -> Task | Block:
         check_keys(self.workspace, raw, keywords.BLOCK)
         values = read_keywords(self.workspace, raw, keywords.BLOCK, context)
         if "block" not in raw:
@@ -69,9 +71,15 @@ class TaskParser:
                 "no-block", f"'{key}' needs a 'block'", raw.key_origins.get(key), length=len(key),
                 hint="put the tasks that it applies to under 'block'",
             )  # fmt: skip
+        if repeat_keys(raw):
+            return self.repeats.parse(raw, values, context)
+        for key in values.keys() & ("delay", "loop_control"):
+            self.workspace.warn(
+                "no-effect", f"'{key}' has no effect on this block", raw.key_origins.get(key), length=len(key),
+                hint="add 'retries' or 'until'" if key == "delay" else "add a loop",
+            )  # fmt: skip
         inner = context.inherit(values, values.get("vars"))
         lists = {key: self.parse_list(raw.get(key), inner, key, raw.key_origins.get(key)) for key in BLOCK_KEYS}
-        self.workspace.rescues.extend(lists["rescue"])
         return Block(
             tasks=lists["block"], rescue=lists["rescue"], always=lists["always"], name=values.get("name"),
             implicit=False, role=context.role, origin=raw.origin,
@@ -244,7 +252,7 @@ class TaskParser:
                 fields[row.field] = value
         if use.local:
             fields["delegate_to"] = Trusted(LOCALHOST, use.origin)
-        self._parse_loop(raw, fields)
+        self.parse_loop(raw, fields)
         kind = _KINDS.get(resolved, TaskKind.HANDLER if context.handler else TaskKind.TASK)
         task_id, fields["args"] = self.workspace.new_id(), use.args
         if kind is TaskKind.META:
@@ -289,8 +297,9 @@ class TaskParser:
             )  # fmt: skip
         return context.addresses.add(f"id:{own_id}")
 
-    def _parse_loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
-        loops = [key for key in map(str, raw) if (key == "loop" or key.startswith(keywords.LOOP_PREFIX))]
+    def parse_loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
+        """Add the loop of the task or block `raw` to `fields`, recording any errors."""
+        loops: list[str] = [*filter(keywords.is_loop, raw)]
         if len(loops) > 1:
             self.workspace.error(
                 "two-loops", f"a task can have only one loop, but this one has '{loops[0]}' and '{loops[1]}'",
@@ -346,7 +355,7 @@ class TaskParser:
         if not isinstance(raw, SourceMap):
             self.workspace.error("bad-value", "'apply' takes a mapping of keywords", origin_of(raw))
             return None
-        known = [key for key in keywords.keywords_of(keywords.BLOCK) if key not in BLOCK_KEYS]
+        known = [key for key in keywords.keywords_of(keywords.BLOCK) if key not in (*BLOCK_KEYS, *keywords.REPEATING)]
         for key in raw:
             if key not in known:
                 report_unknown_keyword(self.workspace, raw, key, keywords.BLOCK, known=known)

@@ -60,6 +60,14 @@ class WithEndsOfRoles(Visitor):
     ends_of_roles = True
 
 
+class AsWritten(Visitor):
+    """Visits the tasks of a block that loops or retries, in place of the include that stands for it."""
+
+    def visit(self, task: Task, position: Position) -> Iterable[tuple[Task, Position]]:
+        """Return `task`, or the tasks of its block."""
+        return ((task, position),) if task.body is None else self.walk([task.body], position)
+
+
 walk = Visitor().walk
 
 

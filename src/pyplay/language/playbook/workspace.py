@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import Variables
     from pyplay.base.source.vault import VaultSecrets
     from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.model import Block, Play, Role, Task
+    from pyplay.language.playbook.model import Play, Role, Task
     from pyplay.language.playbook.services import LoaderServices
 
 
@@ -64,7 +64,6 @@ class Workspace:
         self.settings, self.services, self.extra_vars, self.vault = settings, services, extra_vars, vault
         self.collections = services.collections
         self.tasks: dict[int, Task] = {}
-        self.rescues: list[Task | Block] = []
         self.roles: dict[int, Role] = {}
         self.plays: dict[int, Play] = {}
         self.own_keywords: list[tuple[str, Origin | None]] = []  # each use of a keyword that Ansible lacks

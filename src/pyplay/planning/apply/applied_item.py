@@ -152,7 +152,12 @@ class AppliedItem:
         reread = reread_of(self._item.task, self._item.host, step, result, private=private, mask=mask)
         if reread is None:
             return result
-        if self._approvals.is_own_work(self._item.host, step) or await self._changes_by_itself(step, reread):
+        is_awaited = self._approvals.awaits(self._item.host, self._item.task.attempt)
+        if (
+            is_awaited
+            or self._approvals.is_own_work(self._item.host, step)
+            or await self._changes_by_itself(step, reread)
+        ):
             reread = replace(reread, read=reread.read._replace(is_own=True))
         self._checks.rereads[self._recorder.position] = reread
         self._store_facts(reread)

@@ -82,7 +82,7 @@ class ReplacementProgress:
         """Note the changes of `result`, the replacements that it has started, and whether its host has failed."""
         self.history.add(result.host, steps_of(result))
         is_excused = result.ignored and not (task.lifecycle or traits_of(task.resolved_action).may_manage)
-        if result.unreachable or (result.failed and not is_excused):
+        if result.unreachable or (result.failed and not (is_excused or result.retried)):
             self.failed_hosts.add(result.host)
         for step in steps_of(result):
             if step.replacement is not None:

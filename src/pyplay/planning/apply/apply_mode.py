@@ -13,6 +13,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.planning.apply.applied_task import AppliedTask
@@ -103,7 +104,10 @@ class ApplyMode(RunMode):
         """Return a run of `task` on `host` that is checked against the plan."""
         if (comparison := self._comparisons.pop((host, task.id), None)) is not None:
             return ComparisonRun(TaskRun(context, task, host), comparison, self._comparison_terms)
-        return self._checked(TaskRun(context, task, host, gate), self.ledger_view, self._exemption_of(task, host))
+        exemption = self._exemption_of(task, host)
+        if task.attempt is not None and not exemption.granted:  # no earlier attempt has come as far as this task
+            task = replace(task, attempt=replace(task.attempt, is_repeated=False))
+        return self._checked(TaskRun(context, task, host, gate), self.ledger_view, exemption)
 
     def _exemption_of(self, task: Task, host: str) -> PlanExemption:
         """Return what may exempt `task` from the plan. Under `strict`, reading a variable does not."""

@@ -3,6 +3,7 @@
 An example is the content of an include whose file name was unknown during planning. The plan marks the step of that
 include as *open-ended*. Another is a task whose template or file of variables a command has rewritten (see
 `assumed_sources`). A third is a task that differs from the plan through the playbook's own work (see `applied_item`).
+A fourth is a task that runs again, because its block is retried.
 
 These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
 run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
@@ -57,6 +58,7 @@ class UnplannedTasks:
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
         self._in_hostvars = frozenset[str]()  # the same of all hosts, as other hosts read them
         self._hosts = tuple(plan.hosts)
+        self._attempted: set[tuple[str, str]] = set()  # by host and address, the tasks that a retried block has run
 
     def batch_began(self, context: RunContext, play: Play, hosts: Sequence[str]) -> None:
         """Record the variables of those `vars_files` of `play` that the apply has rewritten."""
@@ -72,6 +74,8 @@ class UnplannedTasks:
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Split `rounds`, so that each host with an open-ended step gets its own `OpenEndedRound`."""
+        if task.attempt is not None and task.attempt.is_repeated:
+            self._add_variables([host for work in rounds for host in work.hosts], ())
         return [part for work in rounds for part in self._split(task, work)] if self._prefixes else rounds
 
     def _split(self, task: Task, work: Round) -> Iterator[Round]:
@@ -86,11 +90,15 @@ class UnplannedTasks:
                 yield OpenEndedRound(task.id, (host,), work.position, self._is_unplanned(task, host), variables)
 
     def _is_unplanned(self, task: Task, host: str) -> bool:
+        if task.attempt is not None and task.attempt.is_repeated and (host, task.address) in self._attempted:
+            return True
         prefixes = tuple(self._prefixes.get(host, ()))
         return _prefix(task.address).startswith(prefixes)
 
     def result_received(self, task: Task, result: TaskResult) -> None:
         """If `task` ran unguarded, record the variables that it set and the tasks that it included."""
+        if task.attempt is not None:
+            self._attempted.add((result.host, task.address))
         if not _is_unguarded(result):
             return
         names = set(_variables_of(task, result))

@@ -13,11 +13,13 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.language.playbook.addresses import stable_address
-from pyplay.planning.model.steps import WHOLE_TASK, HostPlan, HostStatus, Plan, Step
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.planning.model.steps import WHOLE_TASK, HostPlan, HostStatus, Plan, Step, Verdict
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
+
+    from pyplay.language.playbook.model import Attempt
 
 
 class Approvals:
@@ -65,6 +67,12 @@ class Approvals:
         resources differ, and confirms answers.
         """
         return step.guessed and (not step.rests_on_answer or (host, id(step)) in self._confirmed)
+
+    def awaits(self, host: str, attempt: Attempt | None) -> bool:
+        """Whether the plan has left open how a retried block ends, so that what the block reads may change."""
+        steps = self.host(host).steps if attempt else ()
+        start = attempt.address + SEPARATOR if attempt else ""
+        return any(step.verdict is Verdict.UNDECIDED and step.address.startswith(start) for step in steps)
 
     def keys_from(self, host: str, address: str, item: int) -> set[str]:
         """Return the keys of the loop items that have not started, if the loop stops before the position `item`.

@@ -157,6 +157,7 @@ class _PlannedTask(TaskHooks):
         # By loop position, the events on which items wait until the earlier items are planned.
         self._positions: dict[int, asyncio.Event] = {}
         self._failure_vars: dict[str, Any] = {}
+        self._renewed = work.renewed
         # A `rescue` section is planned although nothing has failed, so its variables have no values yet.
         if work.uncertainty is not None and work.uncertainty.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))
@@ -190,9 +191,14 @@ class _PlannedTask(TaskHooks):
         is_expected = None if self._conditions.may_break else self._is_expected  # `break_when` may have ended the loop
         reach = Reach(is_certain=uncertainty is None, expected=is_expected)
         guarded, action_run = self._guarded, setup.action_run
+        retry = None if self._renewed is None else self._retry_block
         return PlannedItem(
-            probe, uncertainty, reach, lambda: self._guessed_after, guarded=guarded, action_run=action_run
+            probe, uncertainty, reach, lambda: self._guessed_after, guarded=guarded, action_run=action_run, retry=retry
         ).run()
+
+    def _retry_block(self, reason: str) -> None:
+        """Make the variables unknown that a later attempt of the block may set to other values."""
+        self._failure_vars |= dict.fromkeys(self._renewed or (), Unknown(reason, defined=True))
 
     def item_ended(self) -> None:
         """Wake the next item, if it has been started ahead of its turn."""
@@ -250,7 +256,7 @@ class _PlannedTask(TaskHooks):
         else:
             predicted = self._predicted_loop_result(result)
         register_vars = {finished.register: predicted} if finished.register else finished.register_vars
-        if self._failure_vars:  # ansible_failed_task and ansible_failed_result stay set after the rescue
+        if self._failure_vars:  # such as ansible_failed_task, which stays set after the rescue
             register_vars = self._failure_vars | (register_vars or {})
 
         # Two extra keys tell the scheduler whether the task's handlers are certain to run, and if they are expected.

@@ -80,7 +80,8 @@ class PlannedItem:
     `uncertainty` is the reason why the real run may not reach the item, if there is one, and `reach` says whether it
     is expected to. `guarded` means that a `rescue` section would handle its failure. `action_run` runs the actions of
     lifecycle rules; it is None if the item needs no lifecycle handling. `guessed_after` names an `UNSEEN` task that may
-    have made a variable wrong which the item has read so far.
+    have made a variable wrong which the item has read so far. `retry` is set if a failure would begin a block again,
+    and is then called in its place.
     """
 
     def __init__(
@@ -92,11 +93,12 @@ class PlannedItem:
         *,
         guarded: bool,
         action_run: TaskRunFactory | None,
+        retry: Callable[[str], None] | None = None,
     ) -> None:
         self._probe, self._recorder, self._item = probe, probe.recorder, probe.recorder.item
         self._draft = ItemDraft(probe, guarded=guarded)
         self._conditions = PlannedConditions(uncertainty)  # an unknown `when` sets its `uncertainty`, too
-        self._reach, self._guessed_after = reach, guessed_after
+        self._reach, self._guessed_after, self._retry = reach, guessed_after, retry
         self._lifecycle: PlannedLifecycle | None = None
         if action_run is not None:
             self._lifecycle = PlannedLifecycle(probe, self._conditions, action_run, lambda: self._draft.step)
@@ -246,12 +248,22 @@ class PlannedItem:
             absent = Uncertainty(f"a host that cannot be used before '{creator}'")
             self._conditions.uncertainty = self._conditions.uncertainty or absent
         if self._conditions.uncertainty is None:
-            return await self._probe_once(may_retry=attempts > 1)
+            return self._unless_retried(await self._probe_once(may_retry=attempts > 1))
         if traits_of(self._item.task.resolved_action).is_include_vars:
             # Read the file anyway, so that only the variables in it become unknown.
             self._draft.answer = result = await self._read_variables_file()
             return self._leave_undecided(self._conditions.uncertainty, result.get("ansible_facts") or ())
         return self._leave_undecided(self._conditions.uncertainty)
+
+    def _unless_retried(self, result: Result) -> Result:
+        """Return `result`. Raises UnknownUseError if it is a failure after which its block begins again."""
+        task = self._item.task
+        if self._retry is None or not result.get("failed") or result.get("unreachable"):
+            return result
+        if not lenient_flag(self._item.templar(), task.ignore_errors, "ignore_errors"):
+            self._retry(reason := f"what the block of '{task.label}' waits for")
+            Unknown(reason).refuse()
+        return result
 
     async def _read_variables_file(self) -> Result:
         """Return the result of an `include_vars` that may not run, without letting the item see its variables."""

@@ -20,14 +20,16 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Step, Verdict
 from pyplay.planning.record.attachments import steps_of
+from pyplay.run.resume.journal import names_set_by
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
-from pyplay.scheduler.state import Frame, HostState, Phase, Position
+from pyplay.scheduler.state import Frame, HostState, Phase, Position, give_up
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 
 if TYPE_CHECKING:
@@ -55,6 +57,7 @@ class Planner(Observer):
         self._batch: Batch | None = None  # the latest one
         self._waiting = set[str]()  # the hosts of the latest play whose batch has not begun
         self._ended_plays = 0
+        self._set_in_attempts: defaultdict[str, set[tuple[str, str]]] = defaultdict(set)  # by host: address, variable
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Record the hosts of a play. After an undecided `add_host` or `group_by`, the play may match more hosts."""
@@ -132,16 +135,18 @@ class Planner(Observer):
 
         Hosts share a round if their uncertainty is the same, and a failure would be rescued on all of them or on none.
         """
-        groups: defaultdict[tuple[Uncertainty | None, bool], list[str]] = defaultdict(list)
+        groups: defaultdict[tuple[Uncertainty | None, bool, frozenset[str] | None], list[str]] = defaultdict(list)
         for work in rounds:
             for host in work.hosts:
                 state = iterator.state(host)
                 uncertainty = self._uncertainties.at(host, state)
-                groups[uncertainty, state.guarded].append(host)
-        return [
-            PlanRound(task.id, tuple(hosts), rounds[0].position, uncertainty, guarded)
-            for (uncertainty, guarded), hosts in groups.items()
-        ]
+                renewed = self._set_in_attempt(host, task) if state.is_retried else None
+                groups[uncertainty, give_up(state).guarded if task.attempt else state.guarded, renewed].append(host)
+        return [PlanRound(task.id, tuple(hosts), rounds[0].position, *shared) for shared, hosts in groups.items()]
+
+    def _set_in_attempt(self, host: str, task: Task) -> frozenset[str]:
+        start = task.attempt.address + SEPARATOR if task.attempt else SEPARATOR
+        return frozenset(name for address, name in self._set_in_attempts[host] if address.startswith(start))
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Add a result's steps to the plan. If a step is uncertain, mark the dependent tasks as uncertain, too."""
@@ -151,6 +156,10 @@ class Planner(Observer):
             self._trace.add_result(task, result)
         self._note_title(task, result)
         self._add_to_plan(task, result)
+        if task.attempt is not None:
+            self._set_in_attempts[host].update((task.address, name) for name in names_set_by(result))
+        if result.retried:  # as by an undefined name, which no later attempt would mend
+            iterator.give_up((host,))
         # The task may fail in the apply, so the plan must show its `rescue` section, too.
         if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))):
             iterator.commit(host, self._uncertainties.with_rescues(state))
@@ -325,7 +334,7 @@ class Uncertainties:
     def _with_rescue(self, frame: Frame) -> Frame:
         """Return `frame` with a copy of its block, in which the `rescue` section is appended to the tasks."""
         block = frame.block
-        if frame.phase is not Phase.TASKS or not block.rescue:
+        if frame.phase is not Phase.TASKS or not block.rescue or block.is_retried:
             return frame
         if block not in self._extended:
             rescue = Block(tasks=block.rescue)

@@ -78,10 +78,12 @@ def replay_key_name(task: Task, host: str, item: int | None) -> tuple[Any, ...]:
     """Return the name of the replay key of an item, or of the task itself if `item` is None.
 
     Under its replay key, a plan stores what the item reads on the controller, such as lookup results. The apply uses
-    the same key to replay those reads. Under `run_once`, the key does not depend on the host.
+    the same key to replay those reads. Under `run_once`, the key does not depend on the host. A task that is repeated
+    reads afresh.
     """
     owner = "" if task.run_once is True else host
-    return owner, task.address, item
+    is_repeated = task.attempt is not None and task.attempt.is_repeated
+    return owner, "" if is_repeated else task.address, item
 
 
 def replay_key_of(run: TaskRun | ItemRun, item: int | None) -> ReplayKey:

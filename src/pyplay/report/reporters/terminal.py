@@ -151,9 +151,18 @@ class TerminalReporter(TextReporter):
 
     def _write_ending(self, result: TaskResult) -> None:
         """Write `...ignoring` only below a failure that was printed."""
+        if result.retried:
+            self._forget_failure(result)
         if result.host in self._seen_failing or not (result.failed or result.unreachable):
             super()._write_ending(result)
         self._seen_failing.discard(result.host)
+
+    def _forget_failure(self, result: TaskResult) -> None:
+        """Leave the task of `result` out of the summary."""
+        number = self._failed_tasks.get(result.host, {}).pop(result.task_id, None)
+        for numbers in self._summary.values():
+            if number is not None and numbers.get(result.host) == number:
+                del numbers[result.host]
 
     def _task_of(self, ended: ItemResult | TaskResult) -> TaskStart:
         return self._tasks.get(ended.task_id, self._task)

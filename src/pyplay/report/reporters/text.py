@@ -229,6 +229,8 @@ class TextReporter(Reporter):
     def _write_ending(self, result: TaskResult) -> None:
         if result.ignored:
             self._write_line("...ignoring", "skip")
+        elif result.retried:
+            self._write_line("...retrying the block", "skip")
 
     def _write_success(self, host: str, result: TaskResult, shown: ResultView, action: str) -> None:
         if result.diff:

@@ -69,7 +69,10 @@ class CheckContext(Protocol):
 
 
 class _PlayWalk(Visitor):
-    """Also visits the actions of lifecycle rules. Every task after one that may end the play or host is uncertain."""
+    """Also visits the actions of lifecycle rules, and the tasks of blocks that loop or retry.
+
+    Every task after one that may end the play or host is uncertain.
+    """
 
     def __init__(self) -> None:
         self._may_have_ended = False
@@ -77,6 +80,8 @@ class _PlayWalk(Visitor):
     def visit(self, task: Task, position: Position) -> Iterator[tuple[Task, Position]]:
         position = _UNCERTAIN if self._may_have_ended or position.rescued else position
         yield task, position
+        if task.body is not None:
+            yield from self.walk([task.body], _UNCERTAIN)
         if task.lifecycle is not None:
             yield from self.walk(task.lifecycle.actions, _UNCERTAIN if may_skip_or_ignore_failure(task) else position)
         self._may_have_ended |= _may_end_early(task)

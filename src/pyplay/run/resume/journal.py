@@ -18,6 +18,8 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.reads import is_credential
+from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.model import Repeat
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.run.history.owed import Owing
 from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_key, task_key
@@ -33,7 +35,7 @@ from pyplay.tasks.contract.messages import TaskResult
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
-    from pyplay.language.playbook.model import Block, Play, Task
+    from pyplay.language.playbook.model import Attempt, Block, Play, Task
     from pyplay.run.history.recorder import HistoryRecorder
     from pyplay.run.project import Project
     from pyplay.run.resume.pending_store import PendingStore
@@ -363,11 +365,21 @@ class ProgressJournal(ForwardingObserver):
             entry.doubt = ""
         entry.answered = None
         self.log.entry_changed(host, entry)
+        if has_failed and task.attempt is not None and not (result.retried or result.unreachable):
+            self._void_attempts(host, task.attempt)
         if result.delegate:
             self.delegates.add(result.delegate)
         self.pending.result_received(iterator, task, result)
         if result.notify and result.changed and not result.failed and self._misspelt(result.notify):
             self.notify_for(host, task, result.notify)  # the run is about to end with an error
+
+    def _void_attempts(self, host: str, attempt: Attempt) -> None:
+        """Have a resumed run begin the block again whose attempts `host` has used up."""
+        for entry in reversed(self.entries[host]):
+            if entry.task.repeat is Repeat.BLOCK and attempt.address.startswith(entry.task.address + SEPARATOR):
+                return
+            entry.is_recovering = True
+            self.log.entry_changed(host, entry)
 
     def _clear_handler(self, host: str, handler: Task) -> None:
         """Forget `handler`, which has run on `host`."""
@@ -442,7 +454,8 @@ class ProgressJournal(ForwardingObserver):
 def _flags_of(state: HostState) -> tuple[bool, bool, bool]:
     """Return `is_guarded`, `is_recovering` and `is_failing` for an entry."""
     is_failing = any(frame.failed for frame in state.frames)
-    return state.guarded, is_failing or any(frame.phase is Phase.RESCUE for frame in state.frames), is_failing
+    is_rescuing = any(frame.phase is Phase.RESCUE and not frame.block.is_retried for frame in state.frames)
+    return state.guarded, is_failing or is_rescuing, is_failing
 
 
 def _is_needed_whole(result: TaskResult) -> bool:

@@ -2,7 +2,8 @@
 
 The place is not always the last task. Say that "Migrate" fails, and an `always` section then removes a lock file. The
 host goes on at "Migrate", and the cleanup counts as not done, since it must follow again. A failure that a `rescue` has
-handled is finished. Under the graph strategy, several tasks run at once, so a host may have several places.
+handled is finished. A block that has used up its attempts counts as not begun. Under the graph strategy, several tasks
+run at once, so a host may have several places.
 
 Of a task, this reads only `id`, `label` and `resolved_action`, so it works as well on the log.
 """
@@ -116,7 +117,7 @@ def divide(host: str, entries: Sequence[SentTask], stages: Stages, *, has_failed
     return Division(
         finished=finished,
         places=places,
-        cause=stopped[0] if stopped else None,
+        cause=next(iter(stopped), None) or next((e for e in reversed(entries[len(kept) :]) if e.has_failed), None),
         unanswered=unanswered,
         unstarted=frozenset(address for task, address in stages.latest.get(host, {}).items() if task not in started),
         uncertainties=[

@@ -24,7 +24,8 @@ class SentTask:
     Attributes:
         batch: The number of the host's batch within the run.
         is_guarded: Whether a `rescue` would handle a failure of the task.
-        is_recovering: Whether the task is part of a `rescue`, or of an `always` after a failure.
+        is_recovering: Whether the task is part of a `rescue`, of an `always` after a failure, or of attempts that
+            have all failed.
         is_failing: Whether it is part of such an `always`, after which the failure goes on.
         outcome: None until the task has ended. Then its result, or only (changed, skipped, notify) if later tasks
             depend on nothing else.

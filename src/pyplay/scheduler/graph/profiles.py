@@ -182,6 +182,8 @@ def fence_of(task: Task) -> str:
         return {TaskKind.META: "it controls the play's flow", TaskKind.HANDLER: "it is a handler"}.get(
             task.kind, "it includes"
         )
+    if task.repeat is not None:
+        return "it ends an attempt"
     if loads_variables(task):
         return "it may set any variable"
     if traits.name == "set_fact" and task.args.get("cacheable"):

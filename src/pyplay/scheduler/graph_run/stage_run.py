@@ -50,6 +50,9 @@ class _StageResults(Results):
         super().__init__(walk.batch)
         self._rescued = rescued
 
+    def is_retried(self, task: Task, host: str) -> bool:
+        return task not in self._rescued and super().is_retried(task, host)
+
     def fail_host(self, task: Task, host: str) -> bool:
         return task in self._rescued or self._batch.iterator.state(host).guarded
 

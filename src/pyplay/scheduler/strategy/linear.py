@@ -27,6 +27,7 @@ class Linear(BaseStrategy):
     def __init__(self, batch: Batch) -> None:
         super().__init__(batch)
         self._sharers: Sequence[str] = ()  # the hosts that share the result under run_once
+        self._represented: Sequence[str] = ()  # those of them that have reached the task
 
     def run(self) -> None:
         """Run until no host has a task left."""
@@ -60,6 +61,7 @@ class Linear(BaseStrategy):
         except AuthorError as error:
             self.fail_task(task, hosts, error)
             return
+        self._represented = hosts if once else ()
         if once:
             hosts = (self.context.observer.run_once_host(task, hosts),)
         self._sharers = self._hosts_sharing_result(task, hosts[0]) if once else ()
@@ -91,7 +93,11 @@ class Linear(BaseStrategy):
         if choice is DebuggerChoice.REDO:
             return
         result = self.results.take(task, result, self._sharers, shown=choice is not None)
-        if self._sharers and (result.failed or result.unreachable) and not result.ignored:
+        if result.retried:
+            for host in self._represented:
+                if host != result.host and host in self._sharers:
+                    self.batch.fail(host)
+        elif self._sharers and (result.failed or result.unreachable) and not result.ignored:
             self.results.fatal.add(result.host)
 
     def on_lost(self, task: Task, lost: WorkerLost, host: str) -> None:

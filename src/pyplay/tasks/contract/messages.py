@@ -159,6 +159,7 @@ class TaskResult:
         in_doubt: Whether the task was sent to the host, and its answer has not come. In a loop, this is about the items
             that have no `ItemResult`.
         rescued: Whether a `rescue` handles the failure. The scheduler sets it.
+        retried: Whether the failure leads to another attempt of a block, and so counts as none. It is `rescued`, too.
         uncommitted: By session with a network device, whether the task has left something there that ends with the
             session, such as a lock. False means that nothing of earlier tasks is left either.
     """
@@ -198,6 +199,7 @@ class TaskResult:
     check_mode: bool = False  # whether every item that reports a change ran in check mode
     in_doubt: bool = False
     rescued: bool = False
+    retried: bool = False
     uncommitted: dict[str, bool] | None = None
 
     def without_requests(self) -> TaskResult:

@@ -40,10 +40,15 @@ class Uncertainty:
 
 @dataclass(frozen=True, slots=True)
 class PlanRound(Round):
-    """A round that is sent while a plan is made. `guarded` means that a rescue would catch the task's failure."""
+    """A round that is sent while a plan is made.
+
+    `guarded` means that a rescue would catch the task's failure. If the failure would begin a block again, `renewed`
+    names the variables that the block has set so far.
+    """
 
     uncertainty: Uncertainty | None = None
     guarded: bool = False
+    renewed: frozenset[str] | None = None
 
 
 ANY_VARIABLE = "*"
