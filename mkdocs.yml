@@ -28,6 +28,7 @@ nav:
           - guides/install.md
           - guides/mirror.md
       - Run playbooks:
+          - guides/blocks.md
           - guides/console.md
           - guides/pull.md
           - guides/resume.md

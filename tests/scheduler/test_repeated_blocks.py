@@ -271,7 +271,7 @@ def test_an_attempt_of_an_apply_runs_its_lookups_afresh(pyplay, run):
     assert (done.code, logs(pyplay)[1]) == (0, "x x x"), done
 
 
-def test_a_prune_removes_what_a_dropped_item_has_made(pyplay, run):
+def test_a_prune_removes_only_what_a_dropped_item_has_made(pyplay, run):
     def tasks(items, when):
         return f"- {{loop: {items}, when: {when}, block: [copy: {{content: x, dest: '{pyplay.root}/{{{{ item }}}}.made'}}]}}"
 

@@ -67,8 +67,9 @@ class Repeats:
     def parse(self, raw: SourceMap, values: Mapping[str, Any], context: Context) -> Task:
         """Return the include that stands for the block `raw`, whose keywords are `values`."""
         keys = repeat_keys(raw)
-        loops = keywords.is_loop(keys[0])
-        self._workspace.own_keywords.append((f"{keys[0]} on a block", raw.key_origins.get(keys[0])))
+        # A block with a loop and retries is two includes. With one origin, it would seem to include itself.
+        loops, origin = keywords.is_loop(keys[0]), raw.key_origins.get(keys[0]) or Origin(context.file)
+        self._workspace.own_keywords.append((f"{keys[0]} on a block", origin))
         own = ("loop_control",) if loops else _RETRY_KEYS
         fields = {name: values[name] for name in (*own, "name") if name in values}
         if loops:
@@ -77,14 +78,14 @@ class Repeats:
         fields |= {name: inner.fields[name] for name in ("when", "depends_on", "ignore_errors") if name in inner.fields}
         if not loops and "until" not in values and inner.fields.get("ignore_errors") is True:
             self._workspace.warn(
-                "no-effect", "'retries' has no effect on a block whose failures are ignored", raw.key_origins[keys[0]],
+                "no-effect", "'retries' has no effect on a block whose failures are ignored", origin,
                 length=len(keys[0]), hint="add 'until', or replace 'ignore_errors' by a 'rescue'",
             )  # fmt: skip
         address = context.addresses.add(fields.get("name") or f"({NAME})")
         control = values.get("loop_control") if loops else None
         if control is not None:  # these are for the block's tasks, not for the time in which the items are listed
             fields["loop_control"] = replace(control, pause=0, break_when=())
-        task = self._make(Repeat.BLOCK, TaskKind.INCLUDE_TASKS, raw, inner, address=address, **fields)
+        task = self._make(Repeat.BLOCK, TaskKind.INCLUDE_TASKS, raw, inner, address=address, origin=origin, **fields)
         self._parser.contexts[task.id] = context
         self._sources[task.id] = _Source(task, _without(raw, (*keys, *own, "when")), context, control)
         task.body = self._written(task, context)
@@ -157,14 +158,14 @@ class Repeats:
     def _make(self, repeat: Repeat, kind: TaskKind, raw: SourceMap, context: Context, **fields: Any) -> Task:
         """Create one of the tasks that repeat the block `raw`."""
         action = "assert" if kind is TaskKind.TASK else str(kind)
-        defaults = {"args": {RAW: NAME}, "name": NAME}
+        defaults = {"args": {RAW: NAME}, "name": NAME, "origin": raw.origin or Origin(context.file)}
         if repeat is not Repeat.BLOCK:
             name = Trusted(f"{raw.get('name') or NAME}: {repeat}", raw.origin)
             defaults |= {"name": name, "address": context.addresses.add(f"({repeat})")}
         inherited = {name: context.fields[name] for name in _CONTROL_FIELDS if name in context.fields}
         task = Task(
-            id=self._workspace.new_id(), play_id=context.play.id, origin=raw.origin or Origin(context.file), kind=kind,
-            action=action, resolved_action=BUILTIN_PREFIX + action, repeat=repeat, **inherited | defaults | fields,
+            id=self._workspace.new_id(), play_id=context.play.id, kind=kind, repeat=repeat, action=action,
+            resolved_action=BUILTIN_PREFIX + action, **inherited | defaults | fields,
         )  # fmt: skip
         self._workspace.tasks[task.id] = task
         return task
