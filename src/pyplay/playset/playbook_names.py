@@ -10,9 +10,9 @@ import glob
 import re
 from contextlib import suppress
 from pathlib import Path
-from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import RESERVED
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
     from pyplay.playset.search_paths import SearchPaths
 
-_JINJA = TemplateEnvironment(SimpleNamespace(jinja2_extensions=["jinja2.ext.do", "jinja2.ext.loopcontrols"])).jinja
+_JINJA = TemplateEnvironment(Settings(jinja2_extensions=("jinja2.ext.do", "jinja2.ext.loopcontrols"))).jinja
 _CONDITIONS = frozenset({"when", "until", "changed_when", "failed_when", "that", "var"})
 _SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers", "block", "rescue", "always")
 _FILE_INCLUDES = frozenset({"import_playbook", "import_tasks", "include_tasks"})

@@ -186,7 +186,7 @@ class Renderer:
         except UndefinedError as error:
             if self._play.name is None:
                 raise
-            if not self._variables.templar(None, self._play, None).environment.accepts_legacy_syntax:
+            if not self._variables.templar(None, self._play, None).environment.settings.accepts_legacy_syntax:
                 raise UndefinedError(replace(each, notes=(COMPAT_NOTE,)) for each in error.diagnostics) from error
             return str(raw).strip()  # as up to ansible-core 2.18
 

@@ -173,7 +173,7 @@ def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any
     terms = _mapping_terms(raw_terms, templar) if task.loop_with == "dict" else resolve(raw_terms)
     if fields:
         field_reads.note_lookup_fields(fields, short_name(name), terms if is_list(terms) else [terms])
-    if templar.environment.old is not None:  # what is still text has stayed text in 2.16, too
+    if templar.environment.settings.gives_old_values:  # what is still text has stayed text in 2.16, too
         parsed_terms, was_parsed = terms, False
     elif isinstance(raw_terms, list) and isinstance(terms, list):
         raws, values = cast("list[Any]", raw_terms), cast("list[Any]", terms)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import sys
 import textwrap
-from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -135,6 +134,7 @@ class World:
     """A templar with a project's plugins, and the warnings that it produced."""
 
     def __init__(self, project: Path, settings: Any = None, **variables: Any) -> None:
+        settings = settings or Settings()
         self.warnings: list[Diagnostic] = []
         self.plugins = UserPlugins(settings, on_warning=self.warnings.append)
         self.plugins.add_base_directory(str(project))
@@ -185,7 +185,7 @@ def test_errors_of_plugins_are_errors_of_the_template(project: Path, expression:
 def test_options_come_from_variables_environment_and_ini(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     config = project / "ansible.cfg"
     config.write_text("[greet]\ngreeting = from ini\n")
-    settings = SimpleNamespace(config_file=str(config))
+    settings = Settings(config_file=str(config))
     assert World(project, settings)("lookup('greet', 'x')") == "from ini x"
     monkeypatch.setenv("GREETING", "from env")
     assert World(project, settings)("lookup('greet', 'x')") == "from env x"
@@ -270,7 +270,7 @@ def test_the_first_directory_wins_and_settings_come_last(
     (other / "x.py").write_text(
         "class FilterModule:\n    def filters(self):\n        return {'shout': len, 'size': len}\n"
     )
-    world = World(project, SimpleNamespace(filter_plugins=(str(other),), test_plugins=(), lookup_plugins=()))
+    world = World(project, Settings(filter_plugins=(str(other),), test_plugins=(), lookup_plugins=()))
     assert world("'abc' | shout") == "ABC!"
     assert world("'abc' | size") == 3
 
@@ -280,7 +280,7 @@ def test_a_setting_includes_two_levels_of_subdirectories(project: Path) -> None:
         (project / folder).mkdir()
         filters = f"dict.fromkeys({names!r}, lambda _: {folder!r})"
         (project / folder / f"{names}.py").write_text(f"class FilterModule:\n    def filters(self): return {filters}\n")
-    world = World(project, SimpleNamespace(filter_plugins=(f"{project}/own",), test_plugins=(), lookup_plugins=()))
+    world = World(project, Settings(filter_plugins=(f"{project}/own",), test_plugins=(), lookup_plugins=()))
     assert world("[1 | a, 1 | b, 1 | c, 'z' is filter]") == ["own/x", "own/x", "own/x/y", False]
 
 
@@ -299,7 +299,7 @@ def test_module_utils_and_collections_of_the_user(project: Path) -> None:
         "import ansible_collections.acme.tools.plugins.module_utils.other as other\n"
         "class FilterModule:\n    def filters(self):\n        return {'names': lambda v: [NAME, WORD, other.WORD]}\n"
     )
-    settings = SimpleNamespace(
+    settings = Settings(
         collections_path=(str(project / "collections"),),
         collections_scan_sys_path=False,
         collections_on_ansible_version_mismatch="ignore",
@@ -508,7 +508,7 @@ FRAGMENT = """
 
 
 @pytest.fixture
-def collection(project: Path) -> SimpleNamespace:
+def collection(project: Path) -> Settings:
     """Return settings with a collection whose lookup asks for its options and for other plugins."""
     plugins = project / "collections" / "ansible_collections" / "acme" / "tools" / "plugins"
     for kind, name, text in (
@@ -516,7 +516,7 @@ def collection(project: Path) -> SimpleNamespace:
     ):  # fmt: skip
         (plugins / kind).mkdir(parents=True)
         (plugins / kind / f"{name}.py").write_text(textwrap.dedent(text))
-    return SimpleNamespace(
+    return Settings(
         config_file=None,
         collections_path=(str(project / "collections"),),
         collections_scan_sys_path=False,
@@ -525,9 +525,7 @@ def collection(project: Path) -> SimpleNamespace:
     )
 
 
-def test_lookups_have_the_options_of_their_fragments_and_ask_for_plugins(
-    project: Path, collection: SimpleNamespace
-) -> None:
+def test_lookups_have_the_options_of_their_fragments_and_ask_for_plugins(project: Path, collection: Settings) -> None:
     found = World(project, collection, my_url="http://there")("query('acme.tools.asks', retries='7')")
     assert found == [
         {"url": "http://there", "retries": 7, "own": 1, "strict": True}, ["own", "retries", "strict", "url"],
@@ -536,7 +534,7 @@ def test_lookups_have_the_options_of_their_fragments_and_ask_for_plugins(
     assert World(project, collection)("query('acme.tools.asks')")[0]["url"] == "http://here"
 
 
-def test_all_options_are_validated_before_a_lookup_continues(project: Path, collection: SimpleNamespace) -> None:
+def test_all_options_are_validated_before_a_lookup_continues(project: Path, collection: Settings) -> None:
     with pytest.raises(TemplateError, match="retries"):
         World(project, collection)("query('acme.tools.asks', retries='many')")
     assert World(project, collection)("query('acme.tools.asks', strict='maybe')")[0]["strict"] is False
@@ -550,13 +548,13 @@ def test_all_options_are_validated_before_a_lookup_continues(project: Path, coll
     ("query('config', 'nope', plugin_type='lookup', plugin_name='acme.tools.asks', on_missing='skip')", []),
 ])  # fmt: skip
 def test_the_lookup_config_knows_the_options_of_lookups(
-    project: Path, collection: SimpleNamespace, expression: str, expected: Any
+    project: Path, collection: Settings, expression: str, expected: Any
 ) -> None:
     settings = load_settings({"HOME": "/root", "ANSIBLE_COLLECTIONS_PATH": collection.collections_path[0]}, os.sep)
     assert World(project, settings, my_url="http://there")(expression) == expected
 
 
-def test_options_from_undefined_variables_fail_when_they_are_read(project: Path, collection: SimpleNamespace) -> None:
+def test_options_from_undefined_variables_fail_when_they_are_read(project: Path, collection: Settings) -> None:
     lookup_file(
         project,
         "some",
@@ -594,7 +592,7 @@ def test_lookups_reach_the_tests_of_templates(project: Path) -> None:
 
 
 @pytest.mark.parametrize("line", ["import importlib", "from importlib import import_module", "import importlib.util"])
-def test_plugins_import_modules_by_name(project: Path, collection: SimpleNamespace, line: str) -> None:
+def test_plugins_import_modules_by_name(project: Path, collection: Settings, line: str) -> None:
     utils = project / "collections" / "ansible_collections" / "acme" / "tools" / "plugins" / "module_utils"
     utils.mkdir()
     (utils / "word.py").write_text("from ansible.errors import AnsibleError\nWORD = 'found'\n")

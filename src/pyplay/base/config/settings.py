@@ -747,6 +747,11 @@ class Settings:
         return Settings(**{**self.__dict__, **values})
 
     @property
+    def accepts_legacy_syntax(self) -> bool:
+        """Whether what ansible-core has removed since 2.16 is accepted, with a warning."""
+        return self.compat is not None
+
+    @property
     def gives_old_values(self) -> bool:
         """Whether templates and results have the values that they had in ansible-core 2.16."""
         return self.compat == "2.16"

@@ -176,7 +176,7 @@ class _Examination(Reachable):
         else:
             self._findings.add("not_checked", NO_PLAYBOOK.message)
         add_installs(project, self._findings)
-        if not project.settings.compat:
+        if not project.settings.accepts_legacy_syntax:
             self._findings.add("not_checked", differences.OLD_VALUES)
         self._findings.add("not_checked", differences.UNSEEN)
         if portable:
@@ -379,7 +379,7 @@ class _Examination(Reachable):
         if read_boolean(task.become):
             self._plugins.named("become", task.become_method, origin_of(task.become_method), certain=certain)
         if task.kind is not TaskKind.META and not is_unknown(task.action) and (table := self._tables.of(task)):
-            for diagnostic in option_diagnostics(task, table, compat=bool(self.project.settings.compat)):
+            for diagnostic in option_diagnostics(task, table, compat=self.project.settings.accepts_legacy_syntax):
                 self._findings.add_diagnostic(diagnostic, certain=False)  # `check_plays` finds those that are certain
         if action := self.project.search.action_plugin(task):
             self._action_names |= {action.name, task.action}
@@ -397,7 +397,7 @@ class _Examination(Reachable):
             tree: nodes.Node | None = nodes.Const(text)
             if isinstance(text, str) and text.strip():
                 tree = self._plugins.template(text, place, certain=certain, bare=not has_template(text))
-                if has_bare_template(text) and not self.project.settings.compat:
+                if has_bare_template(text) and not self.project.settings.accepts_legacy_syntax:
                     self._findings.add_step(SET_COMPAT, place, certain=True)
             if tree is None or self.project.environment.allows_broken_conditionals:
                 continue

@@ -32,7 +32,7 @@ class PortableCheck:
         loader, settings = self._project.loader, self._project.settings
         for keyword, origin in loader.own_keywords:
             self._add(f"the keyword {keyword}", origin, f"write it under `vars`, as `pyplay_{keyword}`")
-        if settings.compat:
+        if settings.accepts_legacy_syntax:
             self._add(
                 f"the old syntax of `compat = {settings.compat}`",
                 settings.origins.get("compat"),

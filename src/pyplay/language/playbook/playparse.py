@@ -116,7 +116,7 @@ class PlayParser:
         """Report the removed play-level `include`: an error, or a warning if legacy spellings are accepted."""
         self.workspace.old_form(
             "removed-include", raw.key_origins.get(key) or raw.origin, length=len(key), name=key,
-            treatment="; treating it as 'import_playbook'" if self.workspace.accepts_legacy_syntax else "",
+            treatment="; treating it as 'import_playbook'" if self.workspace.settings.accepts_legacy_syntax else "",
             instead="write 'import_playbook'",
         )  # fmt: skip
 

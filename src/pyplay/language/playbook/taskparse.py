@@ -99,7 +99,7 @@ class TaskParser:
             return []
         if short in ("import_tasks", "import_role") and resolved.startswith(BUILTIN_PREFIX):
             return self.imports.expand(short, raw, use, values, context)
-        if short == "include" and self.workspace.accepts_legacy_syntax:
+        if short == "include" and self.workspace.settings.accepts_legacy_syntax:
             from pyplay.language.playbook.old_include import rewrite  # noqa: PLC0415
 
             return self._parse_task(rewrite(self.workspace, raw, use), context)

@@ -74,11 +74,6 @@ class Workspace:
         self._files: dict[str, Any] = {}
         self._existing_files: dict[str, str] = {}
 
-    @property
-    def accepts_legacy_syntax(self) -> bool:
-        """Whether `compat` is set, so that removed syntax is accepted with a warning."""
-        return self.settings.compat is not None
-
     def new_id(self) -> int:
         """Return the next id. Tasks, roles and plays share one counter."""
         return next(self._ids)
@@ -131,7 +126,7 @@ class Workspace:
 
     def old_form(self, code: str, origin: Origin | None, *, length: int = 0, **placeholders: str) -> None:
         """Report a form that ansible-core has removed: a warning under `compat`, and otherwise an error."""
-        accepted = self.accepts_legacy_syntax
+        accepted = self.settings.accepts_legacy_syntax
         report = self.services.warn if accepted else self._errors.append
         report(old_form(code, placeholders, origin, length, accepted=accepted))
 

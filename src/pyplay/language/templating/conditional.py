@@ -94,7 +94,7 @@ def holds(templar: Renderer, condition: Any) -> bool:
     except UndefinedUse as error:
         raise errors.undefined_error(error.undefined, templar, origin) from error
     except TemplateError as error:
-        if templar.environment.accepts_legacy_syntax or not has_template(text):
+        if templar.environment.settings.accepts_legacy_syntax or not has_template(text):
             raise
         raise TemplateError(with_compat_note(text, error.diagnostics)) from error
 
@@ -151,9 +151,9 @@ def _evaluate_spliced(templar: Renderer, text: str, origin: Origin | None) -> An
 
 
 def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
-    if templar.environment.old is not None and has_template(text):
+    if templar.environment.settings.gives_old_values and has_template(text):
         return _evaluate_spliced(templar, text, origin_of(condition))
-    if templar.environment.accepts_legacy_syntax and "{{" in text and not is_one_template(text):
+    if templar.environment.settings.accepts_legacy_syntax and "{{" in text and not is_one_template(text):
         rewritten = _EMBEDDED.sub(lambda match: f"({match[1].strip()})" if match[1] else match[0], text)
         if rewritten != text:
             message = f"the condition '{_shorten(text)}' has templates inside an expression"

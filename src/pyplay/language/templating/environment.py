@@ -109,7 +109,7 @@ class JinjaEnvironment(SandboxedEnvironment):
             reader=lambda call, compute: owner.reader(call, compute),  # noqa: PLW0108  # a plan replaces it
             secrets=owner.secrets,
             tolerate=owner.state.tolerate,
-            is_legacy=owner.accepts_legacy_syntax,
+            is_legacy=owner.settings.accepts_legacy_syntax,
             adapt=owner.old and owner.old.adapt,
         )
         if owner.old is not None:
@@ -184,7 +184,7 @@ class JinjaEnvironment(SandboxedEnvironment):
 
     def _is_old_container_method(self, obj: Any) -> bool:
         """Whether `obj` takes undefined arguments because it did in 2.16, as in `mapping.get(key, missing)`."""
-        return self.owner.old is not None and isinstance(getattr(obj, "__self__", None), list | dict)
+        return self.owner.settings.gives_old_values and isinstance(getattr(obj, "__self__", None), list | dict)
 
     @property
     def intercepted_binops(self) -> frozenset[str]:  # pyright: ignore[reportIncompatibleVariableOverride]
@@ -357,7 +357,7 @@ class TemplateEnvironment:
         self._overlays: dict[tuple[tuple[str, Any], ...], JinjaEnvironment] = {}
 
     def _old_values(self) -> OldValues | None:
-        if not getattr(self.settings, "gives_old_values", False):
+        if not self.settings.gives_old_values:
             return None
         from pyplay.language.templating.old_values import OldValues  # noqa: PLC0415  # only under compat = 2.16
 
@@ -366,7 +366,7 @@ class TemplateEnvironment:
     def _make_jinja(
         self, filters: Mapping[str, Any], tests: Mapping[str, Any], short_name_finders: Mapping[str, ShortNameFinder]
     ) -> JinjaEnvironment:
-        extensions: list[str] = list(getattr(self.settings, "jinja2_extensions", None) or ())
+        extensions: list[str] = list(self.settings.jinja2_extensions)
         if extensions:
             # few projects use extensions
             from pyplay.language.templating.compiler.extensions import check_extensions  # noqa: PLC0415
@@ -400,8 +400,8 @@ class TemplateEnvironment:
     def old_form(self, code: str) -> None:
         """Record that the current template uses the removed form `code`. Raises TemplateError without `compat`."""
         note_impure()
-        notice = old_form(code, {}, origin_of(self.state.template), accepted=self.accepts_legacy_syntax)
-        if not self.accepts_legacy_syntax:
+        notice = old_form(code, {}, origin_of(self.state.template), accepted=self.settings.accepts_legacy_syntax)
+        if not self.settings.accepts_legacy_syntax:
             raise TemplateError([notice])
         if self.state.sink is not None:
             self.state.sink.append(notice)
@@ -409,13 +409,8 @@ class TemplateEnvironment:
     @property
     def allows_broken_conditionals(self) -> bool:
         """Whether a non-boolean condition is only a warning instead of an error."""
-        allowed = getattr(self.settings, "allow_broken_conditionals", False)
-        return bool(allowed) or getattr(self.settings, "compat", None) == "2.18"  # under 2.16, true is its default
-
-    @property
-    def accepts_legacy_syntax(self) -> bool:
-        """Whether syntax that worked up to ansible-core 2.18 is accepted with a warning (`compat`)."""
-        return getattr(self.settings, "compat", None) is not None
+        settings = self.settings  # under 2.16, `allow_broken_conditionals` is true unless the user turns it off
+        return settings.allow_broken_conditionals or (settings.accepts_legacy_syntax and not settings.gives_old_values)
 
     def compile_text(self, text: str) -> Compiled | PathTemplate:
         """Compile the template `text`, or return it from the cache. Raises jinja2.TemplateSyntaxError."""

@@ -41,7 +41,8 @@ class Inspector:
         """Return the errors and warnings for one condition, which is normally an expression without `{{ }}`."""
         if not isinstance(condition, Trusted) or not condition.strip():
             return []
-        if has_template(condition) and (is_one_template(condition.strip()) or self._environment.accepts_legacy_syntax):
+        is_legacy = self._environment.settings.accepts_legacy_syntax
+        if has_template(condition) and (is_legacy or is_one_template(condition.strip())):
             return self.of_template(condition)
         return with_compat_note(condition, self._check_text(condition, origin_of(condition), expression=True))
 

@@ -144,11 +144,6 @@ class RenderEnvironment(Protocol):
         ...
 
     @property
-    def accepts_legacy_syntax(self) -> bool:
-        """Whether syntax that worked up to ansible-core 2.18 is accepted with a warning."""
-        ...
-
-    @property
     def allows_broken_conditionals(self) -> bool:
         """Whether a non-boolean condition is only a warning instead of an error."""
         ...

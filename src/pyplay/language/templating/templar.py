@@ -101,7 +101,7 @@ class Templar:
 
     def resolve_listing(self, value: object, fields: Fields | None) -> Any:
         """Like `resolve`, for a loop's items. Reads of their values are set aside in `fields`; see `field_reads`."""
-        keeps_omit = self.environment.old is not None
+        keeps_omit = self.environment.settings.gives_old_values
         if fields is None and not keeps_omit:
             return self.resolve(value)
         try:

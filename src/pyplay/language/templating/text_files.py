@@ -71,7 +71,8 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     if not has_markup(content, options):  # ansible-core keeps the line endings of such a file
         return str.__str__(content)
     set_options = {name: value for name, value in options.items() if value is not None}
-    body, header = split_header(content, path, templar.notices if templar.environment.accepts_legacy_syntax else None)
+    notices = templar.notices if templar.environment.settings.accepts_legacy_syntax else None
+    body, header = split_header(content, path, notices)
     set_options.update(header)
     line_offset = int(body is not content)
     if path:

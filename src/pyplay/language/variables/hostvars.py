@@ -68,7 +68,7 @@ class HostVars(NameView):
 
     def __getitem__(self, name: str) -> VarsView:
         templar = self._manager.host_templar(name, self._basedir)
-        view = VarsView if templar.environment.old is None else _OldHostView
+        view = _OldHostView if templar.environment.settings.gives_old_values else VarsView
         return view(templar if self._wrap is None else self._wrap(templar))
 
     def __contains__(self, name: object) -> bool:

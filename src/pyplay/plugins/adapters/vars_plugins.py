@@ -117,7 +117,7 @@ class _VarsServer:
             plugin, old_name = self._instance, "get_host_vars" if kind is Host else "get_group_vars"
             if hasattr(plugin, "get_vars") or not hasattr(plugin, old_name):
                 values = plugin.get_vars(self._loader, directory, [kind(name, inventory=self.inventory)])
-            elif self._settings.compat:
+            elif self._settings.accepts_legacy_syntax:
                 values = getattr(plugin, old_name)(name)
             else:
                 raise TypeError(f"it has no get_vars, and ansible-core 2.20 stopped calling {old_name}; {COMPAT_NOTE}")

@@ -188,7 +188,7 @@ class Constructor:
 
     def _text(self, value: Any) -> Trusted:
         """Return `value` as an expression. Before ansible-core 2.19, any value stood for its text."""
-        if not isinstance(value, str) and not self._settings.compat:
+        if not isinstance(value, str) and not self._settings.accepts_legacy_syntax:
             raise AnsibleTemplateError(f"an expression must be a string, not {value!r}: quote it; {COMPAT_NOTE}")
         return value if isinstance(value, Trusted) else Trusted(str(value), origin_of(value))
 

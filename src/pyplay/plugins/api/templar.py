@@ -118,11 +118,11 @@ class PluginTemplar:
 
     def template(self, variable: Any, *_: Any, fail_on_undefined: bool | None = True, **kwargs: Any) -> Any:
         """Render a value recursively. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
-        if self._base.environment.accepts_legacy_syntax:
+        if self._base.environment.settings.accepts_legacy_syntax:
             variable = self.with_old_trust(variable, sys._getframe(1).f_code.co_filename)  # pyright: ignore[reportPrivateUsage]  # documented
         options: dict[str, Any] = {**self._options(), **(kwargs.get("overrides") or {})}
         is_text = may_be_evaluated(variable)
-        stays_text = kwargs.get("convert_data") is False and self._base.environment.old is not None
+        stays_text = kwargs.get("convert_data") is False and self._base.environment.settings.gives_old_values
         try:
             if is_text and kwargs.get("convert_bare") and re.split(r"[.\[| ]", variable)[0] in self.available_variables:
                 value = self.evaluate_expression(variable)

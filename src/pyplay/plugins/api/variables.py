@@ -272,7 +272,7 @@ def touched_variables(variables: Variables | None) -> Variables:
 
 def _copy_variable(value: Any, templar: Any) -> Any:
     """Like `decrypted_copy`, but an entry of a large table is copied only when it is read."""
-    if value.__class__ in MAPS and not templar.environment.accepts_legacy_syntax:
+    if value.__class__ in MAPS and not templar.environment.settings.accepts_legacy_syntax:
         if len(value) < MIN_ENTRIES:
             return {key: _copy_variable(member, templar) for key, member in value.items()}
         if is_large_table(value):

@@ -116,7 +116,7 @@ def _find_problems(
         project.options,
         play_info,
         missing_handlers_fail=project.settings.error_on_missing_handler,
-        compat=project.settings.compat is not None,
+        compat=project.settings.accepts_legacy_syntax,
         inspector=inspector,
         unreachable=play_info.route_check(plays) if routes else None,
     )

@@ -140,7 +140,7 @@ def render_template(call: ActionCall, path: str) -> bytes:
         newline_sequence=newline,
         **{name: text(args, name) for name in _DELIMITERS},
     )
-    if not has_markup(content, args) and (newline != "\n" or call.settings.compat):  # as Jinja would do with tags
+    if not has_markup(content, args) and (newline != "\n" or call.settings.accepts_legacy_syntax):  # as with tags
         output = re.sub(r"\r\n?|\n", newline, output)
     secrets = templar.environment.secrets
     if secrets and data.decode("utf-8", "replace").strip() in secrets:  # the file is encrypted

@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.environment import TemplateEnvironment
@@ -19,7 +20,7 @@ from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.values import Pending, agrees, to_stored
 from pyplay.plugins.api.standard import standard_environment
 
-PLAN, RUN = (standard_environment(None, kind=kind) for kind in (PlanEnvironment, TemplateEnvironment))
+PLAN, RUN = (standard_environment(Settings(), kind=kind) for kind in (PlanEnvironment, TemplateEnvironment))
 U = Pending("it", AFTER_APPLY)
 VALUE = Unknown("it", defined=True)
 TEMPLAR = Templar(

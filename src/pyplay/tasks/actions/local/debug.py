@@ -61,7 +61,7 @@ async def run(call: ActionCall) -> Result:
 def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
     raw = call.task.args.get("var")
     text = raw if isinstance(raw, str) and raw == expression else expression
-    if call.templar.environment.old is not None and not may_be_evaluated(text):
+    if call.templar.environment.settings.gives_old_values and not may_be_evaluated(text):
         return {"var": expression}  # `var: "{{ result }}"` did not fail in 2.16
     if not isinstance(expression, str):
         raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}")
@@ -70,7 +70,7 @@ def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
             f"'var' contains an expression that is not trusted: '{expression}'; only playbooks, inventories and "
             "roles can supply templates and expressions, not results, lookups or `!unsafe` strings"
         )
-    if call.templar.environment.old is not None:  # 2.16 put the expression into a template
+    if call.templar.environment.settings.gives_old_values:  # 2.16 put the expression into a template
         try:
             value = call.templar.resolve(Trusted(f"{{{{ {text} }}}}", text.origin))
         except UndefinedError:

@@ -36,7 +36,7 @@ async def run(call: ActionCall) -> Result:
     if call.args.get("key") in (None, ""):
         raise ActionFailed("the 'key' param is required when using group_by")
     args = _OPTIONS.check(call.args)
-    group = _with_dashes(str(args["key"])) if call.templar.environment.settings.compat else str(args["key"])
+    group = _with_dashes(str(args["key"])) if call.settings.accepts_legacy_syntax else str(args["key"])
     parents = [_with_dashes(name) for name in strings(args, "parents")]
     dashed = _with_dashes(group)
     await refuse_host_names(call, "key", list(dict.fromkeys([group, dashed])), call.host)

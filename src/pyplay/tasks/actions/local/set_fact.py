@@ -38,8 +38,7 @@ _OLD_BOOLEANS = {"true": True, "yes": True, "false": False, "no": False}  # the 
 async def run(call: ActionCall) -> Result:
     """Return the values as `ansible_facts`. Raises ActionRefused for invalid names."""
     args = _OPTIONS.check(call.args)
-    old = call.templar.environment.old
-    converts = old is not None and not old.native
+    converts = call.settings.gives_old_values and not call.settings.jinja2_native
     facts: dict[str, Any] = {}
     for name, value in args.items():
         if name != "cacheable":
