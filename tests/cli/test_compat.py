@@ -10,6 +10,7 @@ import pytest
 
 from pyplay.base.config.settings import load_settings
 from pyplay.language.templating.omit import OMIT_TEXT
+from pyplay.tasks.contract.outcome import use_old_keys
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -447,3 +448,50 @@ def test_bytes_json_text_and_null_items_are_as_in_the_oldest_release(pyplay: Com
 def test_doctor_says_where_a_misplaced_setting_belongs(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[defaults]\ncompat = 2.16\n"})
     assert "it belongs under [pyplay]" in pyplay("doctor").out
+
+
+LATE = {"hosts": "here ansible_connection=local", "host_vars/here.yml": "{late: '{{ nope }}', deep: ['{{ nope }}']}"}
+
+
+def _run_with_late_variables(pyplay: CommandLine, tasks: list[str], **environ: str) -> str:
+    play = f"- {{hosts: all, gather_facts: false, ignore_errors: true, vars: {{n: 5}}, tasks: [{', '.join(tasks)}]}}"
+    pyplay.write({**LATE, "site.yml": play})
+    done = pyplay("-i", "hosts", "site.yml", **environ)
+    assert done.code == 0, done.out + done.err
+    return done.out + done.err
+
+
+def test_the_errors_of_old_values_name_the_setting(pyplay: CommandLine) -> None:
+    tasks = [
+        'debug: {msg: "{{ hostvars }}"}',
+        """debug: {msg: "{{ hostvars.here.items() | selectattr(0, 'eq', 'deep') | to_json }}"}""",
+        '{debug: {msg: "{{ item.msg }}"}, loop: [msg: "{{ omit }}"]}',
+        'debug: {var: "{{ [n] }}"}',
+        """ping: "{{ '{}' }}" """,
+    ]
+    failures = re.findall(r"(?m)^(?:fatal|failed)(?!.*items failed).*", _run_with_late_variables(pyplay, tasks))
+    assert ["compat = 2.16" in line for line in failures] == [True] * len(tasks)
+    assert "ignored=0" in _run_with_late_variables(pyplay, tasks, PYPLAY_COMPAT="2.16")
+
+
+def test_each_task_with_another_value_warns(pyplay: CommandLine) -> None:
+    tasks = [
+        """set_fact: {a: "{{ '{{ n }}' }}"}""",
+        """{debug: {}, loop: "{{ ['{{ n }}'] }}"}""",
+        """{ping: {}, environment: {A: "{{ '{{ n }}' }}"}}""",
+        'debug: {msg: [1, "{{ omit }}"]}',
+        'debug: {msg: "{{ hostvars.here.late | default(1) }}"}',
+    ]
+    same = [
+        """debug: {msg: "{{ '{{ n }}' }}"}""",
+        'debug: {msg: "{{ hostvars }}"}',
+        """add_host: {name: b, a: "{{ '{{' }}"}""",
+    ]
+    output = _run_with_late_variables(pyplay, tasks + same, PYPLAY_COMPAT="2.16")
+    assert output.count("unlike in ansible-core 2.16") == len(tasks), output
+
+
+def test_an_async_job_has_numbers_for_its_state() -> None:
+    result = {"ansible_job_id": "j1", "started": True, "finished": False}
+    use_old_keys(result, looped=False)
+    assert json.dumps(result) == '{"ansible_job_id": "j1", "started": 1, "finished": 0}'

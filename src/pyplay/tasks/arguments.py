@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
@@ -16,6 +17,7 @@ from pyplay.base.source.text import Computed, origin_of
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.builtin import is_builtin, resolve_action, takes_free_form
+from pyplay.language.templating.old_forms import OLD_VALUE_HINT, spells_container
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.own_variables import for_variable
 from pyplay.language.variables.trust import render_with_trust, resolve_tracking_data
@@ -80,12 +82,14 @@ def render_arguments(task: Task, templar: Templar, names: ModuleSearch) -> dict[
             args[name] = raw
         elif name != _VARIABLE_PARAMS:
             if traits.args_are_variables:
-                args[name] = logged(("option", name), render_with_trust, name, raw, templar)
+                render = partial(render_with_trust, name, raw, templar)
             else:
-                args[name] = logged(("option", name), templar.resolve, raw)
+                render = partial(templar.resolve, raw)
+            render = partial(templar.compare_with_old, render, raw, is_stored=traits.is_set_fact)
+            args[name] = logged(("option", name), render)
             if templar.environment.secrets.expects_short:
                 templar.environment.secrets.add_short(name, args[name], raw, encrypted=isinstance(raw, VaultText))
-    _expand_raw_params(args, task)
+    _expand_raw_params(args, task, templar)
     return {name: value for name, value in args.items() if value is not OMIT}
 
 
@@ -131,11 +135,14 @@ def _render_mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]
     if isinstance(value, Mapping):
         return value  # pyright: ignore[reportUnknownVariableType]  # checked by the module
     raise PlaybookError.of(
-        "args-not-mapping", f"args must be a mapping, not a {type(value).__name__}", origin_of(raw) or task.origin
+        "args-not-mapping",
+        f"args must be a mapping, not a {type(value).__name__}",
+        origin_of(raw) or task.origin,
+        help=_hint_for_text(value, templar),
     )
 
 
-def _expand_raw_params(args: dict[str, Any], task: Task) -> None:
+def _expand_raw_params(args: dict[str, Any], task: Task, templar: Templar) -> None:
     """If the module takes no free-form text, expand `_raw_params` into options, in place.
 
     The value must be a mapping or `key=value` words. For a built-in module, other text raises PlaybookError.
@@ -152,9 +159,13 @@ def _expand_raw_params(args: dict[str, Any], task: Task) -> None:
         parsed = parse_kv(Computed(raw, origin))
         args.update({name: str(value) for name, value in parsed.items() if name not in args})
     if RAW in args and is_builtin(task.resolved_action):
-        raise PlaybookError.of(
-            "free-form", f"{task.action} takes no free-form arguments: '{raw}' is not an option", task.origin
-        )
+        message = f"{task.action} takes no free-form arguments: '{raw}' is not an option"
+        raise PlaybookError.of("free-form", message, task.origin, help=_hint_for_text(args[RAW], templar))
+
+
+def _hint_for_text(value: object, templar: Templar) -> str:
+    """Return the advice for a `value` that should be a mapping, or ""."""
+    return OLD_VALUE_HINT if spells_container(value) and not templar.environment.settings.gives_old_values else ""
 
 
 def module_defaults(task: Task, templar: Templar, names: ModuleSearch, name: str) -> dict[str, Any]:

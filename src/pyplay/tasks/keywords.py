@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from functools import partial
 from types import NoneType
 from typing import TYPE_CHECKING, Any, cast
 
@@ -224,7 +225,7 @@ def environment_of(templar: Templar, task: Task) -> dict[str, str]:
     """
     variables: dict[str, str] = {}
     for level in task.environment:
-        value = _render_level(templar, level, task)
+        value = templar.compare_with_old(partial(_render_level, templar, level, task), level, is_stored=True)
         for entry in value if isinstance(value, (list, tuple)) else [value]:  # pyright: ignore[reportUnknownVariableType]  # checked below
             if entry is None or entry is OMIT:
                 continue

@@ -21,6 +21,7 @@ from pyplay.language.templating import field_reads
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.effects import effects_by_name
 from pyplay.language.templating.lazy import LazyMap
+from pyplay.language.templating.old_forms import OldSigns
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template
@@ -101,12 +102,16 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
     """Return the loop of `task`. Raises PlaybookError and templating errors."""
     warnings: list[str] = []
     items_of = partial(logged, ("loop",), _loop_items if task.loop_with is None else _lookup_items)
-    if sets_variables_from_mapping(task):  # such a task must know whether the user wrote the keys of an item
-        items, has_read_data = run_tracking_data(lambda watching: items_of(task, watching, warnings), templar)
-        if not (has_read_data or is_data(task.loop)):
-            items = [SourceMap(item) if item.__class__ is dict else item for item in items]
-    else:
-        items = items_of(task, templar, warnings)
+    with OldSigns() as signs:
+        if sets_variables_from_mapping(task):  # such a task must know whether the user wrote the keys of an item
+            items, has_read_data = run_tracking_data(lambda watching: items_of(task, watching, warnings), templar)
+            if not (has_read_data or is_data(task.loop)):
+                items = [SourceMap(item) if item.__class__ is dict else item for item in items]
+        else:
+            items = items_of(task, templar, warnings)
+    templar.environment.omitted_keys |= signs.omitted_keys
+    if templar.environment.settings.gives_old_values:  # a lookup's items were not rendered again
+        templar.notices.extend(signs.warnings(None if task.loop_with else items, origin_of(task.loop) or task.origin))
     if len(items) > limits.current.max_loop_items:
         raise limits.exceeded("max_loop_items", f"the loop has {len(items):,} items, more than {{limit}}", task.origin)
     items = [_with_rendered_keys(item, templar) for item in items]

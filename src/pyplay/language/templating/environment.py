@@ -29,7 +29,7 @@ from pyplay.language.templating import functions
 from pyplay.language.templating.compiler.calls import CallTable
 from pyplay.language.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
 from pyplay.language.templating.compiler.lexer import TemplateLexer
-from pyplay.language.templating.compiler.members import is_hidden
+from pyplay.language.templating.compiler.members import BIT_METHODS, DATA_METHODS, is_hidden
 from pyplay.language.templating.context import ScopeContext, ScopedTemplate, globals_of
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.lazy import RAW_MAP, LazyMap
@@ -152,6 +152,22 @@ class JinjaEnvironment(SandboxedEnvironment):
                 return self.undefined(obj=obj, name=argument)
             return super().getitem(obj, argument)
 
+    def is_safe_attribute(self, obj: Any, attr: str, value: Any) -> bool:
+        """Whether templates may read the attribute `attr` of `obj`."""
+        if attr in BIT_METHODS:
+            return isinstance(obj, int)
+        if attr in DATA_METHODS and self.owner.settings.gives_old_values:
+            return isinstance(obj, str | int | float | list | tuple | dict)
+        return super().is_safe_attribute(obj, attr, value)
+
+    def unsafe_undefined(self, obj: Any, attribute: str) -> Undefined:
+        """Return the value of an attribute that is refused. It fails only if it is used, so 2.16's users are warned."""
+        if self.owner.old is not None:
+            self.owner.old.warn(f"the attribute '{attribute}' is undefined", "use a filter, a test or a public method")
+        undefined = cast("Undefined", super().unsafe_undefined(obj, attribute))
+        undefined.is_old_form = attribute in DATA_METHODS or attribute == "__class__"
+        return undefined
+
     def _item(self, obj: Any, key: str) -> Any:
         try:
             return obj[key]
@@ -168,8 +184,10 @@ class JinjaEnvironment(SandboxedEnvironment):
             return obj
         if not isinstance(obj, Macro) and obj is not Namespace:
             for value in (*args, *kwargs.values()) if kwargs else args:
-                if type(value) is Undefined and not is_lazy(obj) and not self._is_old_container_method(obj):
-                    return value
+                if type(value) is Undefined and not is_lazy(obj):
+                    value.is_old_form |= (took_undefined := _took_undefined(obj))
+                    if not (took_undefined and self.owner.settings.gives_old_values):
+                        return value
         if not _is_pure_callable(obj):
             note_impure()
         result = super().call(context, obj, *args, **kwargs)
@@ -181,10 +199,6 @@ class JinjaEnvironment(SandboxedEnvironment):
             options = [value for name, value in kwargs.items() if name not in _JINJA_OPTIONS]
             self.owner.secrets.derive((scalar, *args, *options), result)
         return result
-
-    def _is_old_container_method(self, obj: Any) -> bool:
-        """Whether `obj` takes undefined arguments because it did in 2.16, as in `mapping.get(key, missing)`."""
-        return self.owner.settings.gives_old_values and isinstance(getattr(obj, "__self__", None), list | dict)
 
     @property
     def intercepted_binops(self) -> frozenset[str]:  # pyright: ignore[reportIncompatibleVariableOverride]
@@ -242,6 +256,11 @@ class JinjaEnvironment(SandboxedEnvironment):
         if path is None:
             raise jinja2.TemplateNotFound(name, f"template file {name} not found")
         return self.owner.compile_file(path, self.options)
+
+
+def _took_undefined(obj: Any) -> bool:
+    """Whether `obj` took undefined arguments in 2.16, as in `mapping.get(key, missing)`."""
+    return obj is dict or isinstance(getattr(obj, "__self__", None), list | dict)
 
 
 def _is_pure_callable(obj: Any) -> bool:
@@ -348,6 +367,7 @@ class TemplateEnvironment:
         self.state = RenderState()
         self.memo = Memo(self.secrets, self.state)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
+        self.omitted_keys: set[Any] = set()  # keys that loop items have lost, for the advice in errors
         self.old = self._old_values()
         self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})
         self._compiled: dict[str, Compiled | PathTemplate] = {}
@@ -361,7 +381,7 @@ class TemplateEnvironment:
             return None
         from pyplay.language.templating.old_values import OldValues  # noqa: PLC0415  # only under compat = 2.16
 
-        return OldValues(self.secrets, native=self.settings.jinja2_native)
+        return OldValues(self.secrets, self.state, native=self.settings.jinja2_native)
 
     def _make_jinja(
         self, filters: Mapping[str, Any], tests: Mapping[str, Any], short_name_finders: Mapping[str, ShortNameFinder]
@@ -390,12 +410,7 @@ class TemplateEnvironment:
         `details` fill the placeholders in the warning's text.
         """
         note_impure()
-        sink = self.state.sink
-        if sink is None:
-            return
-        notice = deprecated(code, details, origin_of(self.state.template))
-        if notice not in sink:
-            sink.append(notice)
+        self.state.warn(deprecated(code, details, origin_of(self.state.template)))
 
     def old_form(self, code: str) -> None:
         """Record that the current template uses the removed form `code`. Raises TemplateError without `compat`."""
@@ -403,8 +418,7 @@ class TemplateEnvironment:
         notice = old_form(code, {}, origin_of(self.state.template), accepted=self.settings.accepts_legacy_syntax)
         if not self.settings.accepts_legacy_syntax:
             raise TemplateError([notice])
-        if self.state.sink is not None:
-            self.state.sink.append(notice)
+        self.state.warn(notice)
 
     @property
     def allows_broken_conditionals(self) -> bool:
@@ -490,6 +504,8 @@ class TemplateEnvironment:
 
     def _link(self, environment: JinjaEnvironment, tree: nodes.Template, path: str | None) -> Compiled:
         """Turn the syntax tree of a template into runnable code."""
-        code = environment.compile(tree if self.old is None else self.old.rewrite(tree), path, path)
+        code = environment.compile(
+            tree if self.old is None else self.old.rewrite(tree, is_file=path is not None), path, path
+        )
         template = cast("ScopedTemplate", ScopedTemplate.from_code(environment, code, globals_of(environment)))
         return self.compiled_class(template, 0, may_load(tree))

@@ -20,6 +20,7 @@ from pyplay.base.source.vault import Secret
 from pyplay.language.collections.homes import home_hint
 from pyplay.language.templating.compiler.codegen import parse_expression
 from pyplay.language.templating.compiler.named_calls import named_calls
+from pyplay.language.templating.old_forms import OLD_VALUE_HINT, may_have_worked
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
 
@@ -62,9 +63,16 @@ def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None
         return template_error(undefined.error, text or (origin.path if origin else ""), origin, templar)
     code = "undefined-variable" if undefined.owner is missing else "undefined-attribute"
     hint = unlogged(_undefined_hint, undefined, templar)
+    if unlogged(may_have_worked, undefined, templar.environment.omitted_keys):
+        hint = _with_old_value_hint(hint, templar)
     origin, length = _locate_name(origin, text, name)
     notes = (f"used at {used}",) if used and undefined.origin and used != undefined.origin else ()
     return UndefinedError([Diagnostic(code, undefined.message, origin, length=length, help=hint, notes=notes)])
+
+
+def _with_old_value_hint(hint: str, templar: Renderer) -> str:
+    """Return `hint`, and the advice to set `compat = 2.16` unless it is set."""
+    return hint if templar.environment.settings.gives_old_values else "; ".join(filter(None, (hint, OLD_VALUE_HINT)))
 
 
 def _undefined_hint(undefined: Undefined, templar: Renderer) -> str:
@@ -116,6 +124,8 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
     if not isinstance(error, jinja2.TemplateError | MemoryError):
         message = f"{message} ({type(error).__name__})"
     hint = str(getattr(error, "help", "") or "") or advice_for(message)
+    if type(error) is TypeError or getattr(error, "is_old_form", False):  # an operator raises a bare TypeError
+        hint = _with_old_value_hint(hint, templar)
     return TemplateError.of("template-failed", f"in template {_quote_template(text)}: {message}", origin, help=hint)
 
 

@@ -282,6 +282,16 @@ def members(value: LazyList) -> Iterator[Any]:
     return RAW_LIST.__iter__(value._render_all())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # same module
 
 
+def passed_through(value: Any, convert: Render) -> Any:
+    """Return `value`. If it is a lazy container, each member now also goes through `convert` when it is read."""
+    if type(value) is LazyMap or type(value) is LazyList:
+        lazy: Any = value
+        render = lazy._render  # noqa: SLF001  # same module
+        both: Render = lambda raw: convert(render(raw))  # noqa: E731  # the annotation types its argument
+        lazy._render = both  # noqa: SLF001  # same module
+    return value
+
+
 def _rendered(value: Any) -> Any:
     """Return `value` ready to be compared. The comparisons of dict and list read the other side's items directly."""
     return value._render_all() if issubclass(value.__class__, (LazyMap, LazyList)) else value  # noqa: SLF001  # same module

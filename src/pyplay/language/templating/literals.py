@@ -12,7 +12,7 @@ from pyplay.language.templating.filters.errors import FilterError
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-_MAX_LENGTH = 200_000  # Python's parser takes up to 500 bytes per character, and other hosts wait for it
+MAX_LENGTH = 200_000  # Python's parser takes up to 500 bytes per character, and other hosts wait for it
 _FILE = "<literal>"
 _JSON_CONSTANTS = {"true": True, "false": False, "null": None}
 
@@ -42,7 +42,7 @@ def parse_literal(text: str, *, json: bool = True) -> Any:
 
     If `json` is true, it may also hold JSON's constants.
     """
-    if len(text) > _MAX_LENGTH:
+    if len(text) > MAX_LENGTH:
         return text
     warnings.filterwarnings("ignore", module=_FILE)  # about escapes such as `\d`
     try:

@@ -13,6 +13,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source import inputs, read_log
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, short_name
+from pyplay.base.source.text import origin_of
 from pyplay.language.collections.homes import home_hint
 from pyplay.language.templating import read_hook
 from pyplay.language.templating.atoms import Placeholder
@@ -21,6 +22,7 @@ from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.registry import is_secret_store
 from pyplay.language.templating.marks import is_lazy
+from pyplay.language.templating.old_forms import SIGNS
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.read_hook import Call
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
@@ -132,6 +134,8 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
     try:
         prepare = _argument_preparer(find_lookup(templar, name))
         arguments = prepare(terms), prepare(options)
+        if templar.environment.settings.gives_old_values and (signs := SIGNS.get()) is not None:
+            templar.notices.extend(signs.warnings(arguments[0], origin_of(templar.environment.state.template)))
         results = run_lookup(templar, name, *arguments, wantlist=wantlist)
     except (UndefinedUse, PyplayError, LookupFailed) as error:
         if isinstance(error, UndefinedUse) and (errors == "strict" or not arguments or error.undefined.error is None):

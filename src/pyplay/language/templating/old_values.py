@@ -14,30 +14,35 @@ import functools
 import operator
 import re
 from collections.abc import Iterable, Mapping
+from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, cast
 
 from jinja2 import nodes
 from jinja2.visitor import NodeTransformer
 
-from pyplay.base.source.text import Trusted, Verbatim
+from pyplay.base.source.text import Trusted, Verbatim, origin_of
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.lazy import LazyList, LazyMap
-from pyplay.language.templating.literals import parse_literal
+from pyplay.language.templating.literals import MAX_LENGTH, parse_literal
+from pyplay.language.templating.memo import note_impure
+from pyplay.language.templating.old_forms import SIGNS, TYPE_TESTS, other_value, spells_container
 from pyplay.language.templating.omit import OMIT, OMIT_TEXT
+from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.undefined import MissingElse, Undefined, is_failed
 from pyplay.language.templating.values import concat, finish, text_of
 from pyplay.language.templating.vault_values import Undecryptable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
 
+    from pyplay.language.templating.rendering import RenderState
     from pyplay.language.templating.secrets import SecretTexts
 
 _TEXT_FILTERS = frozenset({"string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "ppretty", "json"})
+_TEXT_TESTS = frozenset({"string", "match", "search", "regex"})
 _EXISTENCE = frozenset({"default", "d", "defined", "undefined"})
-_TYPE_TESTS = frozenset({
-    "boolean", "false", "float", "integer", "mapping", "none", "number", "sameas", "sequence", "string", "true",
-})  # fmt: skip
+_WHOLE = "__whole__"  # the option by which `default` and its like get the variable that their argument is part of
+_IS_SEARCHING = ContextVar("is_searching", default=False)
 _ORDERINGS = {"gt": ">", "gteq": ">=", "lt": "<", "lteq": "<="}
 _NUMERIC = frozenset({
     *_ORDERINGS.values(), "gt", "ge", "lt", "le", "abs", "divisibleby", "even", "log", "odd", "pow", "root", "round",
@@ -52,20 +57,35 @@ class OldValues:
 
     operators = frozenset({"+", "-", "*", "/", "//", "%", "**"})
 
-    def __init__(self, secrets: SecretTexts, *, native: bool) -> None:
-        self._secrets, self.native = secrets, native
+    def __init__(self, secrets: SecretTexts, state: RenderState, *, native: bool) -> None:
+        self._secrets, self._state, self.native = secrets, state, native
         self.text_of: Callable[[Any], str] = old_text
         self._literal = _NATIVE_LITERAL if native else _LITERAL
 
     def join(self, parts: Iterable[Any]) -> Any:
         """Return the value of a template in a playbook or a variable, from its output `parts`."""
-        return self.convert(concat(parts, old_text))
+        return self.convert(concat(parts, self._part_text))
+
+    def join_text(self, parts: Iterable[Any]) -> Any:
+        """Return the text of a template file, or of a macro in it, from its output `parts`."""
+        value = concat(parts, self._part_text)
+        return value if isinstance(value, (str, Placeholder)) else self._part_text(value)
+
+    def _part_text(self, value: Any) -> str:
+        if value is OMIT:
+            self.warn("omit is empty within text", "write '' in its place")
+        return old_text(value)
+
+    def warn(self, message: str, advice: str) -> None:
+        """Warn that the current template may not give what it gave in 2.16."""
+        note_impure()
+        self._state.warn(other_value(message, advice, origin_of(self._state.template)))
 
     @staticmethod
-    def join_text(parts: Iterable[Any]) -> Any:
-        """Return the text of a template file, or of a macro in it, from its output `parts`."""
-        value = concat(parts, old_text)
-        return value if isinstance(value, (str, Placeholder)) else old_text(value)
+    def note_braces() -> None:
+        """Note that a template runs that may give another template. Compiled templates call this."""
+        if (signs := SIGNS.get()) is not None:
+            signs.has_braces = True
 
     def convert(self, value: Any) -> Any:
         """Return what a template that outputs `value` gives."""
@@ -80,6 +100,8 @@ class OldValues:
         return cast("Any", value) if self.native else old_text(value)
 
     def _parse(self, text: str) -> Any:
+        if len(text) > MAX_LENGTH and spells_container(text):
+            self.warn(f"text of more than {MAX_LENGTH:,} characters stays text", "add `| from_json` or `| string`")
         value = parse_literal(text, json=not self.native)
         if value is text or isinstance(value, str):
             return text
@@ -99,19 +121,25 @@ class OldValues:
         def adapted(*given: Any, **options: Any) -> Any:
             args = list(given)
             subject: Any = args[first] if len(args) > first else ...
+            [whole] = options.pop(_WHOLE, [None])  # in a list, so that a plan does not take it for an argument
             if short in _EXISTENCE and (member := _undefined_member(subject)) is not None:
                 args[first] = member
-            elif subject is OMIT and (kind == "filter" or short == "string"):
+            elif (member := _undefined_beside(whole)) is not None:
+                message = f"a part of a variable is defined although another part is not ({member.message})"
+                self.warn(message, "define that value, or give it a default")
+            elif subject is OMIT and (kind == "filter" or short in _TEXT_TESTS):
                 args[first] = OMIT_TEXT
             elif short == "type_debug" and (type(subject) is Trusted or _is_missing(subject)):
                 return "AnsibleUnicode" if type(subject) is Trusted else "AnsibleUndefined"
-            elif kind == "test" and short in _TYPE_TESTS and _is_missing(subject):
+            elif kind == "test" and short in TYPE_TESTS and _is_missing(subject):
                 return False
             result = call(*args, **options)
             if short == "list" and _is_missing(result) and isinstance(subject, list):
                 return [*cast("list[Any]", subject)]  # it may hold undefined items, until they are used
             if short in _NUMERIC and is_failed(result) and (numbers := self.numbers(*args)):
                 result = call(*numbers, **options)
+            if short == "type_debug" and isinstance(subject, str):
+                self.warn("type_debug gives 'str' also for text from a host, lookup or vault", "test with `is string`")
             if subject is OMIT and isinstance(result, str) and result == OMIT_TEXT:
                 return OMIT
             return self.verbatim(result) if name in _TEXT_FILTERS and kind == "filter" else result
@@ -119,9 +147,12 @@ class OldValues:
         return adapted
 
     @staticmethod
-    def rewrite(tree: nodes.Template) -> nodes.Template:
+    def rewrite(tree: nodes.Template, *, is_file: bool) -> nodes.Template:
         """Return `tree` with the expressions replaced that need other code under these rules."""
         _Rewriter().visit(tree)
+        if not is_file and any(map(is_template, _constants(tree))):  # a file's output was never rendered again
+            note = nodes.Call(nodes.EnvironmentAttribute("owner.old.note_braces"), [], [], None, None)
+            tree.body.insert(0, nodes.ExprStmt(note).set_lineno(1))
         tree.set_environment(cast("Any", tree.environment))
         return tree
 
@@ -132,7 +163,25 @@ class OldValues:
         return converted if any(map(operator.is_not, converted, operands)) else None
 
 
+def _constants(tree: nodes.Template) -> Iterator[Any]:
+    """Yield the constants in a template, and the text between its tags."""
+    yield from (node.value for node in tree.find_all(nodes.Const))
+    yield from (node.data for node in tree.find_all(nodes.TemplateData))
+
+
 class _Rewriter(NodeTransformer):
+    def visit_Filter(self, node: nodes.Filter | nodes.Test) -> nodes.Node:  # noqa: N802  # Jinja's name
+        """Pass `a` to the filter in `a.b | default(c)`, and likewise to tests of existence."""
+        self.generic_visit(node)
+        whole = node.node
+        while isinstance(whole, nodes.Getattr | nodes.Getitem):
+            whole = whole.node
+        if node.name.rpartition(".")[2] in _EXISTENCE and whole is not node.node and isinstance(whole, nodes.Name):
+            cast("Any", node.kwargs).append(nodes.Keyword(_WHOLE, nodes.List([nodes.Name(whole.name, "load")])))
+        return node
+
+    visit_Test = visit_Filter  # noqa: N815  # Jinja's name
+
     def visit_Compare(self, node: nodes.Compare) -> nodes.Node:  # noqa: N802  # Jinja's name
         """Write `a > b` as a test, so that `adapt` applies to it."""
         self.generic_visit(node)
@@ -177,6 +226,24 @@ def _with_tuples(value: Any) -> Any:
 
 def _is_missing(value: object) -> bool:
     return type(value) is Undefined and not is_failed(value)
+
+
+def _undefined_beside(whole: object) -> Undefined | None:
+    """Return an undefined value inside `whole`, if that is a list or mapping that the user wrote.
+
+    A host's data holds no templates, and may be large. No search starts within another, since the values of a mapping
+    may refer to each other.
+    """
+    if _IS_SEARCHING.get() or not isinstance(whole, LazyMap | LazyList):
+        return None
+    token = _IS_SEARCHING.set(True)
+    try:
+        first: object = whole
+        while isinstance(first, LazyMap | LazyList):
+            first = next(iter(first), None)
+        return _undefined_member(whole) if type(first) is Trusted else None
+    finally:
+        _IS_SEARCHING.reset(token)
 
 
 def _undefined_member(value: Any) -> Undefined | None:

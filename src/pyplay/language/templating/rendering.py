@@ -89,6 +89,11 @@ class RenderState(threading.local):
             raise error
         return deferred_error(error)
 
+    def warn(self, notice: Diagnostic) -> None:
+        """Add `notice` to the warnings of the outermost template, unless it is there already."""
+        if self.sink is not None and notice not in self.sink:
+            self.sink.append(notice)
+
     @contextmanager
     def loading_for(self, templar: Renderer) -> Generator[None]:
         """During the block, find included files on the search path of `templar`, and import files afresh."""
@@ -117,6 +122,10 @@ class OldRules(Protocol):
         """Return what a template that outputs `value` gives."""
         ...
 
+    def warn(self, message: str, advice: str) -> None:
+        """Warn that the current template may not give what it gave in 2.16."""
+        ...
+
     def join_text(self, parts: Iterator[Any]) -> Any:
         """Return the text of a template file."""
         ...
@@ -132,6 +141,7 @@ class RenderEnvironment(Protocol):
     read_bytes: Callable[[str], bytes] | None
     reader: Callable[[Any, Callable[[], Any]], Any]
     secrets: SecretTexts
+    omitted_keys: set[Any]
 
     @property
     def old(self) -> OldRules | None:

@@ -27,6 +27,7 @@ from pyplay.language.templating.lazy import LazyCopy, LazyList, LazyMap
 from pyplay.language.templating.lookups.search import find_file, search_directories
 from pyplay.language.templating.memo import INPUTS, RawValues, note_hostvars, note_impure
 from pyplay.language.templating.noted_reads import NOTED_MAPS
+from pyplay.language.templating.old_forms import OldSigns, note_omitted, without_omitted
 from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import MAY_HOLD_INTEGERS, check_integers
 from pyplay.language.templating.scope import MISSING, OverlayScope, SelfReference, unwrapped
@@ -111,6 +112,18 @@ class Templar:
             return finish(lazy, cache_for(fields, keeps_omit=keeps_omit))
         except jinja2.TemplateError as error:
             self._raise_error(error, value if isinstance(value, str) else "")
+
+    def compare_with_old(self, render: Callable[[], Any], raw: object, *, is_stored: bool) -> Any:
+        """Return `render()`, which is the value of `raw`. Under `compat = 2.16`, warn if that release had another.
+
+        `is_stored` says that 2.16 kept the value, and rendered it again when it was used.
+        """
+        if not self.environment.settings.gives_old_values:
+            return render()
+        with OldSigns() as signs:
+            value = render()
+        self.notices.extend(signs.warnings(value if is_stored else None, origin_of(raw)))
+        return value
 
     def resolve_with(self, render: Callable[[Renderer], Any], template: str) -> Any:
         """Like `resolve(template)`, but call `render` in place of the template's own code."""
@@ -398,13 +411,14 @@ class Templar:
             rendered: dict[Any, Any] = {}
             for key, item in cast("dict[Any, Any]", value).items():
                 result = item if item.__class__ in ATOMS else resolve(item, cache)
-                if result is not OMIT:
+                if result is OMIT:
+                    note_omitted(key)
+                else:
                     rendered[key] = result
             for key, result in rendered.items() if self.environment.secrets.expects_short else ():
                 self._track_short_item(cast("dict[Any, Any]", value), key, result)
             return rendered
-        results = [item if item.__class__ in ATOMS else resolve(item, cache) for item in value]
-        return [result for result in results if result is not OMIT] if OMIT in results else results
+        return without_omitted([item if item.__class__ in ATOMS else resolve(item, cache) for item in value])
 
     def _finish(self, value: Any, template: str) -> Any:
         try:

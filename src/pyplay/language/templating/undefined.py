@@ -36,11 +36,13 @@ class Undefined(jinja2.StrictUndefined):
     """A variable or attribute that is missing.
 
     The `Templar` sets `text` and `origin` to the innermost template that produced this value. `error` is set if the
-    value is missing because computing it failed.
+    value is missing because computing it failed. `is_old_form` is set where it stops something that ansible-core 2.16
+    went on with.
     """
 
-    __slots__ = ("error", "origin", "text")
+    __slots__ = ("error", "is_old_form", "origin", "text")
     error: Exception | None
+    is_old_form: bool
     origin: Origin | None
     text: str | None
     _undefined_hint: str | None
@@ -53,6 +55,7 @@ class Undefined(jinja2.StrictUndefined):
         self._undefined_obj = obj
         self._undefined_name = name
         self.error = None
+        self.is_old_form = False
         self.origin = None
         self.text = None
 

@@ -26,6 +26,7 @@ from pyplay.language.templating.atoms import ATOMS, AtomList, Placeholder
 from pyplay.language.templating.field_reads import set_aside
 from pyplay.language.templating.identity import IDENTITIES
 from pyplay.language.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
+from pyplay.language.templating.old_forms import note_omitted, without_omitted
 from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import PIECE_SIZE, TooLargeError, output_too_large
 from pyplay.language.templating.syntax import has_template
@@ -203,12 +204,11 @@ def finish(value: Any, cache: ConversionCache | None = None) -> Any:
         items = _convert_items(cast("dict[Any, Any]", value), finish, {} if cache is None else cache)
         if cache and _KEEPS_OMIT in cache:
             items = [(key, OMIT_TEXT if member is OMIT else member) for key, member in items]
-        return _without_omitted(items)
+        return _finish_pairs(items)
     if kind is AtomList:
         return list(value)
     if isinstance(value, list):
-        members = _convert_members(cast("list[Any]", value), finish, {} if cache is None else cache)
-        return [member for member in members if member is not OMIT] if OMIT in members else members
+        return without_omitted(_convert_members(cast("list[Any]", value), finish, {} if cache is None else cache))
     if isinstance(value, tuple):
         members = _finish_members(cast("Iterable[Any]", value), cache)
         return tuple(members) if cache and _FOR_TEXT in cache and hasattr(kind, "grouper") else members
@@ -216,7 +216,7 @@ def finish(value: Any, cache: ConversionCache | None = None) -> Any:
         value.fail()
     if isinstance(value, Mapping):
         pairs = cast("Mapping[Any, Any]", value).items()
-        return _without_omitted((key, member if type(member) in ATOMS else finish(member)) for key, member in pairs)
+        return _finish_pairs((key, member if type(member) in ATOMS else finish(member)) for key, member in pairs)
     if isinstance(value, _VIEWS) or kind is _DICT_ITEMS:
         return _finish_members(cast("Iterable[Any]", value), cache)
     if isinstance(value, (int, float, dt.date, dt.time, bytes, Placeholder)):
@@ -224,8 +224,14 @@ def finish(value: Any, cache: ConversionCache | None = None) -> Any:
     raise UnstorableError(value)
 
 
-def _without_omitted(pairs: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
-    return {key if type(key) in ATOMS else _finish_key(key): member for key, member in pairs if member is not OMIT}
+def _finish_pairs(pairs: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
+    mapping: dict[Any, Any] = {}
+    for key, member in pairs:
+        if member is OMIT:
+            note_omitted(key)
+        else:
+            mapping[key if type(key) in ATOMS else _finish_key(key)] = member
+    return mapping
 
 
 def _finish_key(key: Any) -> Any:
@@ -237,8 +243,7 @@ def _finish_key(key: Any) -> Any:
 
 
 def _finish_members(members: Iterable[Any], cache: ConversionCache | None) -> list[Any]:
-    finished = [member if type(member) in ATOMS else finish(member, cache) for member in members]
-    return [member for member in finished if member is not OMIT] if OMIT in finished else finished
+    return without_omitted([member if type(member) in ATOMS else finish(member, cache) for member in members])
 
 
 def text_of(value: Any) -> str:

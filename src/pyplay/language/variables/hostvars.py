@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.language.templating.context import NameView, VarsView
-from pyplay.language.templating.undefined import UndefinedUse, is_failed
+from pyplay.language.templating.lazy import passed_through
+from pyplay.language.templating.undefined import Undefined, UndefinedUse, is_failed
 from pyplay.language.templating.values import finish, plain
 
 if TYPE_CHECKING:
@@ -31,8 +32,30 @@ class HostTemplars(Protocol):
         ...
 
 
+class _HostView(VarsView):
+    """A host's variables. In ansible-core 2.16, one whose template is undefined had the text of that template."""
+
+    def items(self) -> ItemsView[str, Any]:
+        """Return the variables. An error for an undefined one names the setting `compat`."""
+        return {name: _as_old_form(self[name]) for name in self}.items()
+
+
+def _as_old_form(value: Any) -> Any:
+    """Return `value`. If it or a member of it is undefined, that is marked as an old form."""
+    if type(value) is Undefined:
+        value.is_old_form = True
+    return passed_through(value, _as_old_form)
+
+
 class _OldHostView(VarsView):
     """A host's variables under `compat = 2.16`, where listing them all does not fail if one is undefined."""
+
+    def __getitem__(self, name: str) -> Any:
+        value, old = super().__getitem__(name), self.templar.environment.old
+        if old is not None and type(value) is Undefined and not is_failed(value):
+            message = f"'{name}' in hostvars is undefined, and not the text of its template ({value.message})"
+            old.warn(message, "define that value for the host, or give it a default")
+        return value
 
     def items(self) -> ItemsView[str, Any]:
         """Return the variables. One that cannot be rendered is given as it was written, and is data."""
@@ -40,7 +63,7 @@ class _OldHostView(VarsView):
 
     def _value_or_text(self, name: str) -> Any:
         try:
-            return finish(self[name])
+            return finish(super().__getitem__(name))
         except UndefinedUse as error:
             if is_failed(error.undefined):
                 raise
@@ -68,7 +91,7 @@ class HostVars(NameView):
 
     def __getitem__(self, name: str) -> VarsView:
         templar = self._manager.host_templar(name, self._basedir)
-        view = _OldHostView if templar.environment.settings.gives_old_values else VarsView
+        view = _OldHostView if templar.environment.settings.gives_old_values else _HostView
         return view(templar if self._wrap is None else self._wrap(templar))
 
     def __contains__(self, name: object) -> bool:

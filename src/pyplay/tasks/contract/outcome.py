@@ -122,5 +122,7 @@ def use_old_keys(result: Result, *, looped: bool) -> None:
     for each in (result, *items):
         if each.get("failed") is False and (each.get("skipped") is True or (looped and each is result)):
             del each["failed"]
+        if "ansible_job_id" in each:
+            each.update({key: int(each[key]) for key in ("started", "finished") if isinstance(each.get(key), bool)})
     if items:
         result.setdefault("skipped", False)

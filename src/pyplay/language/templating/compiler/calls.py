@@ -28,6 +28,7 @@ from pyplay.language.templating.guarded import Guard
 from pyplay.language.templating.identity import identified
 from pyplay.language.templating.lazy import LazyMap
 from pyplay.language.templating.marks import is_builtin_function, is_lazy
+from pyplay.language.templating.old_forms import TYPE_TESTS, spells_container, was_text
 from pyplay.language.templating.read_hook import Reader, hooked
 from pyplay.language.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.language.templating.values import MET_UNDEFINED, cache_for, plain, plain_keeping_trust, undefined_member
@@ -123,9 +124,13 @@ The result of any other filter is secret if an argument is, because it may revea
 
 
 class CallFailedError(jinja2.TemplateRuntimeError):
-    """A filter or test raised `cause`, which is not one of pyplay's own errors."""
+    """A filter or test raised `cause`, which is not one of pyplay's own errors.
 
-    def __init__(self, kind: str, name: str, cause: Exception, hint: str = "") -> None:
+    `is_old_form` says whether an argument may have had another type in ansible-core 2.16.
+    """
+
+    def __init__(self, kind: str, name: str, cause: Exception, hint: str = "", *, is_old_form: bool = False) -> None:
+        self.is_old_form = is_old_form
         self.help = str(getattr(cause, "help", "") or hint)
         detail = str(cause) or type(cause).__name__
         super().__init__(f"{kind} '{name}': {detail}")
@@ -158,6 +163,7 @@ def wrap_function(
         else _argument_preparer(name, function)
     )
     is_plugin = not is_builtin_function(function)
+    took_undefined = is_plugin or name in (TYPE_TESTS if kind == "test" else ("type_debug",))
     run = function
     if is_plugin:
         from pyplay.language.templating.plugin_calls import call_plugin  # noqa: PLC0415  # most projects have none
@@ -208,19 +214,26 @@ def wrap_function(
             derive_secrets(args, kwargs, result)
             return identified(result)
         except UndefinedUse as error:
+            error.undefined.is_old_form |= took_undefined
             return error.undefined  # it can be replaced by `default`, and fails if it is used
         except (PyplayError, jinja2.UndefinedError, CallFailedError):
             raise
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
-            if passes_undefined and args and type(args[0]) is Undefined:
+            if passes_undefined and is_plugin and args and type(args[0]) is Undefined:
                 return args[0]
             hint = _SUBCLASS_HINT if guard and guard.has_passed_subclass else ""
-            return tolerate(CallFailedError(kind, name, error, hint))
+            return tolerate(CallFailedError(kind, name, error, hint, is_old_form=_had_other_types(function, args)))
 
     mark = getattr(function, _PASS_ARG, None)
     if mark is not None:
         setattr(call, _PASS_ARG, mark)
     return call
+
+
+def _had_other_types(function: Function, args: tuple[Any, ...]) -> bool:
+    """Whether `args` may have had other types in ansible-core 2.16, where templates gave text and that was parsed."""
+    values = args[1:] if hasattr(function, _PASS_ARG) else args
+    return any(map(was_text, values[:1])) or any(map(spells_container, values))
 
 
 def _call_by_field(fields: Fields, name: str, function: Function, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:

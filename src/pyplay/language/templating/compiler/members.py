@@ -12,6 +12,14 @@ from functools import cache
 MAPPING_METHODS = frozenset({"get", "items", "keys", "values"})
 _OWN_PACKAGE = "pyplay."
 
+BIT_METHODS = frozenset({"__and__", "__lshift__", "__or__", "__rshift__", "__xor__"})
+"""The special methods that templates may call on an integer, since Jinja has no such operators."""
+DATA_METHODS = frozenset({
+    "__add__", "__contains__", "__delitem__", "__eq__", "__getitem__", "__iadd__", "__iter__", "__len__", "__ne__",
+    "__setitem__", "__str__",
+})  # fmt: skip
+"""The special methods of text, numbers, lists and mappings that `compat = 2.16` allows. None leads out of the data."""
+
 
 def is_hidden(value: object, name: str) -> bool:
     """Whether templates must not see the attribute `name` of `value`.

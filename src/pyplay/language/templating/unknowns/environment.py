@@ -32,7 +32,10 @@ if TYPE_CHECKING:
     from pyplay.language.templating.rendering import Renderer
 
 _OPERATORS = (nodes.BinExpr, nodes.UnaryExpr, nodes.Compare, nodes.Concat, nodes.CondExpr, nodes.Getitem, nodes.Dict)
-_MUTATORS = frozenset({"add", "append", "clear", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"})
+_MUTATORS = frozenset({
+    "add", "append", "clear", "extend", "insert", "pop", "remove", "setdefault", "sort", "update",
+    "__delitem__", "__iadd__", "__setitem__",
+})  # fmt: skip
 """Methods that change their container. If such a call depends on an unknown, the rest of the output is unknown."""
 # keys that the result lacks if its task is certain to run
 _NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.templating.errors import undefined_error
+from pyplay.language.templating.old_forms import OLD_VALUE_HINT
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.undefined import UndefinedUse
 from pyplay.language.templating.values import finish
@@ -64,7 +65,7 @@ def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
     if call.templar.environment.settings.gives_old_values and not may_be_evaluated(text):
         return {"var": expression}  # `var: "{{ result }}"` did not fail in 2.16
     if not isinstance(expression, str):
-        raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}")
+        raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}; {OLD_VALUE_HINT}")
     if not may_be_evaluated(text):
         raise ActionRefused(
             f"'var' contains an expression that is not trusted: '{expression}'; only playbooks, inventories and "
