@@ -272,9 +272,12 @@ def test_an_attempt_of_an_apply_runs_its_lookups_afresh(pyplay, run):
 
 
 def test_a_prune_removes_only_what_a_dropped_item_has_made(pyplay, run):
-    def tasks(items, when):
-        return f"- {{loop: {items}, when: {when}, block: [copy: {{content: x, dest: '{pyplay.root}/{{{{ item }}}}.made'}}]}}"
+    def made(items, *words):
+        copy = f"copy: {{content: x, dest: '{pyplay.root}/{{{{ item }}}}.made'}}"
+        tasks = f"- {{loop: {items}, retries: 1, when: wanted is undefined, block: [{copy}]}}"
+        run(tasks, "--limit", "a", "--prune", *words, command=APPLY)
+        return sorted(path.stem for path in pyplay.root.glob("*.made"))
 
-    assert run(tasks("[x, y]", "true"), "--limit", "a", command=APPLY).code == 0
-    assert run(tasks("[x]", "true"), "--limit", "a", "--prune", command=APPLY).code == 0
-    assert [path.name for path in pyplay.root.glob("*.made")] == ["x.made"]
+    assert made("[x, y]") == ["x", "y"]
+    assert made("[x]") == ["x"]
+    assert made("[x]", "-e", "wanted=no") == ["x"]

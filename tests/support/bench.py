@@ -37,6 +37,7 @@ from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.access import start_runner
 from pyplay.tasks.hosts.connections import Connections
 from pyplay.tasks.hosts.open_calls import OpenCalls
+from pyplay.tasks.hosts.visits import Visits
 from pyplay.tasks.lookahead.items import LoopGate
 from pyplay.tasks.remote import TaskRemote
 from pyplay.tasks.task_run import TaskRun
@@ -56,6 +57,7 @@ class HostServices:
     builder: ModuleBuilder
     job_facts: dict[str, Any] = field(default_factory=dict[str, Any])
     calls: OpenCalls = field(default_factory=OpenCalls)
+    visits: Visits = field(default_factory=Visits)
 
     def before_call(self) -> None:
         """Allow every call, as a worker that is not on a cluster does."""

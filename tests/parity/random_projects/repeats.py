@@ -7,7 +7,7 @@ import re
 from dataclasses import replace
 from random import Random
 
-from random_projects.generate import Maker, Project
+from random_projects.generate import HANDLERS, Maker, Project
 
 CONTROL = "REPEAT"  # in the name of each task that only loops or retries
 _SECTIONS = ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always")
@@ -21,6 +21,15 @@ class _RepeatingMaker(Maker):
         return [
             self.repeated(depth) if depth < 2 and self.chance(0.3) else task for task in super().tasks(count, depth)
         ]
+
+    def add_host(self):  # ansible-core would list the new host among those of the play
+        return self.debug()
+
+    def notify(self):  # in a `rescue`, as of the next attempt, an unknown handler fails only its host
+        return self.pick(*HANDLERS)
+
+    def play(self):
+        return super().play() | {"handlers": [{"name": name, "debug": {"msg": f"U:{name}"}} for name in HANDLERS]}
 
     def repeated(self, depth):
         block = self.block(depth) | {"name": self.title(CONTROL).split()[0]}
