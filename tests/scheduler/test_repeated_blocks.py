@@ -76,6 +76,13 @@ def test_only_the_hosts_that_need_it_begin_again_and_no_failure_is_counted(pypla
     assert pyplay("status", "-i", "a,b", "--exit-code").code == 0
 
 
+def test_a_handler_that_succeeds_in_a_later_attempt_is_no_longer_pending(pyplay, run):
+    play = f"handlers: [{{name: H, retries: 2, delay: 0, block: [{TRY}]}}]"
+    failing = "- {command: 'true', notify: H}\n- meta: flush_handlers\n- fail:"
+    assert (run(failing, play=play).code, logs(pyplay)) == (2, ["try", "try try try"])
+    assert "pending" not in run("- debug:", play=play).err
+
+
 def test_rescue_follows_the_last_attempt_and_knows_its_failure(pyplay, run):
     done = run(
         f"""

@@ -260,7 +260,7 @@ class PendingHandlers(ForwardingObserver):
         """Record what `result` says about a handler: that it has run, or that its included tasks begin or end."""
         host = result.host
         self._end_include(iterator, host)
-        if (result.failed or result.unreachable) and not result.ignored:
+        if (result.failed or result.unreachable) and not (result.ignored or result.retried):
             self._including.pop(host, None)
         elif (self._on_run or self._pending.get(host)) and iterator.state(host).phase is Phase.HANDLERS:
             if result.includes:
