@@ -14,7 +14,7 @@ from guides import BLOCK, run_examples
 TOP = Path(__file__).parents[1]
 GUIDES = [
     *sorted((TOP / "docs/guides").glob("*.md")),
-    *(TOP / f"docs/reference/{name}.md" for name in ("plans", "resume")),
+    *(TOP / f"docs/reference/{name}.md" for name in ("plans", "removals", "resume", "status")),
 ]
 START = """
 pyplay init .
