@@ -4,7 +4,8 @@ A `template` with `when: check.rc == 0` is undecided, but its reader still wants
 
 A *preview* is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
 check mode, and the only commands that run are those that `read_only_tasks` allows. It sees the host without the changes
-of earlier tasks, except their links, and runs no lookup that may have side effects.
+of earlier tasks, except their links, and runs no lookup that may have side effects. A command whose result is unused is
+not run, and any other gets its `timeout` or `_MAX_READ_SECONDS`.
 
 The *present value* of an unknown is what it would be if the host stayed as it is now. Templates see it only inside
 `Assumptions.call`. `forecast.expected` holds the changes that earlier tasks would then make. An answer is *outdated* if
