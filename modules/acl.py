@@ -139,7 +139,7 @@ def open_targets(args):
 
     The caller must close the files.
     """
-    top = os.path.realpath(args["path"]) if args["follow"] else os.path.abspath(args["path"])
+    top = os.path.realpath(args["path"]) if args["follow"] else args["path"]
     yield files.FileHandle(top), args["path"]
     if not args["recursive"] or not os.path.isdir(top):
         return

@@ -6,7 +6,7 @@ import random
 import re
 import time
 
-from pyplay.remote.module_utils import file_attributes, phrases, process, replacing
+from pyplay.remote.module_utils import file_attributes, files, phrases, process, replacing
 from pyplay.remote.module_utils.packaging import apt
 
 TRAITS = {
@@ -375,7 +375,7 @@ def read_package_file(task, path):
     rc, out, err = process.run(["dpkg-deb", "-W", "--showformat=" + "\\t".join("${%s}" % key for key in keys), path])
     if rc != 0:
         task.module.fail("%s is not a package file: %s" % (path, err.strip()))
-    fields = dict(zip(keys, out.split("\t")), path=os.path.abspath(path))
+    fields = dict(zip(keys, out.split("\t")), path=files.absolute(path))
     name, version = fields["Package"], fields["Version"]
     full_name = task.module.notes["package"] = "%s:%s" % (name, fields["Architecture"])
     installed, status = apt.installed([name]).get(name if fields["Architecture"] == "all" else full_name, ("", ""))

@@ -441,7 +441,7 @@ class TreeCopier:
 
     def __init__(self, module, source, tree, is_new):
         """Initialize with the path of the source, the target as `trees.Tree`, and whether that was just made."""
-        self.new_directories = {os.path.normpath(tree.path)} if is_new else set()  # files keep their times in these
+        self.new_directories = {files.absolute(tree.path)} if is_new else set()  # files keep their times in these
         self.unfinished = []  # (relative path, mode, extended attributes) of new directories
         self.module = module
         self.source = source
@@ -471,7 +471,7 @@ class TreeCopier:
             ancestors = ancestors_by_path.pop(base, None) or (os.path.realpath(base),)
             relative_path = os.path.relpath(base, self.source)
             self.tree.strict = os.fstat(source_fd).st_uid not in (0, os.geteuid())
-            target_path = os.path.normpath(os.path.join(self.tree.path, relative_path))
+            target_path = files.absolute(os.path.join(self.tree.path, relative_path))
             try:
                 target_fd = self.tree.enter(relative_path)
             except FileNotFoundError:
@@ -657,7 +657,7 @@ def replacement_attributes(args, src, path):
 
     As in ansible-core, none is taken from the old file. The mode starts as that of `src`.
     """
-    source, directory = os.stat(src), os.stat(os.path.dirname(os.path.abspath(path)))
+    source, directory = os.stat(src), os.stat(os.path.dirname(path) or ".")
     mode = stat.S_IMODE(source.st_mode)
     if args["mode"] != "preserve":
         mode = mode if source.st_uid == os.geteuid() else file_attributes.mode_after_chown(mode)

@@ -222,7 +222,7 @@ def run(module):
     timeout = read_timeout(module)
     if args["chdir"] is not None:
         try:
-            os.chdir(args["chdir"])
+            os.chdir(os.path.abspath(args["chdir"]))  # as text, as in ansible-core
         except OSError as error:
             text = "cannot change to the directory %s: %s" % (args["chdir"], error.strerror or error)
             module.fail(text, lacks=missing_path(error, args["chdir"]))

@@ -111,7 +111,7 @@ class Repository:
         """Find git and prepare its environment."""
         args = self.args = module.args
         self.module = module
-        self.dest = os.path.abspath(args["dest"]) if args["dest"] else ""
+        self.dest = os.path.abspath(args["dest"]) if args["dest"] else ""  # as text, as in ansible-core
         if args["repo"].startswith("/"):
             args["repo"] = "file://" + args["repo"]  # git ignores --depth for a plain path
         self.git = args["executable"] or module.find_program("git", required=True)
@@ -324,7 +324,7 @@ def clone(repository, revision):
             path, pin = prepare_work_tree(repository, cleanup)
             others = []
             if args["separate_git_dir"]:
-                git_dir, others = prepare_git_dir(os.path.abspath(args["separate_git_dir"]), pin, cleanup)
+                git_dir, others = prepare_git_dir(files.absolute(args["separate_git_dir"]), pin, cleanup)
                 arguments.append("--separate-git-dir=" + git_dir)
             repository.enforce_pins(pin, *others)
             repository.run_or_fail(*arguments + ["--", args["repo"], path], cwd=os.path.dirname(repository.dest))

@@ -147,7 +147,7 @@ def run(module):
     changed = new != lines
     after = "".join(line + "\n" for line in new)
     if changed and not module.check_mode:
-        parents.make_directories(os.path.dirname(os.path.abspath(path)), 0o700)
+        parents.make_directories(os.path.dirname(path), 0o700)
         replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
     result = {"changed": changed, "name": args["name"], "key": args["key"], "path": path, "state": args["state"]}
     result["hash_host"] = args["hash_host"]

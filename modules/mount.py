@@ -252,7 +252,7 @@ class MountTask:
 
     def make_mount_point(self):
         """Make the mount point and its parents, if they are missing."""
-        path, missing = os.path.abspath(self.args["path"]), []
+        path, missing = files.absolute(self.args["path"]), []
         while not os.path.lexists(path):
             missing.insert(0, path)
             path = os.path.dirname(path)

@@ -336,8 +336,8 @@ def run(module):
         names = [names[0] + ("" if version.startswith(tuple("<>=!~")) else "==") + version]
     if args["state"] == "latest" and args["version"]:
         module.fail("state=latest cannot be combined with version")
-    if args["virtualenv"] and args["chdir"]:
-        args["virtualenv"] = os.path.join(args["chdir"], args["virtualenv"])
+    if args["virtualenv"]:  # it is shortened as text, as in ansible-core
+        args["virtualenv"] = os.path.normpath(os.path.join(args["chdir"] or "", args["virtualenv"]))
     pip = Pip(module)
     created = pip.find()
     if not names and not args["requirements"]:

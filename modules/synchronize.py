@@ -4,7 +4,7 @@ import os
 import re
 import shlex
 
-from pyplay.remote.module_utils import pinning
+from pyplay.remote.module_utils import files, pinning
 
 OPTIONS = {
     "options": {
@@ -177,7 +177,7 @@ def protect_destination(args):
     if is_local(args["src"]):
         pinning.Pin(os.path.dirname(args["src"]))  # refuses a link that another user planted
     pin = pinning.Pin(args["dest"])
-    source = os.path.join(os.path.abspath(args["src"]), "")
+    source = os.path.join(files.absolute(args["src"]), "")
     needs_links = (
         source.startswith(pin.path + "/")
         or args["link_dest"]

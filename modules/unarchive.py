@@ -461,7 +461,7 @@ class Destination:
     def __init__(self, module, directory):
         """Open `dest`, or its subdirectory `directory` from tar's -C. Raises ModuleFailed."""
         self.module = module
-        dest = module.args["dest"]
+        dest = os.path.normpath(module.args["dest"])  # as text, as in ansible-core
         path = os.path.join(dest, directory)
         is_below_dest = not os.path.isabs(directory) and trees.Tree.stays(directory, 0)
         try:

@@ -190,3 +190,41 @@ def test_an_archive_is_unpacked_if_it_fits_where_it_goes(module: RunModule, tmp_
         return failed, status.st_size, status.st_nlink
 
     assert in_private_system(tmp_path, (), work) == expected
+
+
+RELEASES = "mkdir -p releases/1 s; ln -s releases/1 current; echo top > x; echo old > releases/x; echo new > s/x"
+
+
+@pytest.mark.parametrize(
+    ("name", "args"),
+    [
+        ("copy", {"dest": "current/../x", "content": "new\n"}),
+        ("copy", {"dest": "current/../x", "src": "s/x", "remote_src": True}),
+        ("copy", {"dest": "current/..", "src": "s/", "remote_src": True, "backup": True}),
+        ("get_url", {"dest": "current/../x", "url": "file:///proc/self/cwd/s/x", "force": True}),
+        ("blockinfile", {"path": "current/../x", "block": "new", "backup": True}),
+        ("known_hosts", {"path": "current/../new/x", "name": "new", "key": "new ssh-ed25519 AAAA"}),
+    ],
+)
+def test_two_dots_after_a_link_lead_above_its_target(module: RunModule, tmp_path: Path, monkeypatch, name, args):
+    sh(RELEASES, tmp_path)
+    monkeypatch.chdir(tmp_path)
+    result = module(name, **args)
+    assert not result.get("failed"), result
+    assert any("new" in path.read_text() for path in (tmp_path / "releases").rglob("x"))
+    assert (tmp_path / "x").read_text() == "top\n"
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["current", "releases", "s", "x"]
+
+
+def test_unarchive_shortens_dest_as_text(module: RunModule, tmp_path: Path) -> None:
+    sh(RELEASES + "; tar cf a -C s x", tmp_path)
+    module("unarchive", src=tmp_path / "a", dest=f"{tmp_path}/current/..", remote_src=True)
+    assert [(tmp_path / name).read_text() for name in ("x", "releases/x")] == ["new\n", "old\n"]
+
+
+@pytest.mark.parametrize("start", ["", "$PWD/"])
+def test_a_member_goes_where_a_link_with_two_dots_leads(module: RunModule, tmp_path: Path, start: str) -> None:
+    sh("mkdir -p s/logs t/a/b t/a/shared t/shared; touch s/logs/f; tar cf x -C s logs/f", tmp_path)
+    sh(f"ln -s a/b current; ln -s {start}current/../shared logs", tmp_path / "t")
+    assert [unpack(module, tmp_path)["changed"] for _ in range(2)] == [True, False]
+    assert [os.listdir(tmp_path / name) for name in ("t/a/shared", "t/shared")] == [["f"], []]  # noqa: PTH208

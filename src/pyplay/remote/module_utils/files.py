@@ -103,6 +103,12 @@ def lstat(path: str, directory: object = None) -> object:
         return None
 
 
+def absolute(path: str) -> str:
+    """Like `os.path.abspath`, but as in the kernel, `..` after a symlink leads to the parent of the link's target."""
+    head, up, tail = (path + "/").rpartition("/../")
+    return os.path.abspath(os.path.realpath(head + up).rstrip("/") + "/" + tail if up else path)
+
+
 def kind_of(file_stat: object) -> str:
     """Return `absent`, `link`, `directory`, `hard` (a file with several hard links) or `file` for an lstat result."""
     if file_stat is None:

@@ -36,7 +36,7 @@ class Original:
         self.data = None
         self.directory_fd = self.fd = -1
         self.is_link = os.path.islink(path)
-        self.target = os.path.realpath(path) if follow else os.path.abspath(path)
+        self.target = os.path.realpath(path) if follow else files.absolute(path)
         parent, self.base = os.path.split(self.target)
         try:
             self.directory_fd = files.open_directory(parent) if directory is None else os.dup(directory)
@@ -116,7 +116,7 @@ class Replacement:
         if directory is not None:
             self.target = path
         elif original is None:
-            self.target = os.path.realpath(path) if follow else os.path.abspath(path)
+            self.target = os.path.realpath(path) if follow else files.absolute(path)
         else:
             self.target = original.target
         self.wanted = wanted or WantedAttributes()

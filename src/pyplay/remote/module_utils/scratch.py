@@ -19,7 +19,8 @@ def make_directory(places: list, prefix: str = "pyplay-", executable: bool = Fal
 
     Only the first place is created if it is missing. With `executable`, places where programs may run are preferred.
     """
-    first = os.path.abspath(_expand(places[0]))
+    first = _expand(places[0])
+    first = first if os.path.isabs(first) else os.path.join(os.getcwd(), first)
     try:
         os.makedirs(first, 0o700, exist_ok=True)
     except OSError:

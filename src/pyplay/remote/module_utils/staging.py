@@ -161,9 +161,7 @@ class Stage:
                     if parts or include_file:
                         self._add_placeholder(relative_path, file_stat)
                     return
-                link_target = self._mirror_link(
-                    part, open_directories[-1], relative_path, len(walked_parts), bool(parts)
-                )
+                link_target = self._mirror_link(part, open_directories[-1], relative_path, bool(parts))
                 links += 1
                 if link_target is None or links > trees.MAX_LINKS:
                     return
@@ -187,23 +185,20 @@ class Stage:
         os.utime(relative_path, ns=(file_stat.st_atime_ns, file_stat.st_mtime_ns), dir_fd=self.fd)
         self._remember_mirrored(relative_path)
 
-    def _mirror_link(self, name: str, directory_fd: int, relative_path: str, depth: int, is_traversed: bool) -> object:
+    def _mirror_link(self, name: str, directory_fd: int, relative_path: str, is_traversed: bool) -> object:
         """Recreate a symlink of the tree in the stage, and return its target.
 
         A link that points outside the tree is not mirrored. If the path continues through that link (`is_traversed`),
         this raises OSError. Otherwise it returns None, because the program will replace the link and not follow it.
         """
-        link_target = os.readlink(name, dir_fd=directory_fd)
-        inside = self.tree.inside(link_target)
-        if inside is not None:
-            link_target = os.path.join("../" * depth, inside) or "."
-        link_target = os.path.normpath(
-            link_target
-        )  # `a/..` could lead anywhere if the program turns `a` into a symlink
-        if os.path.isabs(link_target) or not self.tree.stays(link_target, depth):
+        parent = os.path.join(os.path.realpath(self.tree.path), os.path.dirname(relative_path))
+        inside = self.tree.inside(os.path.join(parent, os.readlink(name, dir_fd=directory_fd)))
+        if inside is None:
             if is_traversed:
                 raise OSError(errno.EXDEV, "its link %s points outside it" % relative_path)
             return None
+        # This has no `a/..`, which could lead anywhere if the program turns `a` into a symlink.
+        link_target = os.path.relpath("/" + inside, "/" + os.path.dirname(relative_path))
         try:
             os.symlink(link_target, relative_path, dir_fd=self.fd)
         except FileExistsError:

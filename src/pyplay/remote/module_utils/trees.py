@@ -118,7 +118,7 @@ class Tree:
         """
         if not os.path.isabs(path):
             return None
-        top, real = os.path.realpath(self.path).rstrip("/") + "/", os.path.normpath(path)
+        top, real = os.path.realpath(self.path).rstrip("/") + "/", files.absolute(path)
         return real[len(top) :] if (real + "/").startswith(top) else None
 
     @staticmethod

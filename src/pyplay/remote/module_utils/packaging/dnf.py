@@ -7,7 +7,7 @@ import json
 import os
 import time
 
-from pyplay.remote.module_utils import phrases
+from pyplay.remote.module_utils import files, phrases
 from pyplay.remote.module_utils.packaging import dnf4, dnf5
 
 _PROGRAMS = {"dnf4": ("dnf-3", "dnf4", "dnf"), "dnf5": ("dnf5",), "auto": ("dnf", "dnf5", "dnf-3")}
@@ -111,7 +111,7 @@ def _request(module: object) -> dict:
         module.fail("autoremove needs state=absent, or no state", rc=1, results=[])
     if args["conf_file"] and not os.access(args["conf_file"], os.R_OK):
         module.fail("cannot read conf_file %s" % args["conf_file"], lacks=("path", args["conf_file"]), results=[])
-    root = os.path.abspath(args["installroot"])
+    root = files.absolute(args["installroot"])
     if not os.path.isdir(root):
         module.fail("installroot %s is not a directory; create it first" % root, lacks=("path", root), results=[])
     return dict(

@@ -29,7 +29,7 @@ class Checkout(Survey):
             except ModuleFailed:  # the program is not installed yet
                 return None
 
-        real = self.paths.real(self.args["dest"])
+        real = self.paths.real(self.place("dest"))
         reads = [tree(real)] + self.paths.links + local_paths(self.args["repo"])
         target = Target("checkout", real, observe_if_possible, {}, reads, [tree(real)])
         target.unknown.append(version)
@@ -63,6 +63,7 @@ class Git(Checkout):
     """The survey for the module `git`. Only a full commit id is a fixed version, since branches and tags can move."""
 
     has_side_effects = True  # the module fetches, and switches branches, without reporting a change
+    shortened = ("dest",)
 
     def targets(self):
         """Return the working copy, or [] if the module only looks up a commit and does not clone."""

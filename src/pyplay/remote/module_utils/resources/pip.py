@@ -25,6 +25,7 @@ class PythonPackages(Survey):
     """
 
     exact = False
+    shortened = ("virtualenv",)
 
     def __init__(self, module, code, paths):
         super().__init__(module, code, paths)
@@ -56,7 +57,7 @@ class PythonPackages(Survey):
 
     def _environment(self):
         if self.args["virtualenv"]:
-            return self.paths.real(self.args["virtualenv"])
+            return self.paths.real(self.place("virtualenv"))
         program = self.args["executable"] or sys.executable
         program = program if os.path.isabs(program) else self.module.find_program(program) or sys.executable
         return os.path.dirname(self.paths.real(os.path.dirname(program)))

@@ -14,6 +14,8 @@ survey in these steps:
 A survey that `kinds` lists also speaks for its kind where no module runs: in a drift check, and in a removal.
 """
 
+import os
+
 from pyplay.remote.module_utils import files
 
 UNSURE = "_unsure"
@@ -50,6 +52,8 @@ class Survey:
     """Whether the module may do things that alter no resource, such as restarting a service."""
     places = ("path", "dest", "basedir", "chdir", "creates", "removes", "sysctl_file", "virtualenv")
     """The options that only say where the module acts, so that any other name of that place would do."""
+    shortened = ()
+    """The `places` in which the module drops `name/..` as text, even if `name` is a symlink."""
 
     def __init__(self, module, code, paths):
         self.module, self.args, self.code, self.paths = module, module.args, code, paths
@@ -71,11 +75,17 @@ class Survey:
         """Return the resources as they are before the module runs. Changes nothing."""
         return []
 
+    def place(self, option: str) -> str:
+        """Return the path that the module uses for one of the `places`."""
+        return os.path.normpath(self.args[option]) if option in self.shortened else self.args[option]
+
     def redirect(self) -> None:
         """In a plan, make the module look at the `targets`, also through a link that an earlier task will set."""
         for option in self.places:
-            if isinstance(self.args.get(option), str):
-                self.args[option] = self.paths.present_name(self.args[option])
+            if self.args.get(option) and isinstance(self.args[option], str):
+                name = self.paths.present_name(self.place(option))
+                if name != self.place(option):
+                    self.args[option] = name
 
     def revise(self, targets, result):
         """Update `targets` from the module's `result` and notes."""

@@ -28,11 +28,12 @@ class Archive(Survey):
     """
 
     exact = False
+    shortened = ("dest",)
 
     def revise(self, targets, result):
         """Add the archive, and the paths that it creates."""
         args, paths, notes, check = self.args, self.paths, self.module.notes, self.module.check_mode
-        real = paths.real(notes.get("directory", args["dest"]))
+        real = paths.real(notes.get("directory", self.place("dest")))
         names, different = notes.get("members", ()), notes.get("different", {})
         new = sorted(name for name, file_stat in different.items() if file_stat is None)
         all_new = bool(result.get("failed") or (new and len(new) == len(names)))
