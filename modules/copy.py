@@ -330,8 +330,8 @@ def _write(module, source, path, wanted, directory):
                 "the content of %s has the checksum %s, not %s" % (path, new.checksum, source.expected_checksum),
                 checksum=new.checksum,
             )
-        if source.times:
-            new.take_xattrs(source.read_path)
+        if source.times:  # as in ansible-core, a single new file gets no capabilities
+            new.take_xattrs(source.read_path, capable=directory is not None or os.path.lexists(path))
         new.validate(module.args["validate"])
         if source.times:
             os.utime(new.fd, ns=source.times)

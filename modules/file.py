@@ -350,6 +350,9 @@ def _fail_missing_target(task, msg, kind, target):
 
 def ensure_link(task, file_stat):
     """Create a symbolic link, or change its target."""
+    name = task.path.rstrip("/")
+    if os.path.islink(name) and os.readlink(name) == task.src:  # `name/` would mean the link's target
+        task.path, file_stat = name, files.lstat(name)
     kind = files.kind_of(file_stat)
     has_src = task.src is not None
     if not has_src:

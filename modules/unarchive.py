@@ -141,6 +141,7 @@ class Tar:
         self.unused_members = None  # from `can_open`
         self.directory, self.options = tar_options.split_directory(module.args["extra_opts"])
         self.in_place = tar_options.works_in_place(self.options)
+        self.keeps_directory_links = tar_options.keeps_directory_links(self.options)
         with open(path, "rb") as stream:
             start = stream.read(tarfile.BLOCKSIZE)
         is_plain = is_tar_header(start)
@@ -206,7 +207,7 @@ class Tar:
         return [self._member(archive, info) for info in archive if info.type != b"V"]  # V is a volume's label
 
     def _member(self, archive, info):
-        kind = "other"
+        kind = "directory" if info.type == b"D" else "other"  # D comes from `tar -g`
         for test, word in ((info.isreg, "file"), (info.isdir, "directory"), (info.issym, "link"), (info.islnk, "hard")):
             kind = word if test() else kind
         name = info.name + "/" if info.isdir() and not info.name.endswith("/") else info.name
@@ -228,21 +229,24 @@ class Tar:
         options. Each listed entry is matched to its member by its offset in the archive.
         """
         members = self.members()
-        offsets = [member.offset for member in members]
+        if any(re.match("[0-7]{11}/", member.name) for member in members):  # `tarfile` misreads a time of `tar -g`
+            members = self._as_listed(members, members, [])
         starts = ("",) if "--anchored" in self.options else ("", "*/")  # tar matches after any slash
         excluded = [start + pattern + end for pattern in excluded for start in starts for end in ("", "/*")]
-        chosen = {member.offset: member for member in members if is_selected(member.name, names, excluded)}
-        if not self.options:
-            return list(chosen.values())
-        rc, out, _ = self.module.run_command(
-            self._argv("-t") + list(tar_options.LIST_OPTIONS) + self.options, binary=True
-        )
+        chosen = [member for member in members if is_selected(member.name, names, excluded)]
+        return self._as_listed(members, chosen, self.options) if self.options else chosen
+
+    def _as_listed(self, members, chosen, options):
+        """Return those `chosen` among all `members` that tar lists with `options`, under the names that it shows."""
+        rc, out, _ = self.module.run_command(self._argv("-t") + list(tar_options.LIST_OPTIONS) + options, binary=True)
         listed = tar_options.parse_listing(out)
         if rc != 0 or not listed:  # not GNU tar, or invalid options, which `unpack` will report
-            return strip_names(chosen.values(), tar_options.stripped_components(self.options))
+            return strip_names(chosen, tar_options.stripped_components(options))
+        offsets = [member.offset for member in members]
+        by_offset = {member.offset: member for member in chosen}
         renamed = []
         for offset, name, link in listed:
-            member = chosen.get(offsets[bisect.bisect_right(offsets, offset) - 1])
+            member = by_offset.get(offsets[bisect.bisect_right(offsets, offset) - 1])
             if member is not None:
                 member.name = os.path.join(name, "") if member.kind == "directory" else name
                 member.link = link
@@ -330,13 +334,16 @@ class Zip:
 
     handler = "ZipArchive"
     directory = ""
-    in_place = False
+    keeps_directory_links = False
+    STAGED = re.compile(r"[^-]|-j$|-P|-[abDfKnoquX]+$")
+    """Matches values, and the options with which unzip does the same in a staging directory as in the destination."""
 
     def __init__(self, module, path):
         """Initialize with the archive's path."""
         self.module = module
         self.path = path
         self.needs_unzip = bool(module.args["extra_opts"])  # `members` may find another reason
+        self.in_place = not all(self.STAGED.match(option) for option in module.args["extra_opts"] if option)
         self.ready_parent = None  # the last file's directory: it exists, and is inside the private stage
 
     def can_open(self):
@@ -366,7 +373,7 @@ class Zip:
     def select_members(self, names, excluded):
         """Return the members to unpack, under the names that they will have in the destination."""
         members = [member for member in self.members() if is_selected(member.name, names, excluded)]
-        if "-j" in self.module.args["extra_opts"]:  # unzip drops the directories
+        if any(re.match("-[^dIOP]*j", option) for option in self.module.args["extra_opts"]):  # it drops the directories
             members = [member for member in members if member.kind != "directory"]
             for member in members:
                 member.name = os.path.basename(member.name)
@@ -514,6 +521,11 @@ class Destination:
         """Return the target of the link `name`."""
         parent_fd, base = self.find(name)
         return os.readlink(base, dir_fd=parent_fd)
+
+    def has_directory_link(self, member):
+        """Whether `member` is a directory, and a link to a directory stands in its place."""
+        path = os.path.join(self.tree.path, member.name.rstrip("/"))
+        return member.kind == "directory" and os.path.islink(path) and os.path.isdir(path)
 
     def has_other_content(self, member):
         """Whether the regular file for `member` holds other bytes. As with `tar --diff`, an unreadable one does not."""
@@ -775,6 +787,8 @@ def update_destination(module, archive, members, destination):
     """Unpack the members that differ and set attributes; return whether anything changed, and a partial result."""
     real_members = [member for member in members if member.name not in ("", ".", "./")]
     different = [member for member in real_members if differs(member, destination, module.args)]
+    if archive.keeps_directory_links:
+        different = [member for member in different if not destination.has_directory_link(member)]
     if module.terms is not None:  # a plan or apply examines this call, and needs to know which members differ
         module.notes.update(
             directory=destination.tree.path,

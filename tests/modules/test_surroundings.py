@@ -63,10 +63,12 @@ def test_capabilities_stay_until_the_owner_changes(module: RunModule, tmp_path: 
     (program := tmp_path / "s/program").write_text("old")
     os.setxattr(program, CAPABILITY, LOW_PORTS)
     module("copy", src=program, dest=tmp_path / "one", remote_src=True, validate="true %s", **more)
+    (tmp_path / "old").touch()
+    module("copy", src=program, dest=tmp_path / "old", remote_src=True, **more)
     module("copy", src=tmp_path / "s", dest=tmp_path / "tree", remote_src=True, **more)
     backup = module("copy", content="new", dest=program, backup=True, **more)["backup_file"]
-    copies = (program, tmp_path / "one", tmp_path / "tree/s/program", backup)
-    assert [CAPABILITY in os.listxattr(path) for path in copies] == [kept, kept, kept, True]
+    copies = (program, tmp_path / "one", tmp_path / "old", tmp_path / "tree/s/program", backup)
+    assert [CAPABILITY in os.listxattr(path) for path in copies] == [kept, False, kept, kept, True]
 
 
 @pytest.mark.needs("setfacl")
@@ -154,6 +156,7 @@ def test_unzip_takes_over_for_a_method_that_python_lacks(module: RunModule, tmp_
     [
         ("tar c a b | xz --format=lzma > x.lzma", []),
         ("tar cf x --label=monday a b", []),
+        ("tar cf x -g snapshot a b", []),
         ("{ tar c a; tar c b; } > x", ["--ignore-zeros"]),
     ],
 )
@@ -228,3 +231,70 @@ def test_a_member_goes_where_a_link_with_two_dots_leads(module: RunModule, tmp_p
     sh(f"ln -s a/b current; ln -s {start}current/../shared logs", tmp_path / "t")
     assert [unpack(module, tmp_path)["changed"] for _ in range(2)] == [True, False]
     assert [os.listdir(tmp_path / name) for name in ("t/a/shared", "t/shared")] == [["f"], []]  # noqa: PTH208
+
+
+@pytest.mark.needs("unzip")
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        (["-B"], {"conf": "new", "conf~": "mine"}),
+        (["-qB"], {"conf": "new", "conf~": "mine"}),
+        (["-q"], {"conf": "new"}),
+    ],
+)
+def test_unzip_sees_the_real_files(module: RunModule, tmp_path: Path, options: list[str], expected) -> None:
+    with zipfile.ZipFile(tmp_path / "x", "w") as archive:
+        archive.writestr("conf", "new")
+    sh("mkdir t; printf mine > t/conf", tmp_path)
+    unpack(module, tmp_path, extra_opts=options)
+    assert {path.name: path.read_text() for path in (tmp_path / "t").iterdir()} == expected
+
+
+@pytest.mark.parametrize("option", ["--keep-directory-symlink", "--dereference", "--skip-old-files"])
+def test_a_link_that_tar_keeps_is_no_change(module: RunModule, tmp_path: Path, option: str) -> None:
+    sh("mkdir -p s/bin t/real; touch s/bin/run; tar cf x -C s bin; ln -s real t/bin", tmp_path)
+    assert [unpack(module, tmp_path, extra_opts=[option])["changed"] for _ in range(2)] == [True, False]
+    assert (tmp_path / "t/real/run").exists()
+
+
+def test_an_incremental_tar_has_the_names_that_tar_shows(module: RunModule, tmp_path: Path) -> None:
+    sh("mkdir d; touch d/a d/b; tar cf x -g snapshot d", tmp_path)
+    results = [unpack(module, tmp_path, exclude=["d/b"], list_files=True) for _ in range(2)]
+    assert [(each["changed"], each["files"]) for each in results] == [(True, ["d/", "d/a"]), (False, ["d/", "d/a"])]
+
+
+@as_root
+@pytest.mark.parametrize(
+    ("script", "culprit", "made"),
+    [
+        ("chmod 777 t/bin", "t/bin", []),
+        ("chmod 755 t/bin", "t/bin/run", []),
+        ("chown -R 65534 t/bin; chown 0 t; chmod 777 t", "t", []),
+        ("chmod 1777 t/bin s/bin; tar cf x --sort=name --no-recursion -C s a a/f bin/run z", "t/bin/run", ["a"]),
+    ],
+    ids=["mode of a directory", "read-only directory", "mode of dest", "sticky directory"],
+)
+def test_a_refused_unpacking_says_where_and_whether_it_has_changed(load, script: str, culprit: str, made) -> None:
+    with tempfile.TemporaryDirectory() as name:
+        top, unarchive = Path(name), load("unarchive")
+        sh("umask 22; chmod 755 .; mkdir -p s/a s/bin s/z t/bin; touch s/a/f s/z/f s/bin/run t/bin/run", top)
+        sh("umask 22; chmod 555 s/a s/z; tar cf x --sort=name -C s .; chown 65534 t; " + script, top)
+        args = {"src": f"{top}/x", "dest": f"{top}/t", "remote_src": True}
+
+        def work() -> list[Any]:
+            os.setuid(65534)
+            os.umask(0o22)
+            results = [call(unarchive.run, unarchive.OPTIONS, dict(args), "m") for _ in range(2)]
+            return [(result["msg"].partition(":")[0], result["changed"]) for result in results]
+
+        first, second = in_child(work)
+        assert tuple(first) == (f"cannot change {top}/{culprit}", bool(made))
+        assert second[0].startswith("cannot ")
+        assert sorted(path.name for path in (top / "t").iterdir()) == [*made, "bin"]
+
+
+def test_a_link_with_a_slash_is_made_once_and_replaces_no_other(module: RunModule, tmp_path: Path) -> None:
+    sh("mkdir a b", tmp_path)
+    results = [module("file", src=tmp_path / name, dest=f"{tmp_path}/link/", state="link") for name in "aab"]
+    assert [(each["changed"], "failed" in each) for each in results] == [(True, False), (False, False), (False, True)]
+    assert (tmp_path / "link").readlink() == tmp_path / "a"

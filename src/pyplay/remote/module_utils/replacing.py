@@ -197,9 +197,15 @@ class Replacement:
         with open(self.fd, "rb", buffering=0, closefd=False) as stream:
             copy_stream(stream, other)
 
-    def take_xattrs(self, source: str) -> None:
-        """Give the complete new content the extended attributes of `source`, instead of those of the old file."""
-        xattrs.write_xattrs(self.fd, xattrs.read_xattrs(source), 0o600)
+    def take_xattrs(self, source: str, capable: bool = True) -> None:
+        """Give the complete new content the extended attributes of `source`, instead of those of the old file.
+
+        Capabilities are among them if `capable`.
+        """
+        values = xattrs.read_xattrs(source)
+        if not capable:
+            values.pop(xattrs.CAPABILITY, None)
+        xattrs.write_xattrs(self.fd, values, 0o600)
         self.keeps_xattrs = False
 
     @property

@@ -13,6 +13,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import directories, file_attributes, files, replacing, scratch, temporaries, trees
+from pyplay.remote.module_utils.module import ModuleFailed
 
 PREFIX = ".pyplay-unpacked-"
 _OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
@@ -41,7 +42,7 @@ def remove_abandoned(directory: int) -> None:
 def _remove(name: str, directory: int) -> None:
     for attempt in range(20):
         try:
-            trees.remove(name, directory)
+            trees.remove(name, directory, unlock=True)
         except FileNotFoundError:
             return
         except OSError as error:  # a killed run may have left a program that still writes there
@@ -71,6 +72,8 @@ class Stage:
         # A private, locked directory. The stage is its subdirectory "d", so it stays private even if its own mode
         # changes.
         self.private_fd = -1
+        self._has_moved = False  # whether `move` has changed the tree
+        self._current = "."  # the entry that `move` works on
         self.tree_stat = os.fstat(tree.fd)  # `close` restores the tree's times from this
         try:
             self.name = self._make(tree.fd)
@@ -266,12 +269,17 @@ class Stage:
     # Moving
 
     def move(self) -> None:
-        """Rename the new files into the tree. Raises OSError.
+        """Rename the new files into the tree. Raises ModuleFailed, with `changed` if some files have moved.
 
         A first pass looks for conflicts, so that most errors are raised before any file has moved.
         """
-        for visit in (self._check, self._merge):
-            self._walk(self.fd, self.tree.fd, ".", visit)
+        try:
+            for visit in (self._check, self._merge):
+                self._walk(self.fd, self.tree.fd, ".", visit)
+        except OSError as error:
+            path = files.absolute(os.path.join(self.tree.path, self._current))
+            text = "cannot change %s: %s" % (path, error.strerror or error)
+            raise ModuleFailed(text, {"changed": self._has_moved}) from None
 
     def _walk(self, source: int, target: int, relative_path: str, visit: object) -> None:
         """Call `visit` for each entry that the program wrote in the stage's directory `relative_path`.
@@ -285,9 +293,13 @@ class Stage:
             file_stat = os.lstat(name, dir_fd=source)
             if self.mirrored_files.get((file_stat.st_dev, file_stat.st_ino)) == _fingerprint(file_stat):
                 continue
-            visit(name, file_stat, source, target, os.path.normpath(os.path.join(relative_path, name)))
+            self._current = os.path.normpath(os.path.join(relative_path, name))
+            visit(name, file_stat, source, target, self._current)
+        self._current = relative_path
         if visit == self._merge:
             self._apply_attribute_changes(mirror_stat, target, relative_path)
+        else:
+            self._check_mode(mirror_stat, target, relative_path)
 
     def _descend(self, name: str, source: int, target: int, relative_path: str, visit: object) -> None:
         inner_source = os.open(name, _OPEN_DIRECTORY, dir_fd=source)
@@ -301,12 +313,15 @@ class Stage:
             os.close(inner_source)
 
     def _check(self, name: str, file_stat: object, source: int, target: int, relative_path: str) -> None:
-        """Raise OSError if a file would replace a directory that is not empty."""
+        """Raise OSError if a file would go into a read-only directory, or replace a directory that is not empty."""
         existing = files.lstat(name, target)
-        if existing is None or not stat.S_ISDIR(existing.st_mode):
-            return
-        if stat.S_ISDIR(file_stat.st_mode):
+        is_over_directory = existing is not None and stat.S_ISDIR(existing.st_mode)
+        if is_over_directory and stat.S_ISDIR(file_stat.st_mode):
             self._descend(name, source, target, relative_path, self._check)
+            return
+        if not os.access(".", os.W_OK, dir_fd=target):
+            raise OSError(errno.EACCES, "Permission denied: its directory cannot be written to")
+        if not is_over_directory:
             return
         fd = os.open(name, _OPEN_DIRECTORY, dir_fd=target)
         try:
@@ -314,6 +329,13 @@ class Stage:
                 raise OSError(errno.EISDIR, "%s is a non-empty directory" % relative_path)
         finally:
             os.close(fd)
+
+    def _check_mode(self, mirror_stat: object, target: int, relative_path: str) -> None:
+        """Raise OSError if the program has changed the mode of a mirror whose real directory is another user's."""
+        before, owner = self.directories.get(relative_path), os.fstat(target).st_uid
+        if before is not None and before.st_mode != mirror_stat.st_mode and os.geteuid() not in (0, owner):
+            text = "Operation not permitted: only its owner %s can give it the mode %04o"
+            raise OSError(errno.EPERM, text % (files.user_name(owner), stat.S_IMODE(mirror_stat.st_mode)))
 
     def _merge(self, name: str, file_stat: object, source: int, target: int, relative_path: str) -> None:
         existing = files.lstat(name, target)
@@ -330,6 +352,7 @@ class Stage:
             if error.errno != errno.EXDEV:
                 raise
             self._copy_across(name, file_stat, source, target)
+        self._has_moved = True
 
     def _copy_across(self, name: str, file_stat: object, source: int, target: int) -> None:
         """Move an entry to another file system, by copying it to a temporary name there and renaming it."""

@@ -49,6 +49,11 @@ def works_in_place(options: list) -> bool:
     return not all(_STAGED.match(option) for option in options if option)
 
 
+def keeps_directory_links(options: list) -> bool:
+    """Whether tar leaves a link to a directory where the archive has a directory."""
+    return any(re.match(r"--(keep-d|deref|skip-old)|-h$", option) for option in options)
+
+
 def parse_listing(output: bytes) -> list:
     """Parse the output of `tar -t` with LIST_OPTIONS.
 

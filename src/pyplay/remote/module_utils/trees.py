@@ -11,10 +11,11 @@ MAX_LINKS = 40
 _OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 
 
-def remove(path: str, directory: object = None) -> None:
+def remove(path: str, directory: object = None, unlock: bool = False) -> None:
     """Remove `path` recursively, without following symlinks. Raises OSError.
 
-    If the file descriptor `directory` is given, a relative path is resolved against it.
+    If the file descriptor `directory` is given, a relative path is resolved against it. With `unlock`, the user's own
+    directories below `path` are made writable first.
     """
     parent, name = os.path.split(path.rstrip("/"))
     with walks.Descent(files.open_directory(parent, directory)) as descent:
@@ -28,7 +29,7 @@ def remove(path: str, directory: object = None) -> None:
             try:
                 if names:
                     name = names.pop()
-                    inner_names = _remove_or_enter(name, descent)
+                    inner_names = _remove_or_enter(name, descent, unlock)
                     if inner_names is not None:
                         levels.append((name, inner_names))
                 else:
@@ -37,11 +38,14 @@ def remove(path: str, directory: object = None) -> None:
                 continue  # another process removed it first
 
 
-def _remove_or_enter(name: str, descent: walks.Descent) -> object:
+def _remove_or_enter(name: str, descent: walks.Descent, unlock: bool = False) -> object:
     """Remove `name` and return None. If it is a directory, enter it instead, and return the names in it."""
-    if not stat.S_ISDIR(os.lstat(name, dir_fd=descent.fd).st_mode):
+    file_stat = os.lstat(name, dir_fd=descent.fd)
+    if not stat.S_ISDIR(file_stat.st_mode):
         os.unlink(name, dir_fd=descent.fd)
         return None
+    if unlock and file_stat.st_uid == os.geteuid() != 0 and ~file_stat.st_mode & stat.S_IRWXU:
+        os.chmod(name, stat.S_IRWXU, dir_fd=descent.fd)
     try:
         return descent.down(name)
     except PermissionError:
