@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
+from pyplay.base.source import pasted
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.splitter import parse_kv
 from pyplay.base.source.text import Trusted
@@ -76,6 +77,8 @@ def run(project: Project, console: Console, mode: Callable[[], RunMode]) -> int:
         reporter = console.reporter
         reporter.add(TreeReporter(console.output, request.tree, reporter.warn))
     project.send_warnings_to(lambda diagnostic: console.warn(locate_in_arguments(diagnostic, arguments)))
+    if pasted.has_curly_pair(arguments):
+        project.warn(pasted.curly_quotes(Origin(ARGUMENTS, 1, 1)))
     with locating_errors(arguments):
         plays = project.loader.load_text(_generate_playbook(name, request), AD_HOC, basedir=project.directory)
         return run_playbooks(project, console, [("", plays)], project.caller.zygote, mode=mode)

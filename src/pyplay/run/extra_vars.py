@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import shell_word
-from pyplay.base.source import inputs
+from pyplay.base.source import inputs, pasted
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.reserved import reserved_variables
 from pyplay.base.source.shapes import is_map
@@ -60,9 +60,11 @@ def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
             inputs.named_by_user(_require_file(text[1:])), vault=vault, on_warning=warn, duplicates="ignore"
         )
     elif text.lstrip()[:1] in ("{", "["):
-        value = load_text(text, ORIGIN_NAME, vault=vault)
+        value = load_text(text, ORIGIN_NAME, vault=vault, on_warning=warn, duplicates="ignore")
     else:
         value = parse_kv(Trusted(text, Origin(ORIGIN_NAME, 1, 1)))
+        if pasted.has_curly_pair(text):
+            warn(pasted.curly_quotes(Origin(ORIGIN_NAME, 1, 1)))
         stray = value.pop("_raw_params", None)
         if not value:
             value = None

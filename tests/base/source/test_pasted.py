@@ -13,6 +13,7 @@ from pyplay.base.source.vault import VaultSecrets
 from pyplay.base.source.vault_files import decrypt_contents
 from pyplay.base.source.yaml import load_file
 from pyplay.language.inventory.load import load_inventory
+from pyplay.run.extra_vars import parse_extra_vars
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -45,6 +46,8 @@ def told(path: Path, text: str) -> list[Diagnostic]:
     [
         *(("v.yml", f"{before}{VAULT}", "before its header", 2) for before in ("\n", "---\n", "# a\n", BOM + "\r\n")),
         *(("v.yml", f"{before}{VAULT}", "before its header", 1) for before in ("  ", BOM + BOM)),
+        *(("v.yml", f"{before}\n{VAULT}", "before its header", 2) for before in ("w: '1'", "Encryption successful")),
+        ("v.yml", f"- a\n- debug: b=1 msg={OPEN}hello you{CLOSE}\n", "curly quotes", 2),
         ("v.yml", f"a: 1\n{BOM}b: 2\n", "second byte order mark", 2),
         ("hosts.ini", f"[web]\na\n{BOM}[db]\nb\n", "second byte order mark", 3),
         ("hosts.ini", f"{BOM}{BOM}a\n", "second byte order mark", 1),
@@ -74,6 +77,8 @@ def test_the_cause_is_named(tmp_path: Path, name: str, text: str, words: str, li
     [
         ("v.yml", f"a: !vault |\n  {VAULT.replace(chr(10), chr(10) + '  ')}"),
         ("v.yml", f"a: '{OPEN}meant{CLOSE}'\nb: say {OPEN}it{CLOSE}\nc: |\n  d: {OPEN}e{CLOSE}\n"),
+        ("v.yml", f"a: '\n{VAULT}'"),
+        ("v.yml", f"a: msg='b c={OPEN}d{CLOSE}'\nb: it's c={OPEN}\n"),
         ("hosts.ini", f"# a={OPEN}b{CLOSE}\nc d='{OPEN}e{CLOSE}'\n"),
         ("ansible.cfg", "[ara]\n[galaxy]\n[galaxy_server.a]\n[psrp_connection]\n[jinja2]\n[ansible-lint]\n"),
         ("ansible.cfg", "[DEFAULT]\nforks = 7\n[defaults]\n"),
@@ -88,12 +93,20 @@ def test_the_vault_command_names_a_late_header() -> None:
         decrypt_contents(f"\n{VAULT}".encode(), VaultSecrets(()), name="v.yml")
 
 
+@pytest.mark.parametrize("text", [f"y=1 z={OPEN}a{CLOSE}", f"{{z: {OPEN}a{CLOSE}}}"])
+def test_curly_quotes_in_extra_variables_are_kept_with_a_warning(text: str) -> None:
+    found: list[Diagnostic] = []
+    assert parse_extra_vars([text], None, found.append)["z"] == f"{OPEN}a{CLOSE}"
+    assert [warning.code for warning in found] == ["curly-quotes"]
+
+
 @pytest.mark.long
 def test_a_run_names_a_roles_file_in_capitals_and_a_vault_file_that_is_copied_as_it_is(pyplay: CommandLine) -> None:
     tasks = f"- copy: {{src: key, dest: '{pyplay.root}/key'}}\n- debug: {{msg: '{{{{ {OPEN}a{CLOSE} }}}}'}}\n"
-    pyplay.write(
-        {"roles/r/defaults/main.YML": "a: 1", "roles/r/tasks/main.yml": tasks, "roles/r/files/key": "#\n" + VAULT}
-    )
+    tasks = '- debug: {msg: \'{{ lookup("unvault", "read") }}\'}\n' + tasks
+    pyplay.write({"roles/r/defaults/main.YML": "a: 1", "roles/r/vars/Main.yml": "", "roles/r/tasks/main.yml": tasks})
+    pyplay.write({"roles/r/files/key": "#\n" + VAULT, "roles/r/files/read": "#\n" + VAULT})
     done = pyplay.play("- include_role: {name: r}")
-    for words in ("main.YML is not read", "before its header", "instead of this curly one"):
+    assert (done.out + done.err).count("before its header") == 2
+    for words in ("main.YML is not read", "Main.yml is not read", "instead of this curly one"):
         assert words in done.out + done.err

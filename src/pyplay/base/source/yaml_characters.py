@@ -53,7 +53,8 @@ def checked(text: str, start: Origin, on_warning: Callable[[Diagnostic], object]
 def _check_pasted(text: str, start: Origin) -> Iterator[Diagnostic]:
     """Yield a warning for each value in curly quotes. Raises PlaybookError if one, or a BOM, breaks a line."""
     for event in _events(text):
-        if isinstance(event, yaml.ScalarEvent) and not event.style and _IN_CURLY_QUOTES.fullmatch(event.value):
+        unquoted = event.value if isinstance(event, yaml.ScalarEvent) and not event.style else ""
+        if _IN_CURLY_QUOTES.fullmatch(unquoted) or pasted.has_curly_pair(unquoted):
             yield pasted.curly_quotes(pasted.place_of(text, _offset(text, event), start))
         elif mark := getattr(event, "problem_mark", None):
             line = "".join(text.split("\n")[mark.line : mark.line + 1])

@@ -163,7 +163,15 @@ def role_file(workspace: Workspace, role_path: str, kind: str, name: str) -> str
     base = os.path.normpath(join(role_path, kind, name))
     endings = EXTENSIONS if name in _IMPLICIT_FILES else ("", *EXTENSIONS[:-1])
     found = workspace.first_existing(base + ending for ending in endings)
-    if not found and (unread := workspace.first_existing(base + ending.upper() for ending in EXTENSIONS[:-1])):
-        message = f"{unread} is not read, because its extension is not in lower case"
-        workspace.warn("role-file", message, Origin(unread), hint=f"rename it to end in {suffix(unread).lower()}")
+    if not found and (unread := workspace.first_existing(_in_capitals(base, name))):
+        message = f"{unread} is not read, because its name or extension is not in lower case"
+        workspace.warn("role-file", message, Origin(unread), hint=f"rename it to {name}{suffix(unread).lower()}")
     return found
+
+
+def _in_capitals(base: str, name: str) -> Iterator[str]:
+    """Yield the paths of a role's file as people misspell them. `base` is its path without an extension."""
+    others = (name.capitalize(), name.upper()) if name in _IMPLICIT_FILES else ()
+    for ending in EXTENSIONS[:-1]:
+        yield base + ending.upper()
+        yield from (join(dirname(base), other + each) for other in others for each in (ending, ending.upper()))

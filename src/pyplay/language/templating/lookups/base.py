@@ -13,9 +13,11 @@ import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.deprecated import deprecated
+from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source import inputs
+from pyplay.base.source.pasted import late_vault_header
 from pyplay.base.source.shapes import Variables
 from pyplay.base.source.text import may_be_evaluated
 from pyplay.language.templating.filters.errors import PluginError
@@ -135,11 +137,12 @@ class LookupCall:
     def read_file(self, path: str) -> bytes:
         """Return the contents of the file at `path`, decrypted if it is a vault file. Raises LookupFailed."""
         try:
-            if self.read_bytes is not None:
-                return self.read_bytes(path)
-            return inputs.read_bytes(path)
+            data = (self.read_bytes or inputs.read_bytes)(path)
         except OSError as error:
             raise LookupFailed(f"cannot read {path}: {error.strerror or error}") from error
+        if fault := late_vault_header(data, path):
+            self.on_warning(replace(fault, severity=Severity.WARNING))
+        return data
 
     def require_file(self, subdir: str, name: str, lookup: str) -> str:
         """Return the path of the file `name` as `find_file` does. Raises LookupFailed if there is none."""
