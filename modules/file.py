@@ -72,6 +72,13 @@ OPTIONS = {
 }
 
 
+def managed_path(args):
+    """Return `path`. If it names the wanted link, drop a slash at its end, which would mean the link's target."""
+    name = args["path"].rstrip("/")
+    is_wanted_link = args["state"] == "link" and os.path.islink(name) and os.readlink(name) == args["src"]
+    return name if is_wanted_link else args["path"]
+
+
 class FileTask:
     """The state of one module call: its options, and a diff (`before` and `after`) that records each change."""
 
@@ -80,7 +87,7 @@ class FileTask:
         args = module.args
         self.module = module
         self.check = module.check_mode
-        self.path = args["path"]
+        self.path = managed_path(args)
         self.src = args["src"]
         self.force = args["force"]
         self.follow = args["follow"]
@@ -350,16 +357,13 @@ def _fail_missing_target(task, msg, kind, target):
 
 def ensure_link(task, file_stat):
     """Create a symbolic link, or change its target."""
-    name = task.path.rstrip("/")
-    if os.path.islink(name) and os.readlink(name) == task.src:  # `name/` would mean the link's target
-        task.path, file_stat = name, files.lstat(name)
     kind = files.kind_of(file_stat)
     has_src = task.src is not None
     if not has_src:
         if kind != "link":
             files.fail(task.path, "src is required to create the link %s" % task.path)
         task.src = os.readlink(task.path)
-    base = task.path if kind == "directory" else os.path.dirname(task.path)
+    base = task.path if kind == "directory" else os.path.dirname(task.path.rstrip("/"))
     target = os.path.join(base, task.src)
     if has_src and not task.force and not os.path.exists(target):
         msg = "%s: %s; set force to create the link anyway" % (phrases.NO_LINK_TARGET, target)

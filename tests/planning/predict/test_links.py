@@ -37,6 +37,14 @@ def test_a_removal_is_planned_at_the_new_target(pyplay):
     assert UNSHOWN not in shown
 
 
+def test_two_dots_and_a_slash_after_a_new_link_are_planned_as_they_act(pyplay):
+    link = {"file": {"src": "new/data", "dest": f"{TOP}/next/", "state": "link"}}
+    write(pyplay, link, {"copy": {"dest": f"{TOP}/next/../conf", "content": "three\n"}})
+    assert f"~ path {pyplay.root}/new/conf" in apply(pyplay, "--strict")
+    assert (pyplay.root / "new/conf").read_text() == "three\n"
+    assert "no changes" in apply(pyplay).lower()
+
+
 def test_an_undecided_removal_is_previewed_at_the_new_target(pyplay):
     write(pyplay, REPOINT, {"command": "echo", "register": "said"}, REMOVE | {"when": "said.stdout == ''"})
     assert "it removes a directory with 1 file" in apply(pyplay)

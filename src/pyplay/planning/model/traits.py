@@ -114,10 +114,19 @@ def fact_names(task: Task, args: ModuleOptions) -> tuple[str, ...]:
 
 def paths_in(args: ModuleOptions) -> list[str]:
     """Return the absolute paths among the arguments."""
+    return [posixpath.normpath(path) for path in _written_paths(args)]
+
+
+def ways_in(args: ModuleOptions) -> list[str]:
+    """Like `paths_in`, but also return a path with `..` as it is written, since a link may stand before the dots."""
+    return paths_in(args) + [path for path in _written_paths(args) if "/.." in path]
+
+
+def _written_paths(args: ModuleOptions) -> list[str]:
     values: list[Any] = []
     for value in args.values():
         values += value if is_list(value) else [value]
-    return [posixpath.normpath(value) for value in values if _is_path(value)]
+    return [value for value in values if _is_path(value)]
 
 
 def interfering_task(task: Task, args: ModuleOptions, forecast: Forecast) -> str:

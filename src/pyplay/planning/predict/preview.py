@@ -145,7 +145,7 @@ class Previewer:
         reported: list[Resource] = []
 
         async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
-            links = self._probe.forecast.links_along(traits.paths_in(sent.args))
+            links = self._probe.forecast.links_along(traits.ways_in(sent.args))
             terms = Terms(predicted=links, is_probe=True, tracks_ids=False)
             with inputs.watching_paths(None):  # the module's code is no source
                 finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)

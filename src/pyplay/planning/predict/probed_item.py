@@ -171,7 +171,7 @@ class ItemProbe:
         forecast = self.forecast
         if not forecast.first and not self._own_forecast.first:
             return {}
-        paths = traits.paths_in(args)
+        paths = traits.ways_in(args)
         for resource in reached:
             paths += [key.identity for key in (resource.id, *resource.missing) if key.kind == "path"]
             paths += forecast.links_along(resource.reads)  # a link that stays may lead through one that changes

@@ -21,7 +21,7 @@ from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.forecast import ABSENT, SILENT, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Call
-from pyplay.planning.model.traits import paths_in
+from pyplay.planning.model.traits import ways_in
 from pyplay.planning.model.values import to_stored
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
@@ -118,7 +118,7 @@ async def _observe(call: ActionCall, forecast: Forecast, *, reads_source: bool) 
 
     async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
         remote, name, args, options = sent
-        terms = Terms(predicted=forecast.links_along(paths_in(args)), is_probe=True, identify=True)
+        terms = Terms(predicted=forecast.links_along(ways_in(args)), is_probe=True, identify=True)
         finding = await examine(remote, name, args, terms, **options)
         if finding.resources and finding.machine and not finding.result.get("failed"):
             binding = finding.machine["binding"]  # identifies the connection over which it was reported

@@ -115,7 +115,8 @@ class File(PathSurvey):
     def targets(self):
         """Return the path, and the directories that are made for it."""
         args, paths = self.args, self.paths
-        state, path = args["state"], args["path"]
+        state = args["state"]
+        path = args["path"] = self.code["managed_path"](args)
         if state == "hard" and args["src"] is None:  # that only sets attributes
             state = "file"
         if state == "hard" and paths.is_directory(path):
