@@ -36,7 +36,7 @@ class Original:
         self.data = None
         self.directory_fd = self.fd = -1
         self.is_link = os.path.islink(path)
-        self.target = os.path.realpath(path) if follow else os.path.abspath(path)
+        self.target = os.path.realpath(path) if follow else files.absolute(path)
         parent, self.base = os.path.split(self.target)
         try:
             self.directory_fd = files.open_directory(parent) if directory is None else os.dup(directory)
@@ -116,7 +116,7 @@ class Replacement:
         if directory is not None:
             self.target = path
         elif original is None:
-            self.target = os.path.realpath(path) if follow else os.path.abspath(path)
+            self.target = os.path.realpath(path) if follow else files.absolute(path)
         else:
             self.target = original.target
         self.wanted = wanted or WantedAttributes()
@@ -197,9 +197,15 @@ class Replacement:
         with open(self.fd, "rb", buffering=0, closefd=False) as stream:
             copy_stream(stream, other)
 
-    def take_xattrs(self, source: str) -> None:
-        """Give the complete new content the extended attributes of `source`, instead of those of the old file."""
-        xattrs.write_xattrs(self.fd, xattrs.read_xattrs(source), 0o600)
+    def take_xattrs(self, source: str, capable: bool = True) -> None:
+        """Give the complete new content the extended attributes of `source`, instead of those of the old file.
+
+        Capabilities are among them if `capable`.
+        """
+        values = xattrs.read_xattrs(source)
+        if not capable:
+            values.pop(xattrs.CAPABILITY, None)
+        xattrs.write_xattrs(self.fd, values, 0o600)
         self.keeps_xattrs = False
 
     @property
