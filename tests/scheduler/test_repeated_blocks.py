@@ -278,13 +278,12 @@ def test_an_attempt_of_an_apply_runs_its_lookups_afresh(pyplay, run):
     assert (done.code, logs(pyplay)[1]) == (0, "x x x"), done
 
 
-def test_a_prune_removes_only_what_a_dropped_item_has_made(pyplay, run):
-    def made(items, *words):
-        copy = f"copy: {{content: x, dest: '{pyplay.root}/{{{{ item }}}}.made'}}"
-        tasks = f"- {{loop: {items}, retries: 1, when: wanted is undefined, block: [{copy}]}}"
-        run(tasks, "--limit", "a", "--prune", *words, command=APPLY)
-        return sorted(path.stem for path in pyplay.root.glob("*.made"))
-
-    assert made("[x, y]") == ["x", "y"]
-    assert made("[x]") == ["x"]
-    assert made("[x]", "-e", "wanted=no") == ["x"]
+@pytest.mark.parametrize(
+    ("when", "items", "left"), [("true", "[x]", ["x"]), ("path is not exists", "[x, y]", ["x", "y"])]
+)
+def test_a_prune_removes_a_dropped_item_but_not_one_that_is_skipped_for_its_own_work(pyplay, run, when, items, left):
+    path = f"{pyplay.root}/{{{{ item }}}}.made"
+    block = f"vars: {{path: '{path}'}}, when: {when}, block: [copy: {{content: x, dest: '{path}'}}]"
+    for loop in ("[x, y]", items):
+        assert run(f"- {{loop: {loop}, retries: 1, {block}}}", "--limit", "a", "--prune", command=APPLY).code == 0
+    assert sorted(path.stem for path in pyplay.root.glob("*.made")) == left
