@@ -173,8 +173,26 @@ def test_tags_select_and_list_the_tasks_in_the_block(pyplay, run):
     assert (run(tasks, "--tags", "one", "--skip-tags", "always").code, logs(pyplay)) == (2, ["one", "one"])
 
 
-def test_no_log_hides_the_item_in_the_banners(run):
-    done = run("- {loop: [canary], no_log: true, block: [debug: ]}")
+def test_an_attempt_cannot_switch_the_next_one_off(pyplay, run):
+    done = run(
+        f"- {{when: tried is undefined, block: [{{retries: 1, delay: 0, block: [{{{TRY}, register: tried}}]}}]}}"
+    )
+    assert (done.code, logs(pyplay)) == (2, ["try", "try try"])
+
+
+def test_an_error_in_until_is_final(pyplay, run):
+    done = run("- {until: typo.rc == 0, delay: 0, block: [shell: '{{ note }} x']}")
+    assert (done.code, logs(pyplay)) == (2, ["x", "x"])
+
+
+def test_step_asks_only_about_written_tasks(pyplay):
+    done = pyplay.play("- {until: false, retries: 1, delay: 0, block: [debug: ]}", "--step", stdin="y\n" * 9)
+    assert (done.code, (done.out + done.err).count("Perform task")) == (2, 3)
+
+
+@pytest.mark.parametrize("rest", ["no_log: true, block: [debug: ]", "block: [debug: , {debug: , no_log: true}]"])
+def test_no_log_hides_the_items(run, rest):
+    done = run(f"- {{loop: [canary, canary2], when: item[-1] != '2', {rest}}}")
     assert done.code == 0
     assert "canary" not in done.out + done.err
 

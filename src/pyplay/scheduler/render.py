@@ -165,7 +165,7 @@ class Renderer:
             except AuthorError:
                 text = self._render_parts(text, host, task)
         name = task.titled((text or "").rstrip() or _default_name(task)).lstrip()
-        return f"{name} ({', '.join(task.passes)})" if task.passes else name
+        return f"{name} ({', '.join(task.passes)})" if task.passes and not task.no_log else name
 
     def _render_parts(self, text: str, host: str | None, task: Task) -> str:
         """Render each expression in `text` separately, replacing failed ones with their errors."""

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.keywords import TASK_FIELDS
+from pyplay.language.playbook.model import Repeat
 from pyplay.scheduler.outcome import author_failure, worker_failure
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 from pyplay.tasks.contract.outcome import without_internal_keys
@@ -62,6 +63,8 @@ class Results:
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
         is_failure = result.failed and not (result.ignored or result.halts or result.unreachable)
+        if is_failure and task.repeat is Repeat.UNTIL and "evaluated_to" not in result.result:
+            self._batch.iterator.give_up((result.host,))  # as on a task, an error in `until` is final
         if is_failure and self.is_retried(task, result.host) != result.retried:  # a resumed run replays the flag
             result = replace(result, retried=not result.retried)
         with UNINTERRUPTED:  # a change must not be recorded without its notifications

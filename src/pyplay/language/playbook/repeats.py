@@ -23,7 +23,7 @@ from pyplay.language.playbook.addresses import AddressScope
 from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.model import Attempt, Block, LoopControl, Repeat, Task, TaskKind
 from pyplay.language.playbook.objects import read_keywords
-from pyplay.language.playbook.walk import tasks_of
+from pyplay.language.playbook.walk import AsWritten, tasks_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -89,6 +89,9 @@ class Repeats:
         self._parser.contexts[task.id] = context
         self._sources[task.id] = _Source(task, _without(raw, (*keys, *own, "when")), context, control)
         task.body = self._written(task, context)
+        has_label = control is not None and control.label is not None
+        if loops and not has_label and any(inner.no_log for inner, _ in AsWritten().walk([task.body])):
+            task.no_log = True  # the items may hold what that task hides
         return task
 
     def _written(self, task: Task, context: Context) -> Block:
@@ -112,6 +115,8 @@ class Repeats:
         context = context.with_addresses(context.addresses.enter(NAME))
         if include.loop is not None:
             return self._item(source, _with_pass(context, item), waits=bool(args.get("waits")))
+        # The include has judged the conditions. If an attempt made one false, the next would succeed by skipping.
+        context = replace(context, fields={**context.fields, "when": ()}, role_conditions=0)
         attempt, inner = self._attempt(source._replace(context=context), args)
         rescue, always = (self._section(source.raw, key, inner) for key in ("rescue", "always"))
         return [Block(tasks=[attempt], rescue=rescue, always=always, name=include.name, role=context.role)]

@@ -9,7 +9,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from typing import TYPE_CHECKING
 
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Repeat, TaskKind
 from pyplay.scheduler import meta
 from pyplay.scheduler.dispatcher import Dispatcher
 from pyplay.scheduler.includes import Includes
@@ -105,7 +105,8 @@ class BaseStrategy(ABC):
     def confirm_step(self, task: Task, host: str) -> bool:
         """Whether to run `task`. Under --step, ask the user, showing the name as rendered for `host`."""
         stepper = self.context.stepper
-        return not stepper.active or stepper.confirm(self.batch.renderer.name(task, host))
+        is_written = task.repeat in (None, Repeat.BLOCK)  # to skip a retry or an `until` would hide a failure
+        return not (stepper.active and is_written) or stepper.confirm(self.batch.renderer.name(task, host))
 
     def announce(self, task: Task, host: str, name: str | None = None) -> None:
         """Tell the reporter that `task` begins. If `name` is not given, it is rendered with the variables of `host`."""
