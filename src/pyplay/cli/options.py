@@ -233,13 +233,13 @@ CONNECTION = (
         "--sftp-extra-args",
         default="",
         metavar="WORDS",
-        help="No effect: files are transferred over the existing connection.",
+        help="Extra arguments for sftp, in tasks that ansible-core executes.",
     ),
     _connection_option(
         "--scp-extra-args",
         default="",
         metavar="WORDS",
-        help="No effect: files are transferred over the existing connection.",
+        help="Extra arguments for scp, in tasks that ansible-core executes.",
     ),
 )
 BECOME_PASSWORDS = (

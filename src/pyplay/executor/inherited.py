@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
@@ -69,6 +70,7 @@ class WorkerSetup:
         plugin_pools: In a cluster's worker, what stands for the `Pools` of those processes on the controller.
         definitions: The encoded `Define` messages so far, which those processes need, too.
         position: How far the log has been read.
+        run_key: A random text, by which the workers find the ansible-core that one of them has started.
     """
 
     options: RunOptions
@@ -92,6 +94,7 @@ class WorkerSetup:
     plugin_pools: Any = None
     definitions: list[bytes] = field(default_factory=list[bytes])
     position: int = 0
+    run_key: str = field(default_factory=lambda: os.urandom(16).hex())
 
     @property
     def codec(self) -> ValueCodec:

@@ -151,7 +151,7 @@ def _assemble(
     access = HostAccess(
         setup.search, setup.settings, prompter, report, setup.options.verbosity, transport=setup.transport
     )
-    access.before_call = setup.before_call
+    access.before_call, access.run_key = setup.before_call, setup.run_key
 
     runtimes: list[TaskPlugins] = []
     runtime_lock = ForkSafeLock()

@@ -50,6 +50,8 @@ def run_options(
         timeout=request.timeout,
         ssh_common_args=request.ssh_common_args,
         ssh_extra_args=request.ssh_extra_args,
+        sftp_extra_args=request.sftp_extra_args,
+        scp_extra_args=request.scp_extra_args,
         become=request.become,
         become_user=request.become_user,
         become_method=request.become_method,

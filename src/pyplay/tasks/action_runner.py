@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import asyncio
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import BecomeError
 from pyplay.tasks.actions.base import NO_JOB_KEY, ActionCall
 from pyplay.tasks.actions.registry import action_of
-from pyplay.tasks.background import JOB_START_SECONDS, start_job, wait_for_job
+from pyplay.tasks.background import GRACE_SECONDS, JOB_START_SECONDS, start_job, wait_for_job
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import JobReport
+from pyplay.tasks.hand_over import own_action
 from pyplay.tasks.predictions import LACKS, unpredictable_message
 
 if TYPE_CHECKING:
@@ -20,6 +22,8 @@ if TYPE_CHECKING:
     from pyplay.tasks.background import Background
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.contract.messages import JobState
+
+_CORE_GRACE_SECONDS = 60.0
 
 
 class ActionRunner:
@@ -45,11 +49,15 @@ class ActionRunner:
         background = self._background
         if background is None:
             return await action(call)
+        clock = asyncio.get_running_loop().time
+        began = clock()
         answer = await start_job(action(call), background.seconds + JOB_START_SECONDS)
         if not answer.pop(NO_JOB_KEY, False) and background.poll and not answer.get("failed"):
-            answer = await wait_for_job(
-                call.remote, answer, background, self._context.sleep, partial(self._report_job, call)
-            )
+            # A poll costs about as much as the start. Through ansible-core, it may also need a new login.
+            is_handed_over = own_action(call.task) != call.task.resolved_action
+            grace = (_CORE_GRACE_SECONDS if is_handed_over else GRACE_SECONDS) + 2 * (clock() - began)
+            report = partial(self._report_job, call)
+            answer = await wait_for_job(call.remote, answer, background, self._context.sleep, report, grace=grace)
         return answer
 
     async def _run_in_check_mode(self, call: ActionCall) -> Result:

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.client import AsyncJob
 
 
-_GRACE_SECONDS = 5.0  # how long the host may take to answer the last poll
+GRACE_SECONDS = 5.0  # how long a fast host may take to answer the last poll
 JOB_START_SECONDS = 300.0  # time added to a job's own limit, for logging in, sending the module and starting it
 
 
@@ -75,12 +75,12 @@ async def wait_for_job(
     sleep: Callable[[float], Awaitable[Any]],
     on_status: Callable[[JobState, dict[str, Any]], None],
     *,
-    grace: float = _GRACE_SECONDS,
+    grace: float = GRACE_SECONDS,
 ) -> Result:
     """Poll a job until it finishes and return its result, reconnecting if necessary.
 
     `started` is the result of the call that started the job, and `on_status` is called with each status. The time limit
-    is wall-clock time, however long each poll takes. The last poll may exceed it by `grace` seconds.
+    is wall-clock time, however long each poll takes. The last poll begins at its end, and may take `grace` seconds.
     Raises HostUnreachable if the host is still unreachable when the time is up.
     """
     if "ansible_job_id" not in started:
@@ -88,9 +88,10 @@ async def wait_for_job(
     args = {"jid": started["ansible_job_id"], "_async_dir": background.directory}
     clock = asyncio.get_running_loop().time
     deadline, slept = clock() + background.seconds, 0.0
-    status, unreachable = started, None
-    while (remaining := min(deadline - clock(), background.seconds - slept)) > 0:
-        interval = min(background.poll, remaining)
+    status, unreachable, is_last = started, None, False
+    while not is_last:
+        remaining = max(0, min(deadline - clock(), background.seconds - slept))
+        interval, is_last = min(background.poll, remaining), remaining <= background.poll
         await sleep(interval)
         slept += interval
         try:
@@ -101,10 +102,10 @@ async def wait_for_job(
             continue
         except TimeoutError:
             unreachable = await _no_answer_error(remote, background.seconds)
-            continue
+            break
         if status.get("finished") or status.get("failed"):
             break
-        if slept < background.seconds:
+        if not is_last:
             on_status(JobState.POLL, status)
     if unreachable is not None:
         raise unreachable

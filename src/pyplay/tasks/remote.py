@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import nullcontext
+from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.base.dataclass import replace
@@ -421,7 +422,7 @@ class TaskRemote:
         if self._request.core:
             from pyplay.tasks.ansible_core.action import run  # noqa: PLC0415  # few tasks are handed over
 
-            return run
+            return partial(run, core=self._core)
         plugin = self._context.names.action_plugin(self._request.task)
         if plugin is None or self._plugins is None:
             return None

@@ -35,6 +35,8 @@ class RunOptions:
     timeout: float | None = None
     ssh_common_args: str = ""
     ssh_extra_args: str = ""
+    sftp_extra_args: str = ""
+    scp_extra_args: str = ""
     become: bool = False
     become_user: str | None = None
     become_method: str | None = None

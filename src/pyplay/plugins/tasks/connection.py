@@ -61,6 +61,8 @@ def connection_keywords(sources: OptionSources) -> dict[str, Any]:
         "timeout": options.timeout,
         "ssh_common_args": options.ssh_common_args or None,
         "ssh_extra_args": options.ssh_extra_args or None,
+        "sftp_extra_args": options.sftp_extra_args or None,
+        "scp_extra_args": options.scp_extra_args or None,
     }
 
 

@@ -18,7 +18,9 @@ if TYPE_CHECKING:
     from pyplay.base.config.settings import Settings
 
 _SHORT = {"extra_vars": "-e", "inventory": "-i", "module_args": "-a", "module_name": "-m"}
-_WITHOUT_VALUE = frozenset({"extra_vars", "module_args", "ssh_common_args", "ssh_extra_args"})
+_WITHOUT_VALUE = frozenset(
+    {"extra_vars", "module_args", "scp_extra_args", "sftp_extra_args", "ssh_common_args", "ssh_extra_args"}
+)
 _NOT_OPTIONS = frozenset({"playbooks", "pattern", "planning", "only_shown"})
 _REVISION = re.compile(r"[0-9a-f]{40,64}")
 _LOGIN = re.compile(r"(?<=://)[^/]*@|\b(\w*password|user)=[^&]*")

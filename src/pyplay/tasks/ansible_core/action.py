@@ -6,9 +6,7 @@ Templates are rendered here, since the variables and lookups are pyplay's. ansib
 from __future__ import annotations
 
 import hashlib
-import os
 import shlex
-import shutil
 import tempfile
 from contextlib import suppress
 from pathlib import Path
@@ -28,11 +26,15 @@ from pyplay.tasks.actions import gather_facts, package, template
 from pyplay.tasks.actions.base import ActionFailed, ActionRefused
 from pyplay.tasks.actions.files import read_bytes, search, with_mode
 from pyplay.tasks.ansible_core.remote import CONTENT, DEFAULTS
+from pyplay.tasks.ansible_core.sources import as_planned, copy_file
 from pyplay.tasks.hand_over import own_action
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.base.source.shapes import Result
     from pyplay.tasks.actions.base import ActionCall
+    from pyplay.tasks.ansible_core.remote import CoreRemote
 
 _CHOSEN = {
     "gather_facts": ("setup",),
@@ -44,56 +46,74 @@ _TEMPLATES = {
     "ansible.windows.win_template": "ansible.windows.win_copy",
 }
 _SENDS_SRC = ("ansible.builtin.copy", "ansible.builtin.unarchive", "ansible.windows.win_copy")
+"""The actions whose `src` an apply sends as its plan has read it. `script` names its file in its command."""
 
 
-async def run(call: ActionCall) -> Result:
+async def run(call: ActionCall, core: Callable[[], CoreRemote]) -> Result:
     """Let ansible-core execute the task."""
     refuse_ahead()
-    with tempfile.TemporaryDirectory(prefix="pyplay-") as scratch:
-        name, args, source = await call.render(_prepared, call, Path(scratch))
+    # A file that stands in for one of the controller has the same path below `scratch`.
+    with tempfile.TemporaryDirectory(dir=await core().directory(), ignore_cleanup_errors=True) as scratch:
+        name, args = await call.render(_prepared, call, scratch)
         result = await call.remote.module(name, args, main=True)
     diffs: Any = result.get("diff")
     for diff in filter(is_map, diffs if is_list(diffs) else [diffs]):
-        if source and str(diff.get("after_header")).startswith(scratch):
-            diff["after_header"] = os.path.dirname(source) + diff["after_header"].removeprefix(scratch)  # noqa: PTH120  # text
+        if isinstance(header := diff.get("after_header"), str):
+            diff["after_header"] = header.removeprefix(scratch)
     if short_name(own_action(call.task)) == "gather_facts" and is_map(result.get("ansible_facts")):
         result["ansible_facts"][gather_facts.GATHERED_FACT] = True
     return result
 
 
-def _prepared(call: ActionCall, scratch: Path) -> tuple[str, dict[str, Any], str]:
-    """Return the action and arguments for ansible-core, and the file on the controller that `scratch` stands in for."""
+def _prepared(call: ActionCall, scratch: str) -> tuple[str, dict[str, Any]]:
+    """Return the action and the arguments for ansible-core."""
     action, args = own_action(call.task), dict(call.args)
-    name, short = str(call.task.action), traits_of(action).name
+    short = traits_of(action).name
     if action in _TEMPLATES:
-        return _TEMPLATES[action], *_rendered(call, scratch, is_for_windows=not short)
+        return _TEMPLATES[action], _rendered(call, scratch, is_for_windows=not short)
     if call.task.module_defaults and short in _CHOSEN:
         args[DEFAULTS] = {module: values for module in _CHOSEN[short] if (values := call.defaults(module))}
-    option = "src" if short != "script" else "cmd" if "cmd" in args else "_raw_params"
-    text = args.get(option)
-    if not isinstance(text, str) or not text.strip():
-        return name, args, ""
+    if short == "script":
+        args |= _script(call, scratch)
+    elif isinstance(source := args.get("src"), str) and source.strip():
+        args["src"] = _source(call, source, scratch) or source
+    return str(call.task.action), args
+
+
+def _source(call: ActionCall, name: str, scratch: str) -> str | None:
+    """Return what takes the place of `name` as the task's `src`, or None if that stays."""
+    action, args = own_action(call.task), call.args
+    short, slash = traits_of(action).name, "/" * name.endswith("/")
     if short == "synchronize":  # it looks for its source in the task's role, of which ansible-core knows nothing
-        path = None if args.get("mode") == "pull" else _local(call, text)
-        return name, args | {"src": path + "/" * text.endswith("/")} if path else args, ""
+        path = None if args.get("mode") == "pull" else _local(call, name)
+        return path and path + slash
     is_on_host = read_boolean(args.get("remote_src")) or read_boolean(args.get("copy")) is False
-    if not is_on_host and (action in _SENDS_SRC or short == "assemble") and (path := _local(call, text)):
-        require_thread()
-        _learn_secrets(call, path, set())
-    if inputs.view().is_live or is_on_host or not (action in _SENDS_SRC or short == "script"):
-        return name, args, ""
-    # An apply sends the files as its plan has read them.
-    first, _, rest = text.strip().partition(" ") if short == "script" else (text, "", "")
-    if path := _local(call, first):
-        require_thread()
-        _copy(path, copy := scratch / Path(path).name, follows=read_boolean(args.get("local_follow")) is not False)
-        args[option] = f"{shlex.quote(str(copy))} {rest}" if short == "script" else str(copy) + "/" * text.endswith("/")
-    return name, args, path or ""
+    if is_on_host or not (action in _SENDS_SRC or short == "assemble") or not (path := _local(call, name)):
+        return None
+    require_thread()
+    _learn_secrets(call, path, set())
+    if inputs.view().is_live or action not in _SENDS_SRC:
+        return None
+    may_follow = read_boolean(args.get("local_follow")) is not False
+    return as_planned(path, scratch, with_link_targets=may_follow) + slash
+
+
+def _script(call: ActionCall, scratch: str) -> dict[str, str]:
+    """Return the command of `script`, with the file as the plan has read it."""
+    option = "cmd" if "cmd" in call.args else "_raw_params"
+    command = str(call.args.get(option) or "")
+    with suppress(ValueError):  # ansible-core refuses a command that is empty or has an open quote
+        name, *_ = shlex.split(command)
+        if not inputs.view().is_live and (path := _local(call, name)) and inputs.is_file(path):
+            require_thread()
+            copy_file(path, copy := Path(scratch, Path(path).name))  # its path needs no more quotes than `name`
+            return {option: command.replace(name, str(copy))}
+    return {}
 
 
 def _local(call: ActionCall, name: str) -> str | None:
     path = find_file(call.search_path, call.templar.basedir, "files", name)
-    return path and path.rstrip("/")
+    return path and inputs.abspath(path)
 
 
 def _learn_secrets(call: ActionCall, path: str, seen: set[str]) -> None:
@@ -109,26 +129,8 @@ def _learn_secrets(call: ActionCall, path: str, seen: set[str]) -> None:
                 _learn_secrets(call, f"{path}/{name}", seen)
 
 
-def _copy(source: str, target: Path, *, follows: bool) -> None:
-    """Copy a file or tree as this process sees it. Raises ActionFailed."""
-    try:
-        if inputs.is_dir(source):
-            target.mkdir()
-            for name in inputs.listdir(source):
-                if inputs.is_link(path := f"{source}/{name}") and not (follows and inputs.exists(path)):
-                    (target / name).symlink_to(inputs.readlink(path))
-                else:
-                    _copy(path, target / name, follows=follows)
-        else:
-            with inputs.open_bytes(source) as content, target.open("wb") as file:
-                shutil.copyfileobj(content, file)
-        target.chmod(inputs.stat(source).st_mode & 0o7777)
-    except OSError as error:
-        raise ActionFailed(f"cannot read {source}: {error.strerror}") from error
-
-
-def _rendered(call: ActionCall, scratch: Path, *, is_for_windows: bool) -> tuple[dict[str, Any], str]:
-    """Render the task's template into `scratch`. Return the arguments that copy it, and the template's path."""
+def _rendered(call: ActionCall, scratch: str, *, is_for_windows: bool) -> dict[str, Any]:
+    """Render the task's template into `scratch`, and return the arguments that copy it."""
     args = {"newline_sequence": "\r\n"} | call.args if is_for_windows else call.args
     if not args.get("src") or not args.get("dest"):
         raise ActionRefused("src and dest are required")
@@ -139,7 +141,9 @@ def _rendered(call: ActionCall, scratch: Path, *, is_for_windows: bool) -> tuple
     except ActionRefused as error:  # as with the built-in action
         raise ActionFailed(error.msg) from error
     content = template.render_template(replace(call, args=args), path)
-    (file := scratch / Path(path).name).write_bytes(content)
+    file = Path(scratch + inputs.abspath(path))
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_bytes(content)
     kept = {name: value for name, value in args.items() if name not in template.RENDERING_OPTIONS}
     follow = {} if is_for_windows else {"follow": False}
-    return {**follow, **with_mode(kept, path), "src": str(file), CONTENT: hashlib.sha256(content).hexdigest()}, path
+    return {**follow, **with_mode(kept, path), "src": str(file), CONTENT: hashlib.sha256(content).hexdigest()}

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
 OLDEST = (2, 16)
 """The oldest ansible-core that can be used, and the last that runs modules on Python 2."""
+NEWEST = (2, 22)
+"""The newest ansible-core that was tested. The files in `playbook/` use its private names."""
 _NAME = "ansible-playbook"
 _ANSWER_SECONDS = 120
 _NEW = "run `pipx install --include-deps ansible`"

@@ -11,7 +11,7 @@ import os
 import secrets
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
@@ -24,6 +24,8 @@ from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.own_variables import for_variable, read_option
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.variables.magic import MAGIC
+from pyplay.tasks.ansible_core.environment import secret_settings
+from pyplay.tasks.ansible_core.ssh import keepalive_arguments
 from pyplay.tasks.hand_over import own_action
 from pyplay.tasks.hosts.option_sources import check_program, first
 from pyplay.tasks.module_arguments import for_json
@@ -36,6 +38,7 @@ if TYPE_CHECKING:
     from pyplay.language.templating.templar import Templar
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.hosts.option_sources import OptionSources
+    from pyplay.transport.connection.base import ConnectionOptions
 
 _KEYWORDS = (
     "become",
@@ -51,26 +54,14 @@ _CORES_OWN = ("ansible_version", "ansible_playbook_python", "environment", "host
 
 
 class CoreRequest:
-    """The calls of one attempt. `sources` are those of its target, which is reached by a connection of that `kind`."""
+    """One call. `sources` are those of its target, which is reached by `connection`."""
 
-    def __init__(self, request: RemoteRequest, context: TaskContext, sources: OptionSources, kind: str) -> None:
-        self._request, self._context, self._sources, self._kind = request, context, sources, kind
+    def __init__(
+        self, request: RemoteRequest, context: TaskContext, sources: OptionSources, connection: ConnectionOptions
+    ) -> None:
+        self._request, self._context, self._sources, self._connection = request, context, sources, connection
         self._placeholder, self._templates = f"pyplay-{secrets.token_hex(8)}-", list["Callable[[], Any]"]()
         self.errors: list[AuthorError] = []  # of the placeholders
-
-    def setup(self) -> JsonObject:
-        """Return what a new process needs to find the same collections and modules, and to read encrypted files."""
-        context, vault = self._context, self._context.vault
-        modules = *context.options.module_path, *context.settings.library
-        settings = {
-            "ANSIBLE_CONFIG": context.settings.config_file,
-            "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(map(os.path.dirname, context.names.collections.roots)),
-            "ANSIBLE_LIBRARY": os.pathsep.join(modules) if context.options.module_path else None,
-        }
-        return {
-            "settings": {name: value for name, value in settings.items() if value},
-            "vault": [(each.label, each.password.hex()) for each in (vault.secrets if vault else ())],
-        }
 
     def describe(self, name: str, args: ModuleOptions, keywords: Mapping[str, Any]) -> JsonObject:
         """Return the request for the module `name`. `keywords` are added to the task's. Raises AuthorError."""
@@ -78,9 +69,14 @@ class CoreRequest:
         # Only a user's or a collection's action plugin may read any variable.
         reads_all = traits_of(own_action(task)).is_third_party and names.action_plugin(task) is not None
         hosts = {request.target: self._variables(request.target, self._sources.templar, reads_all=reads_all)}
+        if self._connection.kind == "ssh":
+            arguments = self._connection.ssh_common_args + keepalive_arguments(self._connection)
+            hosts[request.target]["ansible_ssh_common_args"] = arguments
         if request.owner != request.target:
             own = self._context.variables.templar(request.owner, request.play, task).with_vars(request.overlay)
             hosts[request.owner] = self._variables(request.owner, own, reads_all=reads_all)
+        hosts[request.owner]["ansible_inject_invocation"] = request.keeps_invocation
+        vault = self._context.vault
         return {
             "action": name,
             "args": for_json(args),
@@ -89,9 +85,14 @@ class CoreRequest:
             "delegate": request.target if task.delegate_to is not None and request.target != request.owner else None,
             "variables": hosts,
             "placeholder": self._placeholder,
-            "basedir": request.templar.basedir or os.getcwd(),  # noqa: PTH109  # text
             "search_path": list(request.templar.search_path),
-            "plugin_directories": [*names.directories(task.role_paths)],
+            "vault": [(each.label, each.password.hex()) for each in (vault.secrets if vault else ())],
+            "outline": {
+                "action": name,
+                "collections": list(task.collections) or None,
+                "basedir": request.templar.basedir or os.getcwd(),  # noqa: PTH109  # text
+                "plugin_directories": [*names.directories(task.role_paths)],
+            },
         }
 
     def render(self, number: int) -> JsonObject:
@@ -138,8 +139,9 @@ class CoreRequest:
             "ansible_private_key_file": options.private_key_file,
             "ansible_timeout": options.timeout and math.ceil(options.timeout),
             "ansible_ssh_common_args": options.ssh_common_args, "ansible_ssh_extra_args": options.ssh_extra_args,
+            "ansible_sftp_extra_args": options.sftp_extra_args, "ansible_scp_extra_args": options.scp_extra_args,
         }  # fmt: skip
-        variables = {name: value for name, value in given.items() if value}
+        variables = secret_settings(self._context.settings) | {name: value for name, value in given.items() if value}
         for name in set(scope.names()).difference(_CORES_OWN):
             is_option = name.startswith("ansible_") and name not in MAGIC and not scope.is_fact(name)
             if is_option or reads_all:
@@ -155,7 +157,7 @@ class CoreRequest:
     def _read_option(self, host: str, templar: Templar, name: str) -> Any:
         value = read_option(templar, name)
         if name.endswith("_interpreter") and value is not None and host == self._request.target:
-            check_program(name, templar, value, self._kind, host)
+            check_program(name, templar, value, self._connection.kind, host)
         if is_credential(name) and isinstance(value, str) and not name.endswith("_file"):
             templar.environment.secrets.add(value)
         return value
@@ -170,7 +172,7 @@ class CoreRequest:
         return raw if is_plain else self._defer(partial(templar.resolve, raw))
 
     def _defer(self, render: Callable[[], Any]) -> str:
-        self._templates.append(render)
+        self._templates.append(cache(render))  # ansible-core reads an option several times
         return f"{self._placeholder}{len(self._templates) - 1}"
 
 

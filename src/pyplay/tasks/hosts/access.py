@@ -52,6 +52,7 @@ class HostAccess:
 
     `transport` takes the arguments of `Connector`, and returns what opens connections in its place.
     `before_call` is called just before anything starts on a host, and may raise HostUnreachable to prevent that.
+    `run_key` is that of `WorkerSetup`.
     """
 
     def __init__(
@@ -70,6 +71,7 @@ class HostAccess:
         self._watch = SilenceWatch(warn)
         self.calls = OpenCalls(self._watch)
         self.before_call: Callable[[], None] = lambda: None
+        self.run_key = ""
         self.sessions: Sessions | None = None
         self.cores: Sessions | None = None
         self.visits = Visits()
