@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
+from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.transport.connection.kinds import SSH_KINDS
 
 if TYPE_CHECKING:
@@ -41,7 +42,7 @@ def will_read_yaml(inputs: WorkerInputs) -> bool:
 
 def will_connect(inputs: WorkerInputs) -> bool:
     """Whether some host will probably be reached over SSH."""
-    if _is_non_ssh(inputs.options.connection):
+    if _is_non_ssh(inputs.options.connection) or _selects_non_ssh(inputs.extra_vars):
         return False
     remote_plays = {number for number, play in inputs.plays.items() if not _is_local_play(play)}
     tasks = (
@@ -82,7 +83,8 @@ def _is_in_any_group(inventory: Inventory, host: Host, names: set[str]) -> bool:
 
 
 def _selects_non_ssh(variables: Variables) -> bool:
-    return _is_non_ssh(variables.get("ansible_connection"))
+    """Whether the variables select another connection, or an ansible-core, which has its own SSH client."""
+    return _is_non_ssh(variables.get("ansible_connection")) or bool(variables.get(PROGRAM))
 
 
 def _is_non_ssh(kind: object) -> bool:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import fcntl
 import inspect
+import io
 import json
 import os
 import sys
@@ -37,7 +38,6 @@ as_data: Callable[[str], Any] = str if _trust else import_module("ansible.utils.
 as_plain: Callable[[Any], Any] = getattr(import_module("ansible.utils.vars"), "transform_to_native_types", dict)
 
 _WORKER_PARAMETERS = set(inspect.signature(WorkerProcess).parameters)
-_REGISTER = "pyplay_result"
 _RUN_BY_PYPLAY = ("cache_loader", "callback_loader", "inventory_loader", "strategy_loader", "vars_loader")
 
 
@@ -73,9 +73,9 @@ class Channel:
 
 
 class _Results:
-    """Stands for the queue over which a worker reports to the strategy."""
+    """Stands for the queue over which a worker reports to the strategy. Without a `channel`, the result is dropped."""
 
-    def __init__(self, channel: Channel, task: Any) -> None:
+    def __init__(self, channel: Channel | None, task: Any) -> None:
         self._channel, self._task = channel, task
 
     def send_callback(self, *_: Any, **__: Any) -> None:
@@ -83,11 +83,12 @@ class _Results:
 
     def send_task_result(self, *parts: Any, **_: Any) -> None:
         """Send the result, in the form in which it would be registered."""
+        if self._channel is None:
+            return
         result = parts[-1]
-        if hasattr(result, "registered_values"):  # since 2.21
-            result = result.registered_values[_REGISTER]
-        else:
-            result = as_plain(CLEAN.strip_internal_keys(getattr(result, "return_data", result)))
+        if hasattr(result, "as_result_dict"):  # since 2.21
+            result = result.as_result_dict()
+        result = as_plain(CLEAN.strip_internal_keys(getattr(result, "_return_data", result)))
         self._channel.send_secrets()
         if path := self._task.args.get("_ansible_socket"):
             self._channel.send("C", path)
@@ -136,6 +137,22 @@ class Tasks:
         if locks := getattr(sys.modules.get("ansible.executor.action_write_locks"), "action_write_locks", None):
             locks.clear()
             locks[None] = _FileLock(f"{directory}/modules.lock")
+        DISPLAY.set_queue = lambda _queue: None  # pyright: ignore[reportUnknownLambdaType]  # nobody reads that queue
+        with suppress(Exception):  # a real task meets the fault again, and reports it
+            self._rehearse()
+
+    def _rehearse(self) -> None:
+        """Execute a task that needs no host. That fills caches, which each fork would else have to fill."""
+        data = {"action": "ansible.builtin.debug", "connection": "ssh"}
+        task = Task.load(data, block=Block(play=self._play), variable_manager=self._variables, loader=self._loader)
+        worker = self._worker(self._strategy._inventory.get_host("pyplay"), task, _Results(None, task))
+        worker._detach = lambda: None
+        streams = sys.stdout, sys.stderr
+        sys.stdout, sys.stderr = io.StringIO(), io.StringIO()  # as `_detach` would leave them
+        try:
+            worker.run()
+        finally:
+            sys.stdout, sys.stderr = streams
 
     def warm_up(self, outline: dict[str, Any]) -> None:
         """Before the fork, find the task's plugins and import those of ansible-core, so that not every fork must."""
@@ -161,7 +178,6 @@ class Tasks:
         if "error" in request:
             return
         DISPLAY.display, DISPLAY.columns = channel.display, sys.maxsize
-        DISPLAY.set_queue = lambda _queue: None  # pyright: ignore[reportUnknownLambdaType]  # nobody reads that queue
         try:
             self._answer(request, channel)
         except AnsibleError as error:
@@ -173,7 +189,7 @@ class Tasks:
         self._loader.set_vault_secrets([(label, VaultSecret(bytes.fromhex(text))) for label, text in request["vault"]])
         host, task = self._host(request), self._task(request)
         if request["action"] != "meta":
-            self._run(host, task, _Results(channel, task))
+            self._worker(host, task, _Results(channel, task)).run()
             return
         if request["socket"]:
             self._strategy._active_connections[host] = request["socket"]
@@ -200,13 +216,12 @@ class Tasks:
 
         data = {"action": request["action"], "args": _marked(request["args"], request["placeholder"])}
         data |= {name: _marked(value, request["placeholder"]) for name, value in request["keywords"].items()}
-        data["register"] = _REGISTER
         if request["delegate"]:
             data["delegate_to"] = as_data(request["delegate"])
         task = SentTask(block=Block(play=self._play))
         return task.load_data(data, variable_manager=self._variables, loader=self._loader)
 
-    def _run(self, host: Any, task: Any, results: _Results) -> None:
+    def _worker(self, host: Any, task: Any, results: _Results) -> Any:
         variables = self._variables.get_vars(play=self._play, host=host, task=task)
         self._strategy.add_tqm_variables(variables, play=self._play)
         facts = {**host.vars.get("ansible_facts", {}), **variables.get("ansible_facts", {})}
@@ -225,4 +240,4 @@ class Tasks:
         }
         worker = WorkerProcess(**{name: value for name, value in arguments.items() if name in _WORKER_PARAMETERS})
         worker._new_stdin = sys.stdin
-        worker.run()
+        return worker
