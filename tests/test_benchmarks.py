@@ -17,6 +17,7 @@ COMMANDS = {
     "benchmarks/flood.py raw": "MB",
     "benchmarks/graphs.py {lab}/inventory.ini h1 198.18.0.1 w1": "graph : linear",
     "benchmarks/heavy.py --size 100 --host h3 --ansible {oracle} --collections {collections}": "module.user.* same",
+    "benchmarks/hand_over.py {oracle}/ansible-playbook {lab}/inventory.ini --hosts 1 --pairs 1": r"\| 1 \| 50 \|",
     "benchmarks/ledger.py 10": r"\d",
     "benchmarks/mirrors.py versions {tmp}/mirrors 2": r"\d",
     "benchmarks/module_floor.py {oracle}/python {tmp} --calls 5 --runs 1": "openssl_privatekey: .* ratio",

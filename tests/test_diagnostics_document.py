@@ -25,7 +25,7 @@ PAGES = (  # the first pattern that is found in `CODE FILE` names the page that 
     (r"^(not-utf8|no-break-space|second-bom|curly-quotes|vault-header|input-too-large|too-deep|out-of-memory|too-many-\S+|template-(timeout|bom)) ", "[Limits](limits.md)"),
     (r"deprecated\.py", "[Old projects](old-projects.md)"),
     (r"^(become|bug|runner|runner-ended|host-unreachable|task-failed) ", "[Troubleshooting](../guides/trouble.md)"),
-    (r"^(handed-over|no-ansible-core|windows-module) ", "[A mixed fleet](../guides/mixed-fleet.md)"),
+    (r"^(handed-over|no-ansible-core|untested-ansible-core|windows-module) ", "[A mixed fleet](../guides/mixed-fleet.md)"),
     (r"^fact-cache ", "[Facts](facts.md#caching)"),
     (r"^missing-role ", "[Installing](../guides/install.md)"),
     (r"cluster", "[Cluster](../guides/cluster.md)"),

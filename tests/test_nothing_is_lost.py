@@ -226,7 +226,8 @@ PLACES = [
           "galaxy/signatures.py galaxy/unpack.py galaxy/mirror/build.py galaxy/mirror/content_source.py galaxy/mirror/network.py "
           "galaxy/mirror/registry.py galaxy/mirror/zips.py"),
     Place("the private directory of an ansible-core, and the files for its task", SCRATCH,
-          "tasks/ansible_core/process.py tasks/ansible_core/action.py tasks/ansible_core/playbook/strategy_plugins/pyplay_requests.py"),
+          "tasks/ansible_core/server.py tasks/ansible_core/action.py tasks/ansible_core/sources.py "
+          "tasks/ansible_core/environment.py tasks/ansible_core/playbook/strategy_plugins/pyplay_requests.py"),
     Place("the copies of files that a cluster's worker keeps", SCRATCH,
           "executor/cluster/store.py"),
     Place("the working files of ssh, workers and playsets, and cached bytecode", SCRATCH,

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from agreed import Comparison, contents, rules
+from cores import OLD, both
 from hosts import LAB
 from module_cases import CASES, Case, differences, inventory, kinder, load, playbook, read, tasks_by_name, tree
 from projects import cheaper
@@ -61,7 +62,9 @@ def cases() -> list[object]:
     return given
 
 
-def run(command: list[str], case: Case, directory: Path, host: str, web: str) -> tuple[str, list[str]]:
+def run(
+    command: list[str], case: Case, directory: Path, host: str, web: str, *, is_handed_over: bool = False
+) -> tuple[str, list[str]]:
     """Run the case's playbook in `directory`; return the output, and the names under which results were written."""
     (directory / "work").mkdir(parents=True)
     (directory / "home").mkdir()
@@ -73,7 +76,7 @@ def run(command: list[str], case: Case, directory: Path, host: str, web: str) ->
     (directory / "inventory.ini").write_text(inventory(case.where, host))
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYPLAY_"))}
     kept |= {"HOME": str(directory / "home"), "ANSIBLE_NOCOLOR": "1", "LC_ALL": "C.UTF-8"} | cheaper(command)
-    if COLLECTIONS and case.name in POSIX and "pyplay" not in command:
+    if COLLECTIONS and case.name in POSIX and (is_handed_over or "pyplay" not in command):
         kept["ANSIBLE_COLLECTIONS_PATH"] = COLLECTIONS
     with tempfile.TemporaryDirectory(prefix="cp") as sockets:  # their names must be short
         kept |= {
@@ -83,8 +86,9 @@ def run(command: list[str], case: Case, directory: Path, host: str, web: str) ->
         }
         done = run_command([*command, "-i", "inventory.ini", "site.yml"], cwd=directory, env=kept)
     output = done.stdout + done.stderr
-    assert "Traceback (most recent" not in output, output
-    assert done.returncode == 0, output
+    if not is_handed_over:
+        assert "Traceback (most recent" not in output, output
+        assert done.returncode == 0, output
     return output, names
 
 
@@ -113,6 +117,25 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
         told += differences(tree(ours / "work", str(ours)), tree(theirs / "work", str(theirs)), "work")
     assert told == [], "pyplay for ansible-core\n" + "\n".join(told)
     comparison.agrees()
+
+
+@pytest.mark.sweep
+@both
+@pytest.mark.parametrize("case", cases())
+def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Case, core: str, tmp_path: Path) -> None:
+    """A case that is too new for the release ends early, and must do so on both sides."""
+    program, alone, ends = f"{core}/ansible-playbook", ["unshare", "--net"] if case.own_network else [], []
+    handed_over = ["env", "PYPLAY_COMPAT=2.16"] * (core == OLD) + [sys.executable, "-m", "pyplay"]
+    handed_over += ["-e", f"pyplay_ansible={program}"]
+    with plain_web() if case.web else contextlib.nullcontext("") as web:
+        for side, command, host in (("pyplay", handed_over, HOSTS[1]), ("core", [program], HOSTS[0])):
+            directory = tmp_path / side / "case"
+            run([*alone, *command], case, directory, host, web, is_handed_over=True)
+            file = directory / "results.json"
+            results = load(file, words(directory, host), case) if file.exists() else None
+            ends.append({"results": results, "work": tree(directory / "work", str(directory))})
+    assert ends[1]["results"] or core == OLD
+    assert differences(*ends, case.name) == []
 
 
 def words(directory: Path, host: str) -> dict[str, str]:

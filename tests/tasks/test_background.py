@@ -99,3 +99,11 @@ def test_a_cleanup_without_an_answer_does_not_hold_the_result_back() -> None:
 
 def test_a_job_that_is_never_started_fails() -> None:
     assert "did not start the async job" in asyncio.run(start_job(_hang(0), 0.01))["msg"]
+
+
+def test_a_slow_answer_from_before_the_time_limit_is_not_the_last_word() -> None:
+    async def slow(asked: int) -> dict[str, Any]:
+        await asyncio.sleep(6)
+        return {"finished": asked > 1}
+
+    assert Host(slow).wait(20, 16, grace=10) == {"finished": True}

@@ -233,13 +233,13 @@ CONNECTION = (
         "--sftp-extra-args",
         default="",
         metavar="WORDS",
-        help="Extra arguments for sftp, in tasks that ansible-core executes.",
+        help="Extra arguments for sftp, where ansible-core or a plugin runs it.",
     ),
     _connection_option(
         "--scp-extra-args",
         default="",
         metavar="WORDS",
-        help="Extra arguments for scp, in tasks that ansible-core executes.",
+        help="Extra arguments for scp, where ansible-core or a plugin runs it.",
     ),
 )
 BECOME_PASSWORDS = (

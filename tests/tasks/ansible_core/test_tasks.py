@@ -7,6 +7,7 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -20,13 +21,13 @@ ANCESTORS = (
 )
 
 
-def project(pyplay, tasks: list, core: str = NEW, **play) -> list[str]:
-    """Write a play for the local host `box`, and return the words that run it."""
+def project(pyplay, tasks: list, core: str = NEW, others=(), **play) -> list[str]:
+    """Write a play for the local hosts `box` and `others`, and return the words that run it."""
     variables = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
     variables |= {"pyplay_ansible": f"{core}/ansible-playbook"} if core else {}
     pyplay.write({
-        "hosts.yml": json.dumps({"all": {"hosts": {"box": variables}}}),
-        "site.yml": json.dumps([{"hosts": "box", "gather_facts": False, "tasks": tasks, **play}]),
+        "hosts.yml": json.dumps({"all": {"hosts": dict.fromkeys(["box", *others], variables)}}),
+        "site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks, **play}]),
     })  # fmt: skip
     return ["-i", "hosts.yml", "site.yml"]
 
@@ -125,24 +126,112 @@ def test_a_login_that_finds_python_2_hands_over_to_the_core_that_fits(pyplay) ->
 @pytest.mark.parametrize(
     ("deed", "reason"),
     [
-        ("os.kill(os.getpid(), 9)", "dead state"),
-        ("os.kill(os.getppid(), 19)", "has not answered for 20 s"),
-        ("os.kill(os.getppid(), 9); time.sleep(999)", "has ended with status -9"),
-        ("time.sleep(999)", "Timed out after 40 second"),
+        ("os.kill(os.getpid(), 9)", "executed the task has died"),
+        ("os.kill(os.getppid(), 19)", ""),
+        ("os.kill(os.getppid(), 9)", ""),
+        ("time.sleep(999)", "Timed out after 10 second"),
     ],
 )
-def test_a_fault_of_core_fails_the_task_and_the_next_gets_a_new_process(pyplay, deed, reason) -> None:
+def test_a_fault_of_core_costs_no_other_task(pyplay, deed, reason) -> None:
     pyplay.write({"action_plugins/faulty.py": f"""
         import os, time
         from ansible.plugins.action import ActionBase
         class ActionModule(ActionBase):
             def run(self, tmp=None, task_vars=None):
+                while not os.path.exists("waiting"):
+                    time.sleep(0.05)
                 {deed}
                 return {{}}
     """})  # fmt: skip
-    tasks = [{"faulty": None, "timeout": 40, "ignore_errors": True}, {"command": "touch next"}]
-    assert reason in passes(pyplay(*project(pyplay, tasks), PYPLAY_PLUGIN_TIMEOUT="20"))
-    assert ((pyplay.root / "next").exists(), processes_in(pyplay.root)) == (True, [])
+    tasks = [
+        {"raw": "touch waiting; until [ -e next ]; do sleep 0.1; done", "when": "inventory_hostname == 'other'"},
+        {"faulty": None, "timeout": 10 * ("sleep" in deed), "ignore_errors": True, "when": "inventory_hostname == 'box'"},
+        {"raw": "touch next"},
+    ]  # fmt: skip
+    words = project(pyplay, tasks, others=["other"], strategy="free")
+    said = passes(pyplay(*words, PYPLAY_PLUGIN_TIMEOUT="30"))
+    assert (reason in said, said.count("...ignoring")) == (True, bool(reason))
+    assert wait_until(lambda: not processes_in(pyplay.root))
+
+
+@needs_new
+def test_all_hosts_share_one_core(pyplay) -> None:
+    pyplay.write({"core": f'#!/bin/sh\necho started >>starts\nexec {NEW}/ansible-playbook "$@"\n'})
+    (pyplay.root / "core").chmod(0o755)
+    words = project(pyplay, [{"raw": "echo $PPID >>forks"}], others=["b", "c", "d"])
+    passes(pyplay(*words, "-e", "pyplay_ansible=./core"))
+    assert (pyplay.root / "starts").read_text() == "started\n"
+    assert len(set((pyplay.root / "forks").read_text().split())) == 4
+    assert processes_in(pyplay.root) == []
+
+
+@pytest.mark.sample(1)
+@both
+def test_core_gets_options_settings_and_plugins_and_its_words_are_shown(pyplay, core) -> None:
+    pyplay.write({
+        "ansible.cfg": "[defaults]\nbecome_password_file = ask\n[pyplay]\nhost_key_checking = false\n",
+        "ask": "#!/bin/sh\necho asked >>asked; echo open-sesame\n",
+        "ssh": f'#!/bin/sh\necho "ssh $*" >>{pyplay.root}/seen\nfor last; do :; done\nexec sh -c "$last"\n',
+        "sftp": f'#!/bin/sh\necho "sftp $*" >>{pyplay.root}/seen\nread -r _ from to; cp "$from" "$to"\n',
+        "filter_plugins/mine.py": "class FilterModule:\n    def filters(self):\n        return {'twice': lambda text: text * 2}\n",
+        "test_plugins/mine.py": "class TestModule:\n    def tests(self):\n        return {'short': lambda text: len(text) < 9}\n",
+        "lookup_plugins/word.py": """
+            from ansible.plugins.lookup import LookupBase
+            class LookupModule(LookupBase):
+                def run(self, terms, variables=None, **options):
+                    return ["ab"]
+        """,
+        "library/hush.py": """
+            from ansible.module_utils.basic import AnsibleModule
+            module = AnsibleModule({"word": {"no_log": True}})
+            module.exit_json(said=module.params["word"])
+        """,
+        "action_plugins/speak.py": """
+            from ansible import template
+            from ansible.plugins.action import ActionBase
+            from ansible.utils.display import Display
+            class ActionModule(ActionBase):
+                def run(self, tmp=None, task_vars=None):
+                    Display().warning("heed" + " this" * 30)
+                    text = "{{ lookup('word') | twice }} {{ 'ab' is short }}"
+                    return {"text": self._templar.template(getattr(template, "trust_as_template", str)(text))}
+        """,
+        "canary": "canary-of-the-option",
+    })  # fmt: skip
+    for program in ("ssh", "sftp"):
+        (pyplay.root / program).chmod(0o755)
+    tasks = [
+        {"speak": None, "register": "spoken"},
+        {"hush": {"word": "{{ lookup('file', 'canary') }}"}},
+        {"raw": "true canary-of-no-log", "no_log": True},
+        {"ping": {"data": "x"}, "vars": {"ansible_inject_invocation": True}, "register": "pinged"},
+        {"assert": {"that": ["spoken.text == 'abab True'", "pinged.invocation.module_args.data == 'x'"]}},
+    ]
+    variables = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_remote_tmp": f"{pyplay.root}/rt"}
+    variables |= {f"ansible_{name}_executable": f"{pyplay.root}/{name}" for name in ("ssh", "sftp")}
+    said = passes(pyplay(*project(pyplay, tasks, core, vars=variables), "-vvv", "--sftp-extra-args=-B4321"))
+    assert ("heed" + " this" * 30 in said, "SSH: EXEC" in said, "canary-of" in said) == (True, True, False)
+    assert (pyplay.root / "asked").read_text() == "asked\n"
+    seen = (pyplay.root / "seen").read_text().splitlines()
+    assert {("-B4321" in line, line.split()[0]) for line in seen} == {(False, "ssh"), (True, "sftp")}
+    assert all("StrictHostKeyChecking=no" in line and "ServerAliveInterval=30" in line for line in seen)
+
+
+@needs_old
+def test_a_killed_run_leaves_no_rendered_template(pyplay) -> None:
+    pyplay.write({"app.j2": "text", "gate": "touch began; until [ -e go ]; do sleep 0.1; done"})
+    words = project(pyplay, [{"template": {"src": "app.j2", "dest": "./app", "validate": "sh gate %s"}}], OLD)
+    with tempfile.TemporaryDirectory(dir="/tmp") as temporary:  # a long path would not be used
+        environment = pyplay.environ | {"TMPDIR": temporary}
+        with subprocess.Popen(
+            [*PYPLAY, *words], cwd=pyplay.root, env=environment, stdout=subprocess.DEVNULL, start_new_session=True
+        ) as run:
+            assert wait_until((pyplay.root / "began").exists, 200)
+            assert list(Path(temporary).rglob("app.j2"))
+            os.killpg(run.pid, signal.SIGKILL)
+        pyplay.write({"go": ""})
+        assert wait_until(lambda: not processes_in(pyplay.root), 200)
+        assert (list(Path(temporary).rglob("app.j2")), (pyplay.root / "app").read_text()) == ([], "text")
 
 
 @pytest.mark.sample(2)
@@ -182,6 +271,22 @@ def test_an_apply_sends_the_planned_files_and_stops_at_a_change_made_since(pypla
     pyplay.write({"kept": "a hotfix"})
     done = pyplay("apply", "second.plan")
     assert (done.code, (pyplay.root / "kept").read_text(), (pyplay.root / "later").exists()) == (6, "a hotfix", False)
+
+
+@needs_old
+def test_an_apply_leaves_links_to_the_action(pyplay) -> None:
+    pyplay.write({"files/tree/a": "planned", "files/outside": "planned too", "files/my script": "echo $1 >ran"})
+    (pyplay.root / "files/tree/link").symlink_to("../outside")
+    tasks = [
+        {"copy": {"src": "tree/", "dest": "followed"}},
+        {"copy": {"src": "tree/", "dest": "kept", "local_follow": False}},
+        {"script": {"cmd": "'my script' $((1 + 1))", "executable": "sh"}},
+    ]
+    passes(pyplay("plan", *project(pyplay, tasks, OLD), "-o", "first.plan"))
+    pyplay.write({"files/outside": "edited", "files/my script": "echo edited >ran"})
+    passes(pyplay("apply", "first.plan"))
+    assert ((pyplay.root / "followed/link").read_text(), (pyplay.root / "ran").read_text()) == ("planned too", "2\n")
+    assert (pyplay.root / "kept/link").readlink() == Path("../outside")
 
 
 @needs_new

@@ -584,7 +584,7 @@ class Settings:
     plugin_timeout: float = own_setting(
         300.0,
         "Seconds that one call of a become, cache, callback or vars plugin may take, and that an ansible-core "
-        "may be silent; 0 for no limit.",
+        "may take to start or to fork; 0 for no limit.",
     )
     forked_plugins: tuple[str, ...] = own_setting((), "Action plugins that get a new process for each call, or `all`.")
     unforked_plugins: tuple[str, ...] = own_setting(

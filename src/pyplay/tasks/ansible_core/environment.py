@@ -28,6 +28,8 @@ _ONLY_EXECUTING = {
     "LOG_PATH": os.devnull,
     "VARS_ENABLED": "",
 }
+READ_AT_START = ("ANSIBLE_COLLECTIONS_PATH", "ANSIBLE_CONFIG", "ANSIBLE_LIBRARY", "ANSIBLE_VERBOSITY")
+"""The variables of `passed_on` that no plugin reads later, so that local tasks can see the user's own values."""
 _PASSWORD_FILES = ("BECOME_PASSWORD_FILE", "CONNECTION_PASSWORD_FILE", "VAULT_IDENTITY_LIST", "VAULT_PASSWORD_FILE")
 
 

@@ -19,6 +19,7 @@ import socket
 import stat
 import subprocess
 import tempfile
+import threading
 from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -26,7 +27,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import RunnerError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.tasks.ansible_core.call import CoreCall
-from pyplay.tasks.ansible_core.environment import PLAYBOOK, switched_off
+from pyplay.tasks.ansible_core.environment import PLAYBOOK, READ_AT_START, switched_off
 from pyplay.tasks.ansible_core.programs import NEWEST, OLDEST
 
 if TYPE_CHECKING:
@@ -61,7 +62,6 @@ class CoreServer:
         parent = tempfile.gettempdir() if _FIT_FOR_SOCKETS.fullmatch(tempfile.gettempdir()) else "/tmp"  # noqa: S108  # see `_make_directory`
         self.directory = Path(parent, f"pyplay-{hashlib.sha256(os.fsencode(run_key + program)).hexdigest()[:10]}")
         self._joining: asyncio.Task[socket.socket] | None = None
-        self._started: subprocess.Popen[bytes] | None = None
         self._pid = 0
         self._forking = asyncio.Semaphore(8)  # so that the sockets on their way never fill the link
 
@@ -102,8 +102,6 @@ class CoreServer:
                     await asyncio.wait_for(asyncio.get_running_loop().sock_recv(link, 1), _EXIT_SECONDS)
         if not is_served:
             shutil.rmtree(self.directory, ignore_errors=True)
-        if self._started:
-            self._started.poll()
 
     async def _join(self) -> socket.socket:
         try:
@@ -132,7 +130,7 @@ class CoreServer:
                 is_first = _listen(listener, path)
                 if link.connect_ex(path):
                     return None
-                started = self._started = self._start(listener) if is_first else None
+                started = self._start(listener) if is_first else None
             if not await self._is_greeted(link, started):
                 return None
             cleanup.pop_all()
@@ -162,10 +160,10 @@ class CoreServer:
         setup = {
             "listener": listener.fileno(),
             "directory": str(self.directory),
-            "environment": {name: os.environ.get(name) for name in overrides},
+            "environment": {name: os.environ.get(name) for name in (*overrides, *READ_AT_START)},
         }
         with (self.directory / "errors").open("wb") as errors:
-            return subprocess.Popen(
+            process = subprocess.Popen(
                 [self._program, "-i", "pyplay,", "-f", "1", PLAYBOOK],
                 env={**os.environ, **self._settings, **overrides, "PYPLAY_SERVER": json.dumps(setup)},
                 stdin=subprocess.DEVNULL,
@@ -174,6 +172,8 @@ class CoreServer:
                 pass_fds=[listener.fileno()],
                 start_new_session=True,
             )
+        threading.Thread(target=process.wait, daemon=True).start()  # it may outlive this worker
+        return process
 
     def _check(self, version: str) -> None:
         release = tuple(map(int, version.split(".")[:2]))

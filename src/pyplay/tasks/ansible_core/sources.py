@@ -15,8 +15,6 @@ from pathlib import Path
 from pyplay.base.source import inputs
 from pyplay.tasks.actions.base import ActionFailed
 
-_MAX_LINKS = 40  # in one path, as on Linux
-
 
 def as_planned(path: str, root: str, *, with_link_targets: bool) -> str:
     """Return where ansible-core finds `path` as this process sees it: at the same path below `root`.
@@ -48,11 +46,12 @@ class _Tree:
         self._listings: dict[str, list[str]] = {}
         self._files: set[str] = set()
         self._links: dict[str, str] = {}
+        self._real_paths: dict[str, str] = {}  # of the links
         self._passed: set[str] = set()  # the directories on the way to the targets of links
         self._targets: list[str] = []
         self._add(top)
         if top in self._links and not with_link_targets:  # `top/` leads through it for any action
-            self._add(self._targets.pop())
+            self._add(self._real_paths[top])
         while with_link_targets and self._targets:
             with suppress(OSError):  # the action meets the same fault, if it follows the link
                 self._add(self._targets.pop())
@@ -62,7 +61,8 @@ class _Tree:
         while pending:
             path = pending.pop()
             if inputs.is_link(path):
-                self._targets.append(self._resolve(path, _MAX_LINKS))
+                if path not in self._real_paths:
+                    self._resolve(path)
             elif inputs.is_file(path):
                 inputs.open_bytes(path).close()  # a plan records it
                 self._files.add(path)
@@ -72,18 +72,21 @@ class _Tree:
                 self._listings[path] = inputs.listdir(path)
                 pending += [os.path.join(path, name) for name in self._listings[path]]  # noqa: PTH118  # text
 
-    def _resolve(self, link: str, links_left: int) -> str:
-        """Return the real path that `link` leads to, and note each link and directory on the way."""
+    def _resolve(self, link: str) -> None:
+        """Note the real path that `link` leads to, and each link and directory on the way."""
         text = self._links[link] = inputs.readlink(link)
+        self._real_paths[link] = link  # so that a loop ends
         self.can_be_copied &= not text.startswith("/")
         path = "/" if text.startswith("/") else os.path.dirname(link)  # noqa: PTH120  # text
         for name in text.split("/"):
             self._passed.update([path] if inputs.is_dir(path) else [])
             self.can_be_copied &= (path, name) != ("/", "..")
             path = os.path.normpath(os.path.join(path, name))  # noqa: PTH118  # text
-            if links_left and inputs.is_link(path):
-                path = self._resolve(path, links_left - 1)
-        return path
+            if path not in self._real_paths and inputs.is_link(path):
+                self._resolve(path)
+            path = self._real_paths.get(path, path)
+        self._real_paths[link] = path
+        self._targets.append(path)
 
     def copy(self, root: str) -> None:
         """Copy everything to the same paths below `root`."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import struct
 from contextlib import suppress
+from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.transport.connection.login.config import SshConfigError, SshConfigs
@@ -21,6 +22,7 @@ _TERMINATE = struct.pack("!3I", 8, 0x10000005, 0)
 _EXIT_SECONDS = 2
 
 
+@cache
 def keepalive_arguments(options: ConnectionOptions) -> str:
     """Return the arguments with which ssh gives up on a silent host when pyplay would. The user's own values stay."""
     try:

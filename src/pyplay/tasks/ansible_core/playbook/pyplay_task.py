@@ -109,6 +109,10 @@ class _FileLock:
         os.close(self._descriptor)
 
 
+def _ignore(*_: Any, **__: Any) -> None:
+    pass
+
+
 def _as_text(value: object) -> str:
     return value.decode("utf-8", "surrogateescape") if isinstance(value, bytes) else str(value)
 
@@ -132,12 +136,12 @@ class Tasks:
         self._loader, self._variables = strategy._loader, strategy._variable_manager
         self._directories: set[str] = set()
         strategy._set_hosts_cache(self._play)
-        strategy._tqm._callback_plugins.clear()
+        strategy._tqm.send_callback = _ignore
         play_context.password = play_context.become_pass = None  # they are from the stand-in for password files
         if locks := getattr(sys.modules.get("ansible.executor.action_write_locks"), "action_write_locks", None):
             locks.clear()
             locks[None] = _FileLock(f"{directory}/modules.lock")
-        DISPLAY.set_queue = lambda _queue: None  # pyright: ignore[reportUnknownLambdaType]  # nobody reads that queue
+        DISPLAY.set_queue = _ignore  # so that a fork formats its messages itself
         with suppress(Exception):  # a real task meets the fault again, and reports it
             self._rehearse()
 
@@ -146,7 +150,7 @@ class Tasks:
         data = {"action": "ansible.builtin.debug", "connection": "ssh"}
         task = Task.load(data, block=Block(play=self._play), variable_manager=self._variables, loader=self._loader)
         worker = self._worker(self._strategy._inventory.get_host("pyplay"), task, _Results(None, task))
-        worker._detach = lambda: None
+        worker._detach = _ignore
         streams = sys.stdout, sys.stderr
         sys.stdout, sys.stderr = io.StringIO(), io.StringIO()  # as `_detach` would leave them
         try:

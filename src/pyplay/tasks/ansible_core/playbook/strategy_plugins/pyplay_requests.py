@@ -55,7 +55,8 @@ class StrategyModule(StrategyBase):
         self._selector = selectors.PollSelector()  # it has no state that forks would share
         self._workers_here: set[socket.socket] = set()
         self._children: set[int] = set()
-        signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
+        for number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, lambda caught, _frame: sys.exit(128 + caught))
         try:
             self._serve(socket.socket(fileno=setup["listener"]))
         finally:
