@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -22,6 +23,7 @@ from cores import OLD, both
 from hosts import LAB
 from module_cases import CASES, Case, differences, inventory, kinder, load, playbook, read, tasks_by_name, tree
 from projects import cheaper
+from seeds import SEED
 from starts import run_command
 from web import plain_web
 
@@ -121,9 +123,9 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
 
 @pytest.mark.sweep
 @both
-@pytest.mark.parametrize("case", cases())
+@pytest.mark.parametrize("case", [each for each in cases() if SEED or each.id in ("async_status", "ping")])
 def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Case, core: str, tmp_path: Path) -> None:
-    """A case that is too new for the release ends early, and must do so on both sides."""
+    """A search tries all cases. One that is too new for the release ends early, and must do so on both sides."""
     program, alone, ends = f"{core}/ansible-playbook", ["unshare", "--net"] if case.own_network else [], []
     handed_over = ["env", "PYPLAY_COMPAT=2.16"] * (core == OLD) + [sys.executable, "-m", "pyplay"]
     handed_over += ["-e", f"pyplay_ansible={program}"]
@@ -132,10 +134,14 @@ def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Ca
             directory = tmp_path / side / "case"
             run([*alone, *command], case, directory, host, web, is_handed_over=True)
             file = directory / "results.json"
-            results = load(file, words(directory, host), case) if file.exists() else None
+            results = None
+            if file.exists():
+                file.write_text(re.sub(r"_payload_\w+", "_payload", file.read_text()))  # random, in 2.16's tracebacks
+                results = load(file, words(directory, host), case)
             ends.append({"results": results, "work": tree(directory / "work", str(directory))})
     assert ends[1]["results"] or core == OLD
-    assert differences(*ends, case.name) == []
+    standard_keys = (".changed: False for nothing", ".failed: False for 0") * (core == OLD)  # as on any other host
+    assert [line for line in differences(*ends, case.name) if not line.endswith(standard_keys)] == []
 
 
 def words(directory: Path, host: str) -> dict[str, str]:
