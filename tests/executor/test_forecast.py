@@ -14,7 +14,7 @@ from pyplay.language.playbook.model import TaskKind
 
 def make_inputs(**changes: Any) -> Any:
     given = {"hosts": "all", "gather": False, "action": "file", "kind": TaskKind.TASK, "task": None, "options": None}
-    given |= {"host_vars": {}, "all_vars": {}} | changes
+    given |= {"host_vars": {}, "all_vars": {}, "extra_vars": {}} | changes
     inventory = Inventory()
     inventory.add_host("web", [], given["host_vars"])
     inventory.groups["all"].vars.update(given["all_vars"])
@@ -25,6 +25,7 @@ def make_inputs(**changes: Any) -> Any:
         plays={1: SimpleNamespace(hosts=given["hosts"], gather_facts=given["gather"])},
         tasks={7: task},
         inventory=inventory,
+        extra_vars=given["extra_vars"],
     )
 
 
@@ -45,6 +46,9 @@ def make_inputs(**changes: Any) -> Any:
         ({"hosts": ["localhost", "web"]}, True),
         ({"host_vars": {"ansible_connection": "local"}}, False),
         ({"all_vars": {"ansible_connection": "local"}}, False),
+        ({"host_vars": {"pyplay_ansible": "ansible-playbook"}}, False),
+        ({"host_vars": {"pyplay_ansible": False}}, True),
+        ({"extra_vars": {"pyplay_ansible": "ansible-playbook"}}, False),
         ({"all_vars": {"ansible_connection": "community.docker.docker"}}, False),
         ({"all_vars": {"ansible_connection": "ansible.builtin.ssh"}}, True),
         ({"all_vars": {"ansible_connection": "{{ 'local' }}"}}, True),
