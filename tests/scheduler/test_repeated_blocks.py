@@ -192,7 +192,7 @@ def test_step_asks_only_about_written_tasks(pyplay):
 
 @pytest.mark.parametrize("rest", ["no_log: true, block: [debug: ]", "block: [debug: , {debug: , no_log: true}]"])
 def test_no_log_hides_the_items(run, rest):
-    done = run(f"- {{loop: [canary, canary2], when: item[-1] != '2', {rest}}}")
+    done = run(f"- {{loop: [canary, canary2], when: item != 'canary2', {rest}}}")
     assert done.code == 0
     assert "canary" not in done.out + done.err
 
