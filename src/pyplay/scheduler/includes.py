@@ -89,7 +89,7 @@ class Includes:
         file raises PlaybookError. If `keep` is set, the loaded blocks are cached for hosts that reach the task later.
         """
         admitted = {host: made for host, made in calls.items() if self._admit(task, host, len(made))}
-        if self._batch.context.loader.pauses(task):
+        if task.repeat is not None and self._batch.context.loader.pauses(task):
             admitted = {host: [*made[:1], *map(_after_pause, made[1:])] for host, made in admitted.items()}
         groups = self._group_calls(task, admitted)
         self._load(task, groups)

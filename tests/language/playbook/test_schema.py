@@ -81,7 +81,7 @@ def test_playbooks_that_run_fit(path: Path) -> None:
         "{hosts: a, task: []}",
         "{hosts: a, when: x}",
         "{hosts: a, tasks: {debug: }}",
-        "{hosts: a, tasks: [{block: [], loop: [1]}]}",
+        "{hosts: a, tasks: [{block: [], register: x}]}",
         "{hosts: a, tasks: [{debug: , register: a b}]}",
         "{hosts: a, tasks: [{debug: , loop_control: {lable: x}}]}",
         "{hosts: a, tasks: [{debug: , become: [1]}]}",

@@ -175,7 +175,7 @@ FAULTS = [
     ("- ping:\n  vars:\n    a-b: 1", [("bad-value", 5)]),
     ("- ping:\n  loop_control: {lable: x}", [("bad-value", 4)]),
     ("- ping:\n  loop: []\n  with_items: []", [("two-loops", 5)]),
-    ("- block: []\n  loop: []", [("unknown-keyword", 4)]),
+    ("- block: []\n  register: x", [("unknown-keyword", 4)]),
     ("- ping:\n  with_items:", [("empty-loop", 4)]),
     ("- ping:\n  register: '{{ x }}'", [("bad-value", 4)]),
     ("- meta: flush_handler", [("unknown-meta", 3)]),

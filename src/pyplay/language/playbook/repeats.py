@@ -12,7 +12,7 @@ The capitals are tasks that are not written anywhere (see `Repeat`). All attempt
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Origin
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.taskparse import TaskParser
+    from pyplay.language.playbook.workspace import Workspace
 
 NAME = "block"
 """What stands for a file's name, in the include's arguments and in addresses."""
@@ -40,6 +40,23 @@ _CONTROL_FIELDS = (
     "passes", "attempt",
 )  # fmt: skip
 """What the tasks that repeat a block inherit. The other keywords are meant for the tasks in it."""
+
+
+class Parser(Protocol):
+    """What is needed of `TaskParser`."""
+
+    workspace: Workspace
+    contexts: dict[int, Context]
+
+    def parse_list(
+        self, raw: Any, context: Context, what: str = "tasks", origin: Origin | None = None
+    ) -> list[Task | Block]:
+        """Return the tasks and blocks in the list `raw`."""
+        ...
+
+    def parse_loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
+        """Add the loop of `raw` to `fields`."""
+        ...
 
 
 class _Source(NamedTuple):
@@ -60,7 +77,7 @@ def repeat_keys(raw: SourceMap) -> list[str]:
 class Repeats:
     """Parses and loads the blocks that loop or retry, for `parser`."""
 
-    def __init__(self, parser: TaskParser) -> None:
+    def __init__(self, parser: Parser) -> None:
         self._parser, self._workspace = parser, parser.workspace
         self._sources: dict[int, _Source] = {}  # by the id of an include
 
@@ -163,9 +180,10 @@ class Repeats:
     def _make(self, repeat: Repeat, kind: TaskKind, raw: SourceMap, context: Context, **fields: Any) -> Task:
         """Create one of the tasks that repeat the block `raw`."""
         action = "assert" if kind is TaskKind.TASK else str(kind)
-        defaults = {"args": {RAW: NAME}, "name": NAME, "origin": raw.origin or Origin(context.file)}
+        defaults: dict[str, Any] = {"args": {RAW: NAME}, "name": NAME, "origin": raw.origin or Origin(context.file)}
         if repeat is not Repeat.BLOCK:
-            name = Trusted(f"{raw.get('name') or NAME}: {repeat}", raw.origin)
+            title = f"{raw.get('name') or NAME}: {repeat}"
+            name = Trusted(title, raw.origin) if isinstance(raw.get("name"), Trusted) else title
             defaults |= {"name": name, "address": context.addresses.add(f"({repeat})")}
         inherited = {name: context.fields[name] for name in _CONTROL_FIELDS if name in context.fields}
         task = Task(

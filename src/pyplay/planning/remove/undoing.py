@@ -15,7 +15,7 @@ import json
 import posixpath
 from collections import defaultdict
 from itertools import dropwhile
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
@@ -240,7 +240,7 @@ class RunUndo:
         if removal.returns and removal.gone:
             return replace(removal, disposition=Disposition.RELEASE)
         is_restored = removal.returns or (removal.former and (removal.changes or removal.gone))
-        undo_data = undo_data_of(self._ledger, removal) if is_restored else {}
+        undo_data = undo_data_of(self._ledger, removal) if is_restored else dict[str, Any]()
         if loss := undo_data.get("loss"):
             removal = replace(removal, reason=f"cannot be undone: {loss}", gone=False)
             if removal.returns and undo_data.get("content") is False:  # the host may only have missed its directory
