@@ -20,7 +20,11 @@ def run(command: str, temporary: str, path: str) -> dict:
         raise ModuleFailed("Invalid command syntax in validate: %s: %s" % (error, command), {}) from None
     has_script = words[0].endswith("sh") or any("%s" in word and " " in word for word in words)
     if has_script and shlex.quote(temporary) != temporary:
-        temporary = _plain_name(temporary)
+        return _run_on_link(words, temporary, path)
+    return _run(words, temporary, path)
+
+
+def _run(words: list, temporary: str, path: str) -> dict:
     words = [os.path.expanduser(os.path.expandvars(word)) for word in words]
     argv = ["%".join(part.replace("%s", temporary) for part in word.split("%%")) for word in words]
     try:
@@ -37,9 +41,13 @@ def run(command: str, temporary: str, path: str) -> dict:
     return {"rc": rc, "stdout": out, "stderr": err}
 
 
-def _plain_name(path: str) -> str:
-    """Return the path of a link to `path` that needs no quotes."""
-    extension = os.path.splitext(path)[1]
-    link = os.path.join(scratch.directory(), os.urandom(6).hex() + (extension if extension[1:].isalnum() else ""))
-    os.symlink(path, link)
-    return link
+def _run_on_link(words: list, temporary: str, path: str) -> dict:
+    """Check `temporary` through a link whose path needs no quotes. That of `remote_tmp` may need them."""
+    directory = scratch.make_directory(list(scratch.SYSTEM_TMPDIRS))
+    try:
+        extension = os.path.splitext(temporary)[1]
+        link = os.path.join(directory, "new" + (extension if shlex.quote(extension) == extension else ""))
+        os.symlink(temporary, link)
+        return _run(words, link, path)
+    finally:
+        scratch.remove_tree(directory)
