@@ -149,6 +149,9 @@ tasks:
   - debug: {msg: "U:{{ pinged.skipped }} {{ pinged.failed is defined }} {{ pinged.results[0].invocation.module_args.data }}"}
   - {ping: null, when: n == 0, register: skipped}
   - debug: {msg: "U:{{ skipped.failed is defined }}"}
+  - {command: "true", check_mode: true, register: passed_by}
+  - {ping: null, loop: [], register: empty}
+  - debug: {msg: "U:{{ passed_by.failed is defined }} {{ empty | sort | join(' ') }}"}
   - debug: {var: d.b}
   - debug: {var: missing}
   - {command: "echo '[1, 2]'", register: echoed}

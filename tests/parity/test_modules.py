@@ -121,11 +121,16 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
     comparison.agrees()
 
 
+def handed_over_cases() -> list[object]:
+    """Return two cases, or in a search all but `add_host`, which pyplay never hands over."""
+    return [each for each in cases() if (each.id != "add_host" if SEED else each.id in ("async_status", "ping"))]
+
+
 @pytest.mark.sweep
 @both
-@pytest.mark.parametrize("case", [each for each in cases() if SEED or each.id in ("async_status", "ping")])
+@pytest.mark.parametrize("case", handed_over_cases())
 def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Case, core: str, tmp_path: Path) -> None:
-    """A search tries all cases. One that is too new for the release ends early, and must do so on both sides."""
+    """A case that is too new for the release ends early, and must do so on both sides."""
     program, alone, ends = f"{core}/ansible-playbook", ["unshare", "--net"] if case.own_network else [], []
     handed_over = ["env", "PYPLAY_COMPAT=2.16"] * (core == OLD) + [sys.executable, "-m", "pyplay"]
     handed_over += ["-e", f"pyplay_ansible={program}"]

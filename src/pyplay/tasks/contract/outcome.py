@@ -120,9 +120,11 @@ def use_old_keys(result: Result, *, looped: bool) -> None:
     """Give a task's `result` the keys of ansible-core 2.16, in place. Playbooks test which of them are defined."""
     items: list[Result] = result.get("results", []) if looped else []
     for each in (result, *items):
-        if each.get("failed") is False and (each.get("skipped") is True or (looped and each is result)):
+        if each.get("failed") is False and ("false_condition" in each or (looped and each is result)):
             del each["failed"]
         if "ansible_job_id" in each:
             each.update({key: int(each[key]) for key in ("started", "finished") if isinstance(each.get(key), bool)})
     if items:
         result.setdefault("skipped", False)
+    elif looped and "false_condition" not in result:
+        result.pop("skip_reason", None)
