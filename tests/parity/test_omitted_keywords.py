@@ -81,11 +81,12 @@ def test_every_keyword_on_every_level_may_be_omitted(tmp_path: Path) -> None:
             return dict.fromkeys(omitted & keywords.keywords_of(level).keys(), OMIT)
 
         task = {"debug": {}, "changed_when": True, "loop": [1, 2], "loop_control": dict.fromkeys(control, OMIT)}
-        tasks = [task, {**task, **on(keywords.TASK)}, {"block": [task], **on(keywords.BLOCK)}]
+        repeated = {"retries": 0, "block": [task], **on(keywords.BLOCK)}  # the recap counts it, like an include
+        block = {key: value for key, value in repeated.items() if key not in ("retries", "delay")}
+        tasks = [task, {**task, **on(keywords.TASK)}, block, {"import_tasks": "repeated.yml"}]
         plays = [play(*tasks, roles=[{"role": "r", **on(keywords.ROLE)}]), play(task, **on(keywords.PLAY))]
-        return run(
-            [sys.executable, "-m", "pyplay"], {"site.yml": plays, "roles/r/tasks/main.yml": [task]}, tmp_path, ()
-        )
+        files = {"site.yml": plays, "roles/r/tasks/main.yml": [task], "repeated.yml": [repeated]}
+        return run([sys.executable, "-m", "pyplay"], files, tmp_path, ())
 
     plain = outcome(set(), set())
     assert plain.code == 0

@@ -41,13 +41,13 @@ def _run(words: list, temporary: str, path: str) -> dict:
     return {"rc": rc, "stdout": out, "stderr": err}
 
 
-def _run_on_link(words: list, temporary: str, path: str) -> dict:
-    """Check `temporary` through a link whose path needs no quotes. That of `remote_tmp` may need them."""
+def _run_on_link(words: list, staged: str, path: str) -> dict:
+    """Check `staged` through a link whose path needs no quotes. That of `remote_tmp` may need them."""
     directory = scratch.make_directory(list(scratch.SYSTEM_TMPDIRS))
     try:
-        extension = os.path.splitext(temporary)[1]
+        extension = os.path.splitext(staged)[1]
         link = os.path.join(directory, "new" + (extension if shlex.quote(extension) == extension else ""))
-        os.symlink(temporary, link)
+        os.symlink(staged, link)
         return _run(words, link, path)
     finally:
         scratch.remove_tree(directory)
