@@ -16,7 +16,7 @@ import timeit
 from contextlib import closing
 from functools import partial
 
-from pyplay.base.source import user_key
+from pyplay.base import user_key
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Transaction
 from pyplay.ledger.store.sql import connect

@@ -16,7 +16,7 @@ import time
 from itertools import pairwise, product
 from pathlib import Path
 
-from pyplay.base.source.user_key import Key
+from pyplay.base.user_key import Key
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import Change, Resource, ResourceId

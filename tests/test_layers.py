@@ -24,9 +24,9 @@ ORDER = (
     "report",
     "scheduler",
     "tasks",
+    "ledger",
     "transport",
     "language",
-    "ledger",
     "base",
 )
 HOST_SIDE = "remote"
@@ -99,9 +99,9 @@ ROOMS = {
     "planning": (
         "apply",
         "predict",
-        "lifecycle",
         "remove",
         "edit",
+        "lifecycle",
         "record",
         "drift",
         "calls",
@@ -112,7 +112,7 @@ ROOMS = {
     ),
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "commands": ("doc", "doctor", "explain", "pull", "repl"),
-    "run": ("resume", "checks", "history"),
+    "run": ("resume", "checks", "remembering", "history"),
     "tasks": ("ansible_core", "lookahead", "hosts", "contract", "actions"),
     "transport": ("shipping", "connection"),
     "transport.connection": ("ssh", "openssh", "login", "containers", "become"),

@@ -189,7 +189,7 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + "    - ansible.builtin.stat: {path: /}\n")
     ours = [name for name in imported("-i", "localhost,", "-c", "local", str(path)) if name.startswith("pyplay.")]
-    choose_the_mode = ("", ".modes", ".lifecycle", ".lifecycle.plain_mode")
+    choose_the_mode = ("", ".lifecycle", ".lifecycle.modes", ".lifecycle.plain_mode")
     ours = set(ours) - {f"pyplay.planning{name}" for name in choose_the_mode}
     assert not [name for name in ours if {"plan", "planning", "unknowns", "resources", "ledger"} & set(name.split("."))]
 

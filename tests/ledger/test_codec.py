@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 
-from pyplay.base.source import user_key
+from pyplay.base import user_key
 from pyplay.ledger.codec import RowCodec, dumps, portable_arguments
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import IDENTITY, LAYOUT, ON_DESTROY, SELECTOR, WATCHES, ChangeRecord, Claim, Key, LedgerEntry

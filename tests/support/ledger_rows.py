@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.source import user_key
+from pyplay.base import user_key
 from pyplay.ledger.claims import Report
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from pyplay.base.blocking import NotAhead, must_not_block, refuse_ahead, require_thread, without_blocking
 from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.diagnostics.model import Origin
-from pyplay.base.source.blocking import NotAhead, must_not_block, refuse_ahead, require_thread, without_blocking
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.language.templating.filters.regex import regex_search

@@ -10,7 +10,7 @@ from typing import Any
 import click
 
 from pyplay import VERSION
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.cli import options as o
 from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE

@@ -4,10 +4,9 @@
     pyplay plan, pyplay apply    plan_and_apply.plan, plan_and_apply.apply
     pyplay resume                resumed_run.resume
     pyplay drift                 drift.masked_drift
+    pyplay undo, pyplay destroy  undo, destroy; both work from the ledger, and share `reverting`
     doc, doctor, explain, pull   the sub-packages of those names; `repl` is `pyplay console`
 
 Each opens the project, loads the playbooks, and chooses which parts of `planning` and `run.resume` take part.
 It imports them only when it needs them, so a plain run does not pay for plans or the ledger.
-
-`pyplay destroy` and `pyplay undo` work from the ledger instead of a playbook's tasks: see `commands.reverting`.
 """

@@ -11,7 +11,7 @@ from contextlib import closing
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.runs import read_runs
 from pyplay.planning.record.opening import open_ledger

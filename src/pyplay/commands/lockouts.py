@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
-from pyplay.base.source.state import timed_name
+from pyplay.base.state import timed_name
 from pyplay.ledger.errors import LedgerError
 from pyplay.planning.calls.login_guard import UNDO, LoginGuard
+from pyplay.planning.lifecycle.modes import plain_mode
 from pyplay.planning.record.opening import open_ledger, uses_ledger
 from pyplay.report.shown import join_names
-from pyplay.run.remembering import Remembering
+from pyplay.run.remembering.command import Remembering
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -64,7 +65,7 @@ def _take_back(
     from pyplay.planning.remove.remover import Remover  # noqa: PLC0415
     from pyplay.planning.remove.undoing import RunUndo  # noqa: PLC0415
 
-    guard.hold()
+    guard.hold(plain_mode())
     name, project = project.run_id, _for_undo(project)
     console.write_note(f"Undoing run {name} on {join_names(sorted(guard.held))}, over the open connection.\n")
     with Remembering() as history, closing(open_ledger(project)) as ledger:

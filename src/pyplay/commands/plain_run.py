@@ -6,9 +6,9 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.commands.loading import load
-from pyplay.planning.modes import guard_mode, plain_mode
+from pyplay.planning.lifecycle.modes import guard_mode, plain_mode
 from pyplay.run.opening import open_project
-from pyplay.run.remembering import Remembering
+from pyplay.run.remembering.command import Remembering
 from pyplay.run.resume.tracking import tracked
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
     """Run the loaded `playbooks`, and return the exit code. `run_playbooks` explains `tracking`."""
     zygote = project.caller.zygote
     if project.settings.ledger == "always" and not project.request.check:
-        from pyplay.planning.record.recorded_runs import run_recorded  # noqa: PLC0415  # rarely needed
+        from pyplay.commands.recorded_run import run_recorded  # noqa: PLC0415  # rarely needed
 
         return run_recorded(project, console, playbooks, zygote, tracking=tracking)
     from pyplay.run.runs import run_playbooks  # noqa: PLC0415  # slow to import: it loads asyncio

@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.base.source.user_key import ensure_key, find_key
+from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
 from pyplay.planning.file.overrides import request_of
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.run.opening import open_for_planning, open_project
-from pyplay.run.remembering import Remembering
+from pyplay.run.remembering.command import Remembering
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence

@@ -14,10 +14,10 @@ from pyplay.commands.later_changes import risks_of_later_runs
 from pyplay.commands.loading import load
 from pyplay.commands.plain_run import handlers_of_applies, run_loaded
 from pyplay.planning.file.overrides import absolute, request_of
-from pyplay.planning.modes import plain_mode
+from pyplay.planning.lifecycle.modes import plain_mode
 from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.opening import open_for_planning, open_project, open_quietly
-from pyplay.run.remembering import remembered
+from pyplay.run.remembering.command import remembered
 from pyplay.run.resume import checkpoint_files, routes
 from pyplay.run.resume.checkpoint import open_file
 from pyplay.run.resume.configuration import restore

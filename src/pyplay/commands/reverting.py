@@ -31,7 +31,7 @@ from pyplay.report.masking import mask_value
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
-from pyplay.run.remembering import Remembering
+from pyplay.run.remembering.command import Remembering
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence

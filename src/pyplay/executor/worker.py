@@ -14,12 +14,12 @@ import time
 import traceback
 from typing import TYPE_CHECKING, Any, Literal, cast
 
+from pyplay.base.blocking import NotAhead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.bugs import describe_crash
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.fork_safety import ForkSafeLock
-from pyplay.base.source.blocking import NotAhead
 from pyplay.executor.frames import FrameReader
 from pyplay.executor.outbox import Outbox
 from pyplay.executor.wire import (

@@ -11,7 +11,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
-from pyplay.base.source.semver import SortKey, sort_key
+from pyplay.base.semver import SortKey, sort_key
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable

@@ -7,8 +7,8 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.base.source.state import timed_name
-from pyplay.base.source.user import who_am_i
+from pyplay.base.state import timed_name
+from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Document

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.fork_safety import cached_property
-from pyplay.base.source.user_key import DecryptionError, Key
+from pyplay.base.user_key import DecryptionError, Key
 
 if TYPE_CHECKING:
     from collections.abc import Callable

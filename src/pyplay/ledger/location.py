@@ -16,8 +16,8 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.source.ownership import other_owner
 from pyplay.base.source.paths import LEDGER_PATH, directories_with_ledger, exists
 from pyplay.base.source.project_roots import is_project_root, project_name, project_root
-from pyplay.base.source.user_key import Key, ensure_key
 from pyplay.base.source.vault import VaultSecrets
+from pyplay.base.user_key import Key, ensure_key
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.store.sql import connect

@@ -13,7 +13,7 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
-from pyplay.base.source.user import who_am_i
+from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import LedgerError, LockedError, abridged
 from pyplay.ledger.model import WORKSPACE, Holder
 

@@ -7,9 +7,9 @@ A sub-package imports only those below it:
 
     apply      carries out a plan, and stops a host that no longer matches it
     predict    makes a plan
-    lifecycle  the task keyword `lifecycle`, and the modes of runs without a plan
     remove     prune, destroy and undo
     edit       changes the ledger by hand
+    lifecycle  the task keyword `lifecycle`, and the modes of runs without a plan
     record     finds out what tasks manage, and writes that to the ledger
     drift      reads the present state of recorded resources
     calls      module calls that report their resources

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.language.inventory.patterns import select_names
 from pyplay.report.shown import one_line
 from pyplay.run.history.findings import EXPECTS, RETIRED, Finding
@@ -16,7 +16,7 @@ from pyplay.run.history.identity import inventory_name
 from pyplay.run.history.selections import selections
 from pyplay.run.history.sharing import reading_shared
 from pyplay.run.history.status import fleet_status, has_workspace, unknown_playbooks
-from pyplay.run.remembering import remember_findings
+from pyplay.run.remembering.command import remember_findings
 
 if TYPE_CHECKING:
     import sqlite3

@@ -21,7 +21,7 @@ from pyplay.base.source.ownership import is_world_writable, other_owner
 from pyplay.base.source.paths import directories_with_ledger
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.read_log import ReadLog
-from pyplay.base.source.state import timed_name
+from pyplay.base.state import timed_name
 from pyplay.executor.plugin_services import PluginServices
 from pyplay.language.collections.finder import split_name
 from pyplay.language.inventory.load import load_inventory

@@ -12,7 +12,7 @@ import re
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from pyplay.base.source.user import user_name
+from pyplay.base.user import user_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.blocking import without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.base.source.blocking import without_blocking
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.contract.values import variable

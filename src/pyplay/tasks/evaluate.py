@@ -17,8 +17,8 @@ import functools
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
+from pyplay.base.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
 from pyplay.base.fork_safety import cached_property
-from pyplay.base.source.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
 from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.marks import is_lazy
 from pyplay.language.templating.watch import RenderWatch

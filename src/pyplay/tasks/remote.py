@@ -13,6 +13,7 @@ from contextlib import nullcontext
 from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import (
     AuthorError,
@@ -24,7 +25,6 @@ from pyplay.base.diagnostics.errors import (
     RunnerEnded,
     RunnerError,
 )
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_fix
@@ -57,7 +57,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.hosts.connection_options import Destination, OptionReader
     from pyplay.tasks.live_output import LiveOutput
     from pyplay.transport.connection.base import BecomeOptions, Connection, Process
-    from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.transport.shipping.build import BuiltModule
     from pyplay.transport.shipping.client import RunnerClient
     from pyplay.transport.shipping.module_call import ModuleCall
     from pyplay.transport.shipping.quota import Quota
@@ -71,7 +71,7 @@ _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, 
 class Examiner(Protocol):
     """Extends a module so that it also reports the resources that it manages (see `planning.calls.examine`)."""
 
-    def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
+    def __call__(self, module: BuiltModule, access: HostAccess) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return the extended module, and the extra instructions for the host (None for a plain call)."""
         ...
 
@@ -141,7 +141,7 @@ class TaskRemote:
         if self._request.core:
             return await self._core().module(name, args, check_mode=check_mode, main=main)
         if not traits_of(name).name and (device := await self.device()) and (file := device.module_file(name)):
-            terms = examiner(self.build(name), self._access.builder)[1] if examiner else None
+            terms = examiner(self.build(name), self._access)[1] if examiner else None
             self._check_lost()
             internal = internal_arguments(
                 file.name, self._request, self._context, self.destination, check_mode=check_mode
@@ -152,7 +152,7 @@ class TaskRemote:
         if keeps_files := self._context.settings.keep_remote_files and not is_carrier:
             refuse_ahead()
         destination = await self.resolve()
-        module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
+        module, terms = (module, None) if examiner is None else examiner(module, self._access)
         runs_command = module.builtin and module.name == "command" and self._request.background is None
         if live := self._live_output() if runs_command else None:
             from pyplay.tasks.live_output import HOST_SIDE  # noqa: PLC0415
@@ -397,7 +397,7 @@ class TaskRemote:
     def declaration(self, name: str) -> Declaration | None:
         """Return what a `resources.yml` says about the third-party module `name`. Raises PlaybookError."""
         module = None if self._request.core else self.build(name)
-        return None if module is None or module.builtin else self._access.builder.declarations.get(module.name)
+        return None if module is None or module.builtin else self._access.declarations.get(module.name)
 
     async def device(self) -> Device | None:
         """Return the task's host if it is a network device. Raises AuthorError if its options are invalid."""

@@ -12,9 +12,9 @@ from functools import partial
 from time import time
 from typing import TYPE_CHECKING, Any, TypeAlias, final
 
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, RunnerError
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.omit import OMIT

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from pyplay.base.blocking import NotAhead
 from pyplay.base.config.settings import load_settings
-from pyplay.base.source.blocking import NotAhead
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.effects import UNDECLARED, effects_of
 from pyplay.language.templating.filters.registry import FILTERS

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.language.templating.globs import matching_files
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.user_key import Key, ensure_key, find_key
+from pyplay.base.user_key import Key, ensure_key, find_key
 from pyplay.planning.file.archive import check_destination, read_archive, write_archive
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ import json
 import pytest
 from prunes import apply, copy, write
 
-from pyplay.base.source.user_key import find_key
+from pyplay.base.user_key import find_key
 from pyplay.planning.file.plan_file import read_proposal
 
 pytestmark = pytest.mark.long

@@ -4,7 +4,7 @@ import pytest
 from ledger_rows import ledger_at
 
 from pyplay.base.dataclass import replace
-from pyplay.base.source.state import timed_name
+from pyplay.base.state import timed_name
 from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.base.source.user_key import find_key
 from pyplay.base.source.vault import VaultSecret, encrypt
+from pyplay.base.user_key import find_key
 from pyplay.planning.file.archive import read_archive
 from pyplay.planning.file.plan_file import read_proposal
 

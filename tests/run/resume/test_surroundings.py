@@ -6,7 +6,7 @@ import json
 import pytest
 from stopping_site import gate, play, say
 
-from pyplay.base.source.user_key import find_key
+from pyplay.base.user_key import find_key
 from pyplay.run.history.journal import progress_rows
 
 WHERE = say("{{ ansible_host }}")

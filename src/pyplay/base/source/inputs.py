@@ -365,7 +365,7 @@ def open_on_disk(path: str) -> BinaryIO:
     """
     stat_result = os.stat(path)  # noqa: PTH116
     if stat_result.st_size > _LARGE_FILE_SIZE:
-        from pyplay.base.source.blocking import require_thread  # noqa: PLC0415  # most files are small
+        from pyplay.base.blocking import require_thread  # noqa: PLC0415  # most files are small
 
         require_thread()
     file = open(path, "rb")  # noqa: SIM115  # the caller closes it

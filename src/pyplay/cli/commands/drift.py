@@ -49,7 +49,7 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     from pyplay.commands.drift import masked_drift, owners_of_stacks  # noqa: PLC0415  # --help needs none of it
     from pyplay.language.inventory.patterns import select_names  # noqa: PLC0415
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
-    from pyplay.run.remembering import Remembering  # noqa: PLC0415
+    from pyplay.run.remembering.command import Remembering  # noqa: PLC0415
     from pyplay.run.status_notes import of_drift  # noqa: PLC0415
 
     output_format = format_of(params)

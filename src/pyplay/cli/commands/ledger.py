@@ -30,7 +30,7 @@ from pyplay.planning.edit import editing
 from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.report.shown import one_line
 from pyplay.run.opening import open_quietly
-from pyplay.run.remembering import remember_findings
+from pyplay.run.remembering.command import remember_findings
 from pyplay.run.request import REQUEST_FIELDS
 from pyplay.run.status_notes import of_moves
 

@@ -13,7 +13,7 @@ import click
 
 from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.cli import options as o
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.run.history import text, trimming

@@ -16,13 +16,13 @@ from typing import TYPE_CHECKING
 from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.commands.pull.checkout import check_out
 from pyplay.commands.pull.own_work import check_remote_has_all
 from pyplay.language.inventory.patterns import HostNames, split_pattern
 from pyplay.run.history.findings import IDLE, UPDATE, Finding
 from pyplay.run.opening import open_quietly
-from pyplay.run.remembering import Remembering, remember_findings
+from pyplay.run.remembering.command import Remembering, remember_findings
 from pyplay.run.request import RunRequest
 
 if TYPE_CHECKING:

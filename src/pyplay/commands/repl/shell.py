@@ -15,8 +15,8 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.diagnostic_text import render_text
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
-from pyplay.base.source.state import state_directory
-from pyplay.base.source.user import user_name
+from pyplay.base.state import state_directory
+from pyplay.base.user import user_name
 from pyplay.commands.repl.session import Session
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.builtin import is_builtin

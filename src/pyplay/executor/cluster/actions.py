@@ -14,9 +14,9 @@ from dataclasses import field
 from itertools import count
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import require_thread
 from pyplay.executor.cluster.calls import Shared
 from pyplay.plugins.isolation.channel import PluginPickler
 from pyplay.plugins.isolation.forking import attempt, unwrap_outcome

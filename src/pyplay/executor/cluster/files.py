@@ -15,10 +15,10 @@ from itertools import dropwhile
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 import pyplay
+from pyplay.base.blocking import BlockingLookup, is_repeatable, require_thread
 from pyplay.base.dataclass import dataclass
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import BlockingLookup, is_repeatable, require_thread
 from pyplay.executor.cluster import bundles
 from pyplay.executor.cluster.bundles import PIECE_BYTES, announced, hashable, plain
 from pyplay.executor.cluster.calls import Pipelined, outcome_of

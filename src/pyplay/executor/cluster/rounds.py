@@ -10,9 +10,9 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.base.source.booleans import read_boolean
 from pyplay.executor.cluster.bundles import announced, plain
 from pyplay.language.collections.finder import split_name

@@ -12,8 +12,8 @@ import fnmatch
 import os
 from contextlib import suppress
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.source import inputs, read_log
-from pyplay.base.source.blocking import require_thread
 
 MAX_NAMES = 500_000
 """How many names one pattern may be compared with. With `/*/../*/..` and so on, their number grows exponentially."""

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any
 
 from jinja2 import TemplateSyntaxError
 
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.language.templating.secrecy.short import pair_of
 
 if TYPE_CHECKING:

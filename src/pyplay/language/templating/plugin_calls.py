@@ -6,7 +6,7 @@ import os
 import threading
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.source.blocking import before_side_effect
+from pyplay.base.blocking import before_side_effect
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -17,8 +17,8 @@ from collections import OrderedDict
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
+from pyplay.base.blocking import BlockingLookup, refuse_ahead
 from pyplay.base.source import inputs, read_log
-from pyplay.base.source.blocking import BlockingLookup, refuse_ahead
 from pyplay.base.source.shapes import is_map
 from pyplay.language.templating.atoms import ATOMS
 from pyplay.language.templating.effects import Effects, Reads, effects_of

@@ -15,8 +15,8 @@ import time
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.base.blocking import SlowRendering, is_repeatable, without_blocking
 from pyplay.base.diagnostics.errors import TemplateError
-from pyplay.base.source.blocking import SlowRendering, is_repeatable, without_blocking
 from pyplay.base.source.text import origin_of
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.source.state import timed_name
+from pyplay.base.state import timed_name
 from pyplay.ledger.documents import MACHINE, MOVES, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_proven, merged, renamed

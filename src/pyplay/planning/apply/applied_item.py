@@ -18,9 +18,9 @@ import posixpath
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import ABSENT, VERSIONS
 from pyplay.ledger.model import WATCHES

@@ -19,8 +19,8 @@ from __future__ import annotations
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.language.variables.versions import VERSIONS, Versions
 from pyplay.planning.apply.applied_item import AppliedItem
 from pyplay.planning.apply.changed_reads import ReadTrail

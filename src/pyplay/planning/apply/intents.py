@@ -17,8 +17,8 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, cast
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.ledger.documents import update
 from pyplay.ledger.machines import recording_batch
 from pyplay.ledger.resources.model import Resource, text_digest

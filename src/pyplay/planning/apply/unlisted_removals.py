@@ -10,7 +10,7 @@ from collections import defaultdict
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
-from pyplay.base.source.blocking import refuse_ahead
+from pyplay.base.blocking import refuse_ahead
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change

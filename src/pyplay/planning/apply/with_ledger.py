@@ -16,7 +16,7 @@ from __future__ import annotations
 from contextlib import ExitStack, closing, contextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.base.source.user import who_am_i
+from pyplay.base.user import who_am_i
 from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError

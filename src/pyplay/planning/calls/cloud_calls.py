@@ -20,8 +20,8 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.resources.cloud import ById, texts_at, value_at
 from pyplay.ledger.resources.declarations import has_any_value

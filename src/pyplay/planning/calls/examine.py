@@ -50,7 +50,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource, ResourceId
     from pyplay.planning.model.steps import Call
     from pyplay.tasks.actions.base import Remote
-    from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.tasks.hosts.access import HostAccess
+    from pyplay.transport.shipping.build import BuiltModule
 
 JOB_STATUS = "async_status"
 
@@ -232,11 +233,12 @@ class _Examiner:
         self._secret_options: tuple[str, ...] = ()
         self._desired: DesiredResources | None = None  # for a third-party module, what its arguments ask for
 
-    def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
+    def __call__(self, module: BuiltModule, access: HostAccess) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return `module` with the reporting code added, and the instructions for that code, if it needs any."""
         self._expect(module)
+        builder = access.builder
         if not module.builtin:
-            return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
+            return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, access)
         if self._builtin == JOB_STATUS and self._terms.identify:
             return builder.with_parts(module, EXAMINERS + "examination"), {"identify": True}
         only_observes = OBSERVE in self._args  # the call reads resources by name; see `observing_call`
@@ -263,9 +265,9 @@ class _Examiner:
         self._builtin = module.name.rpartition(".")[2] if module.builtin else ""
         self._secret_options = module.secret_options
 
-    def _for_wrapper(self, module: BuiltModule, builder: ModuleBuilder) -> dict[str, Any]:
+    def _for_wrapper(self, module: BuiltModule, access: HostAccess) -> dict[str, Any]:
         """Return the instructions for the host-side wrapper that reports the resources of a third-party module."""
-        declaration = builder.declarations.get(module.name)
+        declaration = access.declarations.get(module.name)
         if declaration is None and "resource" in self._table:
             # imported late, because it loads YAML
             from pyplay.ledger.resources.declarations import declaration_of  # noqa: PLC0415

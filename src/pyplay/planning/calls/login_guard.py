@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.planning.modes import plain_mode
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.history.findings import LOGIN, Finding
 from pyplay.run.runs import run_playbooks, start_workers
@@ -139,12 +138,15 @@ class LoginGuard(ExitStack):
             self.close()
         return not self.has_stopped
 
-    def hold(self) -> None:
-        """Begin to take back the changes of the machines that are `locked_out`. The next `check` is about those."""
+    def hold(self, mode: RunMode) -> None:
+        """Begin to take back the changes of the machines that are `locked_out`. The next `check` is about those.
+
+        The workers that hold those machines go on in `mode`.
+        """
         self.held, self._unchecked, self.locked_out = self.locked_out, dict(self.locked_out), {}
         self.can_undo = self.has_stopped = False
         for run in self._runs:
-            run.hold(self.held, plain_mode())
+            run.hold(self.held, mode)
 
     def ask_held(
         self, machines: Iterable[str], mode_for: Callable[[str, Sequence[str]], RunMode]

@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.paths import is_file
 from pyplay.base.source.shapes import is_map
-from pyplay.base.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionError, Key
+from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionError, Key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

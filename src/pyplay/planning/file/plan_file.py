@@ -21,7 +21,7 @@ from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
-    from pyplay.base.source.user_key import Key
+    from pyplay.base.user_key import Key
     from pyplay.planning.model.records import Proposal
 
 

@@ -14,10 +14,10 @@ from concurrent.futures import Future
 from contextlib import closing
 from typing import TYPE_CHECKING
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.ledger.location import Files, default_stack, ledger_key, ledger_location
 from pyplay.ledger.store.sql import connect
 from pyplay.planning.record.claiming import machine_behind

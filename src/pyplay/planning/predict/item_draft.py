@@ -11,10 +11,10 @@ import os
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import unknown_in

@@ -32,10 +32,10 @@ from pyplay.planning.model.basis import compare_with_ledger
 from pyplay.planning.model.read_only_tasks import declaration_warnings
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import Basis, Plan
-from pyplay.planning.modes import plan_mode
 from pyplay.planning.predict.builder import PlanBuilder
 from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.lookups import planned_in_scheduler
+from pyplay.planning.predict.modes import plan_mode
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.record.debts import ended_units, loads_among
 from pyplay.planning.record.hosts import review_machines, settle_intents

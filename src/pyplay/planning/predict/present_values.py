@@ -16,8 +16,8 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import BlockingLookup
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.blocking import BlockingLookup
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.scope import MISSING

@@ -15,8 +15,8 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown

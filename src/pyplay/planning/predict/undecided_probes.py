@@ -12,9 +12,9 @@ from __future__ import annotations
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, cast
 
+from pyplay.base.blocking import BlockingLookup
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
-from pyplay.base.source.blocking import BlockingLookup
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping

@@ -11,9 +11,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import Unknown

@@ -11,10 +11,10 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template

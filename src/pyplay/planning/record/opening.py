@@ -17,7 +17,7 @@ from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.project_roots import project_name
-from pyplay.base.source.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
+from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE
 from pyplay.ledger.documents import KEY, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.source.blocking import refuse_ahead
+from pyplay.base.blocking import refuse_ahead
 from pyplay.ledger.resources.cloud import ById, texts_at
 from pyplay.ledger.resources.declarations import has_any_value
 from pyplay.planning.calls.protocol import IDS

@@ -6,9 +6,7 @@ writes that document, and sets up the `LedgerRecorder` that writes the resources
 
 from __future__ import annotations
 
-from contextlib import closing, contextmanager
-from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Severity
@@ -21,8 +19,6 @@ from pyplay.ledger.old_secrets import adding_secrets
 from pyplay.ledger.projects import record_project
 from pyplay.ledger.runs import amended
 from pyplay.planning.git import git_of
-from pyplay.planning.modes import plain_mode
-from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.last_wanted import ClaimId, WantingRun, wanted_document
 from pyplay.planning.record.ledger_recorder import LedgerRecorder
 from pyplay.planning.record.ledger_view import LedgerView
@@ -30,27 +26,19 @@ from pyplay.planning.record.opening import (
     check_stack,
     is_new_workspace,
     key_problem,
-    open_ledger,
-    project_of,
     record_key,
-    stack_of,
 )
 from pyplay.planning.record.read_records import Renewals
 from pyplay.planning.record.sources import record_sources, sources_digest, sources_of
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
-from pyplay.run.runs import run_playbooks
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Sequence
+    from collections.abc import Collection, Iterable
 
-    from pyplay.executor.zygote import Zygote
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis
-    from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.run import LoadedPlaybook
 
 
 class Recording:
@@ -146,37 +134,3 @@ def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_p
         record_key(ledger)
     if is_new:
         write_err(one_line(f"Created the workspace {ledger.workspace}; `pyplay workspace list` shows all.") + "\n")
-
-
-@contextmanager
-def _observing(recording: Recording, observer: Observer) -> Generator[Observer]:
-    """Begin `recording` only when the workers are starting, so that the run does not wait for that disk write."""
-    recording.begin()
-    with recording.recorder.observing(observer) as combined_observer:
-        yield combined_observer
-
-
-def run_recorded(
-    project: Project,
-    console: Console,
-    playbooks: Sequence[LoadedPlaybook],
-    zygote: Zygote | None = None,
-    **options: Any,
-) -> int:
-    """Run the playbooks without a plan, record their changes, and return the exit code. No lock is taken.
-
-    `options` are passed to `run_playbooks`.
-    """
-    with closing(open_ledger(project)) as ledger:
-        stack = stack_of(project)
-        join_stack(project, ledger, stack, project_of(project), is_plain=True)
-        settle_intents(project, ledger)
-        recording = Recording(project, ledger, stack, "run")
-        mode = partial(plain_mode, recording.recorder.ledger_view)
-        code = run_playbooks(
-            project, console, playbooks, zygote, mode=mode, observing=partial(_observing, recording), **options
-        )
-        recording.recorder.taint_watchers()
-        recording.end(wants_all=True)
-        review_machines(project, recording.recorder.earlier_machines or {}, recording.recorder.machines)
-        return code

@@ -22,9 +22,9 @@ from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.runs import amend
 from pyplay.planning.calls.direct_calls import follow_recorded_way
+from pyplay.planning.lifecycle.modes import plain_mode
 from pyplay.planning.model.removals import Disposition, Removal, by_scope
 from pyplay.planning.model.steps import CONTROLLER
-from pyplay.planning.modes import plain_mode
 from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units, tasks_to_load
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, notifications, stored_handlers
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH

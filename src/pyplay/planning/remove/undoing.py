@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.state import timed_name
+from pyplay.base.state import timed_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of

@@ -26,7 +26,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from jinja2 import Undefined
 
-from pyplay.base.source.blocking import undo_if_aborted
+from pyplay.base.blocking import undo_if_aborted
 from pyplay.language.templating.atoms import Placeholder
 
 if TYPE_CHECKING:

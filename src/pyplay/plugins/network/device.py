@@ -10,9 +10,9 @@ from html import escape
 from typing import TYPE_CHECKING, Any, TypeVar
 from urllib.parse import quote_plus
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.base.source.shapes import is_map
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.isolation.threads import ThreadError

@@ -6,8 +6,8 @@ from functools import partial
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.fork_safety import ForkSafeLock
-from pyplay.base.source.blocking import require_thread
 from pyplay.language.collections.finder import split_name
 from pyplay.plugins.loading.class_plugins import CLASS_NAMES, LoadedPlugin, report_load_errors
 from pyplay.plugins.network.importing import CodeCache, PrivateImporter

@@ -13,10 +13,10 @@ from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.blocking import refuse_ahead, require_thread
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import refuse_ahead, require_thread
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.homes import install_hint
 from pyplay.language.variables.trust import resolve_tracking_data

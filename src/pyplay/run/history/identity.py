@@ -15,10 +15,10 @@ from functools import cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import AHEAD, NotAhead
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.project_roots import project_root
 from pyplay.language.inventory.layers import host_layers

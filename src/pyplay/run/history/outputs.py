@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import cached_property
-from pyplay.base.source.user_key import DecryptionError, ensure_key, find_key
+from pyplay.base.user_key import DecryptionError, ensure_key, find_key
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.base.source.user_key import Key
+    from pyplay.base.user_key import Key
 
 _PURPOSE = "history"
 

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.report.shown import one_line
 from pyplay.run.history.database import reading
 from pyplay.run.history.findings import HANDLER, SUCCESS, Finding

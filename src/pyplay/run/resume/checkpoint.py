@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.user_key import DecryptionError, find_key
 from pyplay.base.source.vault import VaultSecrets
+from pyplay.base.user_key import DecryptionError, find_key
 from pyplay.run.history.journal import progress_rows
 from pyplay.run.resume import codec, old_checkpoints
 from pyplay.run.resume.model import FORMAT, KEY_PURPOSE, RUN_AGAIN
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
     from pathlib import Path
 
-    from pyplay.base.source.user_key import Key
+    from pyplay.base.user_key import Key
     from pyplay.run.resume.configuration import Configuration
     from pyplay.run.resume.model import Checkpoint
 

@@ -16,7 +16,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 
 if TYPE_CHECKING:
     from pyplay.run.project import Project
@@ -85,7 +85,7 @@ def tidy(succeeded: Project | None = None) -> None:
 
 def _keyed_digest(text: str) -> str:
     """Return a digest from which a secret in `text` cannot be guessed. Without a key, there are no checkpoints."""
-    from pyplay.base.source.user_key import find_key  # noqa: PLC0415  # only if there are checkpoints
+    from pyplay.base.user_key import find_key  # noqa: PLC0415  # only if there are checkpoints
 
     try:
         key = find_key(os.environ)

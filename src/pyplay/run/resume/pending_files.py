@@ -17,7 +17,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.run.history.origin import playbook_identity
 from pyplay.run.resume.pending_handlers import name_digest
 from pyplay.run.stack_names import declared_moves, playbook_name, renamed_playbooks

@@ -7,7 +7,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.run.history.database import reading
 from pyplay.run.history.findings import HANDLER
 from pyplay.run.history.rows import Rows

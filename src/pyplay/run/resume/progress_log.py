@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
-from pyplay.base.source.user_key import ensure_key
+from pyplay.base.user_key import ensure_key
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.run.history.journal import JournalFile
 from pyplay.run.resume import checkpoint_files, codec
@@ -34,7 +34,7 @@ from pyplay.tasks.contract.messages import TaskResult
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from pyplay.base.source.user_key import Key
+    from pyplay.base.user_key import Key
     from pyplay.language.playbook.model import Task
     from pyplay.run.resume.journal import ProgressJournal
     from pyplay.run.resume.sent_task import SentTask

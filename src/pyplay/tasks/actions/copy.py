@@ -10,8 +10,8 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import require_thread
 from pyplay.tasks.actions.base import ActionFailed, ObservedRemote
 from pyplay.tasks.actions.copy_batches import Batches, LocalPath, batches_of, contents_of
 from pyplay.tasks.actions.files import Content, preserved_mode, read_content, search, with_mode

@@ -9,8 +9,8 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.source import limits
-from pyplay.base.source.blocking import require_thread
 from pyplay.tasks.actions.files import Content, preserved_mode, read_bytes, read_content
 
 if TYPE_CHECKING:

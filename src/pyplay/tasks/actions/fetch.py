@@ -10,8 +10,8 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import require_thread
 from pyplay.base.source.paths import is_dir, is_file
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.options import Options, text

@@ -12,10 +12,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import refuse_ahead, require_thread
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import refuse_ahead, require_thread
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map

@@ -8,9 +8,9 @@ import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import require_thread
 from pyplay.base.source.reads import data_as_option_error
 from pyplay.base.source.text import origin_of
 from pyplay.language.collections.ansible_package import is_pyplay, programs_on_path

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Diagnostic
+    from pyplay.ledger.resources.declarations import Declarations
     from pyplay.tasks.actions.base import Prompter
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.tasks.hosts.connections import Connections, Transport
@@ -85,6 +86,13 @@ class HostAccess:
         from pyplay.transport.shipping.build import ModuleBuilder  # noqa: PLC0415  # imported on first use
 
         return ModuleBuilder(self._search)
+
+    @cached_property
+    def declarations(self) -> Declarations:
+        """The declarations of which resources third-party modules manage. Raises PlaybookError if they are invalid."""
+        from pyplay.ledger.resources.declarations import Declarations  # noqa: PLC0415  # only plans and applies need it
+
+        return Declarations.load(self._search.playbook_directories)
 
     @property
     def connections(self) -> Connections:

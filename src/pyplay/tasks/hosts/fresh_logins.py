@@ -12,8 +12,8 @@ from collections import Counter, defaultdict
 from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING
 
+from pyplay.base.blocking import refuse_ahead
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.base.source.blocking import refuse_ahead
 from pyplay.transport.connection.base import DEFAULT_SHELL
 from pyplay.transport.connection.become.start import NotStarted, start_program
 

@@ -11,7 +11,7 @@ import os
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.base.source.blocking import AHEAD, NotAhead, refuse_ahead
+from pyplay.base.blocking import AHEAD, NotAhead, refuse_ahead
 from pyplay.language.variables.read_watch import ALL_NAMES, watched
 
 if TYPE_CHECKING:

@@ -23,8 +23,8 @@ from itertools import count
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import NotAhead
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.blocking import NotAhead
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.keywords import TASK_FIELDS
 from pyplay.tasks.lookahead.guard import is_ahead, with_guarded_names

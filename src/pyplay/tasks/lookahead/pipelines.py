@@ -14,8 +14,8 @@ import asyncio
 import time
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import NotAhead
 from pyplay.base.diagnostics.errors import PyplayError
-from pyplay.base.source.blocking import NotAhead
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.lookahead.guard import file_stamp, is_ahead, set_ahead

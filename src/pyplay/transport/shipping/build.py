@@ -37,7 +37,6 @@ from pyplay.transport.shipping.search import ModuleFile
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.ledger.resources.declarations import Declarations
     from pyplay.transport.shipping.module_text import Style
     from pyplay.transport.shipping.search import ModuleSearch
 
@@ -214,13 +213,6 @@ class ModuleBuilder:
         return self._build(
             ModuleFile(path.stem, str(path), builtin=False, utils=(str(utils),) if utils.is_dir() else ())
         )
-
-    @cached_property
-    def declarations(self) -> Declarations:
-        """The declarations of which resources third-party modules manage. Raises PlaybookError if they are invalid."""
-        from pyplay.ledger.resources.declarations import Declarations  # noqa: PLC0415  # only plans and applies need it
-
-        return Declarations.load(self.search.playbook_directories)
 
     def with_parts(self, module: BuiltModule, *names: str, late: tuple[str, ...] = ()) -> BuiltModule:
         """Return `module` extended by more of pyplay's `module_utils` files, and by everything that those files import.

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.base.source.blocking import BlockingLookup, without_blocking
+from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.language.templating.filters.bounds import MAX_JSON_VALUES, MAX_YAML_VALUES
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.serialization import from_json, from_yaml, from_yaml_all, to_yaml

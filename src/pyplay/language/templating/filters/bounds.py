@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.base.source.blocking import require_thread
+from pyplay.base.blocking import require_thread
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.result_size import MAX_INT_BITS
 

@@ -12,7 +12,7 @@ import re
 import threading
 from typing import Any
 
-from pyplay.base.source.blocking import require_thread
+from pyplay.base.blocking import require_thread
 
 _MAX_INTERRUPTIBLE_LENGTH = 100_000  # `re` looks for signals every 4,096 steps, and one step may scan the whole text
 _MAX_QUICK_STEPS = 20_000_000  # a tenth of a second

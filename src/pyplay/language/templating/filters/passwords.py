@@ -9,9 +9,9 @@ import threading
 from functools import lru_cache
 from typing import Any, cast
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import require_thread
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name

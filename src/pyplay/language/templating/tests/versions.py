@@ -6,7 +6,7 @@ import operator
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.source.semver import sort_key
+from pyplay.base.semver import sort_key
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import short_repr

@@ -11,7 +11,7 @@ from contextvars import ContextVar
 from enum import Enum, IntEnum
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
-from pyplay.base.source.blocking import without_blocking
+from pyplay.base.blocking import without_blocking
 
 if TYPE_CHECKING:
     from collections.abc import Callable

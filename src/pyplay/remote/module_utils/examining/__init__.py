@@ -8,5 +8,5 @@ one *entry* per resource, with the resource's state before and after (`resources
 
 - `examination` examines a built-in module, and `wrapper` examines a third-party module.
 - `approval` compares the host with the plan during an apply.
-- `recorded` is a shortcut for calls whose resources are already in the ledger.
+- `declared` finds the entries of a third-party module, and `machine` what identifies the host.
 """

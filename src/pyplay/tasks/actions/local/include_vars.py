@@ -9,13 +9,13 @@ from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import require_thread
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.reserved import reserved_variables
 from pyplay.base.source.text import SourceMap, may_be_evaluated, origin_of

@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.user import user_name
+from pyplay.base.user import user_name
 from pyplay.transport.connection.login.table import KEYWORD_ALIASES, NeedsSsh
 
 if TYPE_CHECKING:

@@ -22,7 +22,7 @@ import sys
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.user import user_name
+from pyplay.base.user import user_name
 from pyplay.transport.connection.login.arguments import SshArguments, check_keyword, parse_arguments
 from pyplay.transport.connection.login.config import (
     HostSettings,

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.config.settings import SETTINGS, Settings
 from pyplay.base.config.settings_load import read_settings
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.language.inventory.model import Inventory
 from pyplay.run.history.database import database_path
 from pyplay.run.opening import open_quietly

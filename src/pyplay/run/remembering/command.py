@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Self
 
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError, PyplayError
 from pyplay.base.fork_safety import cached_property
-from pyplay.base.source.state import state_directory
+from pyplay.base.state import state_directory
 from pyplay.run.request import RunRequest
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.history.findings import Finding
     from pyplay.run.history.recorder import HistoryRecorder, RunHead
-    from pyplay.run.intentions import Intentions
     from pyplay.run.project import Project
+    from pyplay.run.remembering.intentions import Intentions
 
 _SHOW_DIFFS = frozenset({"default", "yaml", "debug", "skippy", "actionable", "stderr", "minimal", "json", "jsonl"})
 _SHOW_FAILURES = _SHOW_DIFFS | {"default_without_diff", "oneline"}
@@ -136,7 +136,7 @@ class Remembering:
 
     def _watch_unopened(self, request: RunRequest, kind: str) -> None:
         with suppress(AuthorError, OSError, ImportError):  # the user is to see the run's own error
-            from pyplay.run.unopened import open_for_history  # noqa: PLC0415  # only after an error; needs SQLite
+            from pyplay.run.remembering.unopened import open_for_history  # noqa: PLC0415  # only after an error; needs SQLite
 
             self.watch(*open_for_history(request), kind)
 
@@ -169,7 +169,7 @@ class _WatchedRun:
 
     @cached_property
     def _intentions(self) -> Intentions:
-        from pyplay.run.intentions import Intentions  # noqa: PLC0415  # not before the zygote is forked
+        from pyplay.run.remembering.intentions import Intentions  # noqa: PLC0415  # not before the zygote is forked
 
         return Intentions(self._project, self._only, self._share_start)
 
@@ -195,7 +195,7 @@ class _WatchedRun:
     def _describe(self) -> RunHead:
         from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
 
-        from pyplay.base.source.user import who_am_i  # noqa: PLC0415
+        from pyplay.base.user import who_am_i  # noqa: PLC0415
         from pyplay.run.history.origin import ci_job, command_line, destination_of, git_revision  # noqa: PLC0415
         from pyplay.run.history.recorder import RunHead  # noqa: PLC0415
         from pyplay.run.stack_names import playbook_name  # noqa: PLC0415

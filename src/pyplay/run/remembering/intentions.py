@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source import inputs
-from pyplay.base.source.blocking import AHEAD, NotAhead
 from pyplay.language.inventory.patterns import select_names
 from pyplay.language.templating.syntax import is_template
 from pyplay.run.history.recorder import Course

@@ -1,4 +1,4 @@
-"""Create the *mode* of a run's workers, which decides whether they run tasks plainly, record them or plan them.
+"""Create the *mode* of the workers of a run without a plan, which decides whether they record or guard resources.
 
 Only the workers need a mode's code, and importing it takes time. So the controller sends one of these functions to the
 zygote, the process that forks the workers. The import happens when the zygote calls it.
@@ -31,16 +31,3 @@ def guard_mode(playbooks: Sequence[str]) -> RunMode:
     from pyplay.planning.lifecycle.guard_mode import GuardMode  # noqa: PLC0415  # see the docstring
 
     return GuardMode(playbooks)
-
-
-def plan_mode(journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool) -> RunMode:
-    """Return the mode that makes a plan. With a ledger, it also logs what tasks read, which a prune needs.
-
-    `journal` is the path of the file through which workers share the predicted effects of their tasks. `only_shown`
-    means that the plan will be neither saved nor applied, so the data that only an apply needs is left out.
-    """
-    from pyplay.planning.predict.plan_mode import PlanMode  # noqa: PLC0415  # see the docstring
-    from pyplay.planning.record.task_reads import ReadLoggingMode  # noqa: PLC0415
-
-    mode = PlanMode(journal, ledger_view, only_shown=only_shown)
-    return mode if ledger_view is None else ReadLoggingMode(mode)

@@ -1,0 +1,60 @@
+"""A plain run with the setting `ledger = always`, which records its changes in the ledger."""
+
+from __future__ import annotations
+
+from contextlib import closing, contextmanager
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.planning.lifecycle.modes import plain_mode
+from pyplay.planning.record.hosts import review_machines, settle_intents
+from pyplay.planning.record.opening import (
+    open_ledger,
+    project_of,
+    stack_of,
+)
+from pyplay.planning.record.recorded_runs import Recording, join_stack
+from pyplay.run.runs import run_playbooks
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Sequence
+
+    from pyplay.executor.zygote import Zygote
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+    from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.run import LoadedPlaybook
+
+
+@contextmanager
+def _observing(recording: Recording, observer: Observer) -> Generator[Observer]:
+    """Begin `recording` only when the workers are starting, so that the run does not wait for that disk write."""
+    recording.begin()
+    with recording.recorder.observing(observer) as combined_observer:
+        yield combined_observer
+
+
+def run_recorded(
+    project: Project,
+    console: Console,
+    playbooks: Sequence[LoadedPlaybook],
+    zygote: Zygote | None = None,
+    **options: Any,
+) -> int:
+    """Run the playbooks without a plan, record their changes, and return the exit code. No lock is taken.
+
+    `options` are passed to `run_playbooks`.
+    """
+    with closing(open_ledger(project)) as ledger:
+        stack = stack_of(project)
+        join_stack(project, ledger, stack, project_of(project), is_plain=True)
+        settle_intents(project, ledger)
+        recording = Recording(project, ledger, stack, "run")
+        mode = partial(plain_mode, recording.recorder.ledger_view)
+        code = run_playbooks(
+            project, console, playbooks, zygote, mode=mode, observing=partial(_observing, recording), **options
+        )
+        recording.recorder.taint_watchers()
+        recording.end(wants_all=True)
+        review_machines(project, recording.recorder.earlier_machines or {}, recording.recorder.machines)
+        return code
