@@ -45,6 +45,8 @@ from pyplay.transport.shipping.sanitizer import MAX_FACTS
             {"failed": True, "changed": False, "skipped": True, "unreachable": False},
             id="claims of other types",
         ),
+        pytest.param(CallResult(0, b'{"rc": "2"}', b""), {"rc": 2}, id="a status in quotes"),
+        pytest.param(CallResult(0, b'{"rc": [2]}', b""), {}, id="a status in a list"),
         pytest.param(
             CallResult(0, b'{"_ansible_no_log": true, "_ansible_verbose_always": 1, "_mine": 1}', b""),
             {"_mine": 1},

@@ -87,6 +87,8 @@ class CoreRemote:
             answer = await host.execute(message, status, hear, is_local=connection.kind == "local")
         context.quota_of(request.owner).take(cost_of(answer))
         result = await parse_answer(CallResult(0, answer, b""), secrets, context.evaluator)
+        if b'"rc": null' in answer and json.loads(answer).get("rc", 0) is None:  # old releases register that
+            result["rc"] = None
         result["_secrets"] = self._registered  # the short ones are masked only within this result
         learn_from_result(secrets, result)
         result.pop("ansible_parsed", None)  # ansible-core registers this internal key, but never prints it

@@ -2,7 +2,8 @@
 
 Keys that only pyplay may set are removed: those that start with `_ansible_`, and the facts about the discovered
 interpreter. Keys that pyplay reads are converted to the expected type. As in ansible-core 2.21, `"failed": "no"` counts
-as true, like any non-empty string, and an `rc` that is not a number is ignored. All other keys stay unchanged.
+as true, like any non-empty string, `"rc": "2"` is 2, and an `rc` that is no number is ignored.
+All other keys stay unchanged.
 """
 
 from __future__ import annotations
@@ -47,8 +48,11 @@ def sanitize(result: Result) -> Result:
     for key in ("changed", "failed", "skipped", "unreachable"):
         if key in result:
             result[key] = bool(result[key])
-    if not isinstance(result.get("rc"), int):
-        result.pop("rc", None)
+    if "rc" in result and not isinstance(result["rc"], int):
+        try:
+            result["rc"] = int(result["rc"])
+        except (ValueError, TypeError, OverflowError):
+            del result["rc"]
     if "diff" in result and (diff := _normalize_diff(result.pop("diff"))) is not None:
         result["diff"] = diff
     normalize_notices(result, *warnings)
