@@ -13,7 +13,7 @@ The measure runs only ansible-core, on the same cases and on the module's writte
 With `--ours`, it runs only pyplay, without the written case.
 The cache keeps ansible-core's record and trace of each case, and several processes can share it. A changed `prepare`, `reset`
 or `observe` makes all cases of that table new, and changed values give other random cases. Chosen cases stay.
-The figures in the manual are those of the default seeds.
+The figures in README.md are those of the default seeds.
 
 PYPLAY_ORACLE, PYPLAY_ORACLE_COLLECTIONS and PYPLAY_PARITY_HOSTS apply as in test_modules.py.
 Without names, it takes all modules that can run: some need PYPLAY_LAB, or the collection ansible.posix.
