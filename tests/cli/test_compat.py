@@ -346,6 +346,23 @@ def test_plugins_and_modules_import_removed_names(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.long
+def test_an_action_plugin_reads_the_invocation_of_its_module(pyplay: CommandLine) -> None:
+    pyplay.write({
+        "action_plugins/old.py": """
+            from ansible.plugins.action import ActionBase
+
+            class ActionModule(ActionBase):
+                def run(self, tmp=None, task_vars=None):
+                    result = self._execute_module("ping", {"data": "sent"}, task_vars=task_vars)
+                    return {**result, "seen": result["invocation"]["module_args"]["data"]}
+            """
+    })  # fmt: skip
+    tasks = '- {old: null, register: r}\n- debug: {msg: "{{ r.seen }} {{ r.invocation is defined }}"}'
+    assert _messages(pyplay.play(tasks, PYPLAY_COMPAT="2.18").out) == ['"sent False"']
+    assert "only with the setting inject_invocation, or with compat" in pyplay.play(tasks).out
+
+
+@pytest.mark.long
 def test_a_plugin_is_called_with_an_undefined_argument(pyplay: CommandLine) -> None:
     pyplay.write({
         "filter_plugins/old.py": """

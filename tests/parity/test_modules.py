@@ -27,7 +27,7 @@ from seeds import SEED
 from starts import run_command
 from web import plain_web
 
-from pyplay.language.playbook.action_table import SHORT_NAMES
+from pyplay.language.playbook.action_table import SHORT_NAMES, traits_of
 from pyplay.language.playbook.builtin import BUILTIN
 from pyplay.language.playbook.statements import STATEMENTS
 
@@ -122,8 +122,9 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
 
 
 def handed_over_cases() -> list[object]:
-    """Return two cases, or in a search all but `add_host`, which pyplay never hands over."""
-    return [each for each in cases() if (each.id != "add_host" if SEED else each.id in ("async_status", "ping"))]
+    """Return two cases, or in a search all that need a host. pyplay hands no others over."""
+    chosen = (lambda name: traits_of(name).contacts_host) if SEED else ("async_status", "ping").__contains__
+    return [each for each in cases() if chosen(each.id)]
 
 
 @pytest.mark.sweep

@@ -382,6 +382,7 @@ class ItemRun:
         check_mode, diff, background = await evaluate(self._action_options, templar)
         keeps_invocation = await evaluate(_keeps_invocation, templar, context.settings)  # fail before the action runs
         keeps_invocation |= context.settings.gives_old_values and self.task.loop is not None  # each item had it in 2.16
+        is_old_plugin = context.settings.accepts_legacy_syntax and context.names.action_plugin(task) is not None
         self.outcome.diff, self.outcome.check_mode = diff, check_mode
         self._check_background(background)
         self.unexpected_facts = set[str]()
@@ -396,7 +397,7 @@ class ItemRun:
                 check_mode=check_mode,
                 diff=diff,
                 private=self.outcome.private,
-                keeps_invocation=keeps_invocation,
+                keeps_invocation=keeps_invocation or is_old_plugin,
                 background=background,
                 gate=self.gate,
                 lost=self.loop_state.lost.get(self.target),

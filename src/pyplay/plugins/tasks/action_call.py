@@ -154,7 +154,10 @@ class PluginCall:
             raise HostUnreachable(target, target, str(error))
         if isinstance(error, (AuthorError, ActionFailed)):
             raise error
-        raise ActionRefused(f"Task failed: {describe_exception(error)} ({self._file.origin_of(error)})")
+        message = f"Task failed: {describe_exception(error)} ({self._file.origin_of(error)})"
+        if isinstance(error, KeyError) and error.args == ("invocation",):
+            message += ". A module's result has that key only with the setting inject_invocation, or with compat"
+        raise ActionRefused(message)
 
 
 def _sanitize(result: Any) -> dict[str, Any]:
