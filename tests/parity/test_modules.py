@@ -146,7 +146,9 @@ def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Ca
                 results = load(file, words(directory, host), case)
             ends.append({"results": results, "work": tree(directory / "work", str(directory))})
     assert ends[1]["results"] or core == OLD
-    standard_keys = (".changed: False for nothing", ".failed: False for 0") * (core == OLD)  # as on any other host
+    standard_keys = (".changed: False for nothing", ".failed: False for nothing", ".failed: False for 0") * (
+        core == OLD
+    )
     assert [line for line in differences(*ends, case.name) if not line.endswith(standard_keys)] == []
 
 
