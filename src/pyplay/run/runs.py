@@ -182,6 +182,11 @@ def run_plays(
         variables.load()  # the banners need the template engine
     callbacks = _add_callbacks(project, console, playbooks, variables, log)
     check_plays(project, plays, variables, run=True)
+    if (project.request.tags or project.request.skip_tags) and callbacks is None:  # a callback plugin may add tags
+        from pyplay.run.checks.tags import unused_tags  # noqa: PLC0415  # most runs have no tags
+
+        for warning in unused_tags(project.loader.tasks.values(), project.request.tags, project.request.skip_tags):
+            project.warn(warning)
     loader, terminal = project.loader, console.terminal
     cache = None if project.options.planning else project.store.cache
     keeper = BoundedCache(cache, project.settings.max_host_data, project.warn) if cache else None
