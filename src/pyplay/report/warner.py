@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import ONCE_PER_LOCATION, ONCE_PER_RUN
 from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.report.places import origin_at, without_password
@@ -25,6 +26,8 @@ def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
 
     tag = f"[{CORE_TAGS.get(diagnostic.severity, diagnostic.severity.upper())}]"
     head = tag if core_form else f"{diagnostic.severity}[{diagnostic.code}]"
+    if (origin := diagnostic.origin) and not origin.line and origin.path in diagnostic.message:
+        diagnostic = replace(diagnostic, origin=None)
     below = render_text(without_password(diagnostic)).split("\n")[diagnostic.message.count("\n") + 1 :]
     return "\n".join([f"{head}: {diagnostic.message}", *below])
 

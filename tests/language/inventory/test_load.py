@@ -103,7 +103,7 @@ def test_a_broken_file_in_a_directory_is_a_warning(load: Any) -> None:
     assert loaded.codes == ["unparsed-inventory"]
     warning = loaded.warnings[0]
     assert (warning.origin.line, warning.origin.column) == (2, 10)
-    assert [note.split(":")[0] for note in warning.notes] == ["auto", "yaml", "ini"]
+    assert warning.notes == ()
 
 
 def test_a_source_that_ends_in_an_error_leaves_nothing_behind(load: Any) -> None:
@@ -128,6 +128,11 @@ def test_failing_sources_are_errors_on_request(load: Any, setting: str) -> None:
 
 def test_no_source_at_all_is_a_warning_too(load: Any) -> None:
     assert load({}, []).codes == ["no-inventory"]
+
+
+def test_only_a_user_who_has_named_no_source_is_told_to(load: Any) -> None:
+    assert "-i" in load({}, []).warnings[-1].help
+    assert load({}, ["missing"]).warnings[-1].help == ""
 
 
 def test_the_warning_can_be_silenced(load: Any) -> None:
@@ -305,7 +310,8 @@ def test_a_script_without_meta_is_asked_for_each_host(load: Any) -> None:
 )
 def test_a_script_that_fails_is_shown_with_its_reason(load: Any, body: str, words: str) -> None:
     loaded = load({"inv.sh": f"#!/bin/sh\n{body}\n"})
-    assert any(words in note for note in loaded.warnings[0].notes)
+    assert words in loaded.warnings[0].message
+    assert not any(words in note for note in loaded.warnings[0].notes)
 
 
 @pytest.mark.parametrize("body", ["exit 3", "echo no", r"printf '\377'", "echo '[]'", "true"])

@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.vault import VaultSecrets
     from pyplay.language.inventory.context import Render, SourceParser
 
+_DEFAULT_SOURCE = "/etc/ansible/hosts"
 _VARS_DIRS = ("group_vars", "host_vars", "vars_plugins")
 _MISREAD = (NOT_UTF8, "no-break-space")
 _YAML_STARTS = ("{", "---", "all:")
@@ -237,7 +238,7 @@ class _InventoryLoader:
         settings, on_warning = self.context.settings, self.context.on_warning
         if not any(self.inventory.parsed.values()):
             message = "no inventory was parsed, so only the implicit localhost is available"
-            was_tried = any(map(inputs.exists, self.inventory.parsed))
+            was_tried = any(source != _DEFAULT_SOURCE or inputs.exists(source) for source in self.inventory.parsed)
             hint = "" if was_tried else "specify an inventory with -i"
             diagnostic = Diagnostic("no-inventory", message, severity=Severity.WARNING, help=hint)
             if settings.inventory_unparsed_is_failed:
@@ -270,7 +271,6 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
         message = f"the inventory source {source} does not exist"
         return Diagnostic("unparsed-inventory", message, Origin(source), severity=Severity.WARNING)
     named = next((reason for name, reason in reasons if name == "auto" and reason.code != NO_PLUGIN_KEY), None)
-    notes = () if named else tuple(f"{name}: {_line_prefix(reason)}{reason.message}" for name, reason in reasons)
     likeliest = named or _most_likely(source, reasons, looks_like_yaml=text.lstrip().startswith(_YAML_STARTS))
     if (end := suffix(source)) != end.lower() and end.lower() in (".yml", ".yaml", ".json", ".toml"):
         reason, hint = "its extension is not in lower case", f"rename it to end in {end.lower()}"
@@ -283,7 +283,7 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
         label=likeliest.label if likeliest else "",
         help=likeliest.help if likeliest else "",
         severity=Severity.WARNING,
-        notes=(*(likeliest.notes if likeliest else ()), *notes),
+        notes=likeliest.notes if likeliest else (),
     )
 
 
@@ -303,8 +303,3 @@ def _most_likely(source: str, reasons: list[tuple[str, Diagnostic]], *, looks_li
             return by_parser[name]
     located = [diagnostic for _, diagnostic in reasons if diagnostic.origin and diagnostic.origin.line]
     return located[-1] if located else reasons[-1][1]
-
-
-def _line_prefix(diagnostic: Diagnostic) -> str:
-    origin = diagnostic.origin
-    return f"line {origin.line}: " if origin and origin.line else ""
