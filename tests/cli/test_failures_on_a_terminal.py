@@ -64,16 +64,17 @@ def test_a_failure_is_shown_once_as_text_and_the_log_keeps_its_form(pyplay):
         "fatal: [web2, web3, web4, web5, web6 and 3 more]: FAILED! the same as on web1\n"
         "...ignoring\n\n"
     ) in text
-    message = "FAILED! The command exited with a non-zero return code. Its status was 3."
+    message = "FAILED! The command exited with status 3."
     assert (
-        f"fatal: [web1]: {message}\n  stdout:\n    begun\n  stderr:\n    no web1\n  rc: 3\n"
-        f"fatal: [web3]: {message}\n  stdout:\n    begun\n  stderr:\n    no disk\n  rc: 3\n"
+        f"fatal: [web1]: {message}\n  stdout:\n    begun\n  stderr:\n    no web1\n"
+        f"fatal: [web3]: {message}\n  stdout:\n    begun\n  stderr:\n    no disk\n"
         "fatal: [web2]: FAILED! the same as on web1, apart from the host's name\n"
     ) in text
     assert (
-        "FAILURES\nMigrate (/site.yml:20)\n  [web1, web2] as on web1: no web1\n  [web3] no disk\n\n9 hosts in " in text
+        "FAILURES\nMigrate (/site.yml:20)\n  [web1, web2] for example on web1: no web1\n  [web3] no disk\n\n9 hosts in "
+        in text
     )
-    assert ": 6 ok, 3 failed\n" in text
+    assert ": 6 ok, 3 failed\nTo go on from there: pyplay resume " in text
     assert "hunter2" not in screen
     pyplay(*WORDS, ANSIBLE_LOG_PATH="pipe.log")
     on_terminal, on_pipe = (without_times((pyplay.root / name).read_text()) for name in ("terminal.log", "pipe.log"))
@@ -88,9 +89,20 @@ def test_unreachable_hosts_are_folded_despite_their_addresses(pyplay):
     })  # fmt: skip
     with EmulatedTerminal([*PYPLAY, "-i", "down", "loop.yml", "-f", "1"], pyplay.root, pyplay.environ) as terminal:
         screen = terminal.finish()[1]
-    assert "failed: [db1] (item=a): UNREACHABLE! db1 (127.0.0.1): port 1: Connection refused\n" in screen
+    assert "failed: [db1] (item=a): UNREACHABLE! 127.0.0.1: port 1: Connection refused\n" in screen
     assert "failed: [db2] (item=a): UNREACHABLE! the same as on db1\n" in screen
+    assert "  [db1, db2] port 1: Connection refused\n" in screen
     assert ": 2 unreachable" in screen
+
+
+@pytest.mark.long
+def test_the_last_lines_add_only_what_the_summary_lacks(pyplay):
+    tasks = "[{command: 'true', notify: Reload}, {debug: {msg: '{{ nope }}'}}]"
+    play = f"hosts: web1:web2, serial: 1, gather_facts: false, tasks: {tasks}, handlers: [{{name: Reload, ping: }}]"
+    pyplay.write({"stop.yml": f"[{{name: Deploy, {play}}}]"})
+    screen = screen_of(pyplay, *PYPLAY, "-i", "hosts", "stop.yml")
+    assert "FAILED! 'nope' is undefined\n" in screen
+    assert "Also left to do:\n  web1: pending handlers: Reload\n  web2: has not begun the play 'Deploy'\n" in screen
 
 
 @pytest.mark.long

@@ -71,11 +71,7 @@ class ReporterFactory:
 
         If `stdout_reporter` writes machine-readable output, the additional reporters write to standard error.
         """
-        output = self.output
-        if stdout_reporter not in MACHINE_READABLE:
-            return self
-        stderr_output = replace(output, out=output.err, colour=output.colour_err, exact=output.exact_err)
-        return replace(self, output=stderr_output)
+        return replace(self, output=self.output.on_stderr()) if stdout_reporter in MACHINE_READABLE else self
 
     def make(self, name: str) -> Reporter:
         """Return a new reporter. `name` must be in `names.STDOUT_REPORTERS` or `names.ADDITIONAL_REPORTERS`."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list
 from pyplay.report.dump import dump
-from pyplay.report.failures import failure_reason
+from pyplay.report.failures import EXITED_WITH, failure_reason, plain_message
 from pyplay.report.shown import clean
 
 if TYPE_CHECKING:
@@ -19,8 +19,8 @@ if TYPE_CHECKING:
 _TEXT_KEYS = ("stdout", "stderr", "module_stdout", "module_stderr", "exception")
 _NEVER_SHOWN = frozenset({"msg", "stdout_lines", "stderr_lines", "unreachable", "evaluated_to", "failed_when_result"})
 _SHOWN_WITH_V = frozenset({
-    "ansible_facts", "ansible_index_var", "ansible_job_id", "ansible_loop", "ansible_loop_var", "changed", "date",
-    "delta", "elapsed", "end", "finished", "results_file", "start", "started",
+    "ansible_facts", "ansible_index_var", "ansible_job_id", "ansible_loop", "ansible_loop_var", "changed",
+    "changed_when_result", "date", "delta", "elapsed", "end", "finished", "results_file", "start", "started",
 })  # fmt: skip
 _MIN_QUOTED_LENGTH = 40  # shorter output may occur in the message by chance
 _SCRIPT_DIRECTORY = re.compile(r"/pyplay-\w{10}/")
@@ -34,7 +34,8 @@ class FailureText:
     Attributes:
         message: The first line of the message.
         details: The other lines, indented.
-        cause: If a command has failed, the last line of its standard error, which says more than the message.
+        cause: What a summary shows in place of the message: the last line of a failed command's standard error, or
+            why a host is unreachable, without its address.
     """
 
     message: str
@@ -48,12 +49,15 @@ class FailureText:
         return text, re.sub(rf"(?<!\w){re.escape(host)}(?!\w)", "\0", text) if host in text else text
 
 
-def failure_text(result: ResultView, action: str, *, private: bool, verbosity: int) -> FailureText:
-    """Return the text of a failed `result`. `private` means that the task has `no_log`."""
+def failure_text(result: ResultView, action: str, host: str, *, private: bool, verbosity: int) -> FailureText:
+    """Return the text of the failed `result` of `host`. `private` means that the task has `no_log`."""
     if private:
         return FailureText("the result is hidden by no_log")
     values = clean(result, verbosity=verbosity, action=action)
-    msg = _as_text(result.get("msg") or "").removeprefix("Task failed: ")
+    place = f" ({result.get('_ansible_origin')})"  # the source line below the failure has it
+    msg = plain_message(_as_text(result.get("msg") or ""), host).removesuffix(place)
+    if msg == f"{EXITED_WITH} {values.get('rc')}.":
+        del values["rc"]
     reason = failure_reason({**result, "msg": msg}).strip()
     message = "\n".join(dict.fromkeys(filter(None, (reason, msg.strip())))) or "the task failed"
     first, *more = message.split("\n")
@@ -72,6 +76,8 @@ def failure_text(result: ResultView, action: str, *, private: bool, verbosity: i
     for key in sorted(values, key=str):
         if key not in hidden and values[key] not in (None, "") and values[key] != message:
             details += _value_lines(key, values[key])
+    if result.get("unreachable"):
+        return FailureText(first, tuple(details), re.sub(r"^\S+: ", "", first))
     cause = _as_text(result.get("stderr") or "").strip().rpartition("\n")[2]
     return FailureText(first, tuple(details), cause if result.get("rc") and reason == msg.strip() else "")
 

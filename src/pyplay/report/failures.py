@@ -5,6 +5,7 @@ When a task fails in the same way on many hosts, the text reporters show these d
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from pyplay.report.places import excerpt, origin_at
@@ -14,6 +15,8 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ResultView
 
+_NON_ZERO = "The command exited with a non-zero return code. Its status was"  # playbooks test these words
+EXITED_WITH = "The command exited with status"
 _MAX_MESSAGE_LINES = 12
 """How many lines of a failure message are shown. The rest are replaced by "(N more lines)"."""
 
@@ -90,6 +93,12 @@ class FailureFormatter:
         lines = message.split("\n")
         more = [f"({len(lines) - _MAX_MESSAGE_LINES} more lines)"] if len(lines) > _MAX_MESSAGE_LINES else []
         return "\n".join(self._safe(line.rstrip()) for line in [*lines[:_MAX_MESSAGE_LINES], *more])
+
+
+def plain_message(message: str, host: str = "") -> str:
+    """Return a failure's `message` for a person who already reads that it is a failure, and on which `host`."""
+    message = message.removeprefix("Task failed: ").replace(_NON_ZERO, EXITED_WITH, 1)
+    return re.sub(rf"^{re.escape(host)} \((\S+)\): ", r"\1: ", message) if host else message
 
 
 def failure_reason(result: ResultView) -> str:

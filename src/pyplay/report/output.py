@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import dataclass
+from pyplay.base.dataclass import dataclass, replace
 from pyplay.report.colour import PALETTE, paint
 from pyplay.report.diffs import diff_text
 from pyplay.report.shown import escape_for_file, printable
@@ -51,6 +51,10 @@ class Output:
     diff_context: int = 3
     core_form: bool = False
     warned: set[tuple[str, str]] = field(default_factory=set[tuple[str, str]])
+
+    def on_stderr(self) -> Output:
+        """Return this output with standard error in place of standard output, which a program reads."""
+        return replace(self, out=self.err, colour=self.colour_err, exact=self.exact_err)
 
     def safe(self, text: str) -> str:
         """Escape `text`, which may come from a host, for standard output."""

@@ -13,7 +13,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.fork_safety import cached_property
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Generator, Mapping, Sequence
 
     from pyplay.base.config.options import RunOptions
     from pyplay.base.config.settings import Settings
@@ -118,6 +118,11 @@ class Console:
             return [on_terminal]
         log_only = replace(self.output, out=self.log, err=self.log, warned=set(self._warned))
         return [on_terminal, replace(factory, output=log_only).make(name)]
+
+    @property
+    def summarized_hosts(self) -> Collection[str]:
+        """The hosts whose failures were listed after the recap."""
+        return getattr(next(iter(self._reporters.get("default", ())), None), "summarized", ())
 
     def _view(self) -> Reporter:
         """Return the reporter that acts when the scheduler waits. It flushes the output, and draws the live view."""

@@ -41,7 +41,7 @@ class MinimalTerminalReporter(MinimalReporter):
         from pyplay.report.reporters.terminal import UNFOLDED_VERBOSITY  # noqa: PLC0415
 
         verbosity, unreachable = self.output.verbosity, result.unreachable
-        text = failure_text(result.result, action, private=False, verbosity=verbosity)
+        text = failure_text(result.result, action, result.host, private=False, verbosity=verbosity)
         keys = [(unreachable, likeness) for likeness in text.likeness(result.host, unreachable=unreachable)]
         first = next(filter(None, map(self._printed.get, keys)), None)
         if first is None or first.host == result.host or verbosity >= UNFOLDED_VERBOSITY:

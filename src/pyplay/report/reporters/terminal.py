@@ -53,10 +53,11 @@ class _Failure:
 
 
 class TerminalReporter(TextReporter):
-    """Writes the run for a person at a terminal."""
+    """Writes the run for a person at a terminal. `summarized` has the hosts whose failures it has listed at the end."""
 
     def __init__(self, output: Output, display_options: OutputOptions) -> None:
         super().__init__(output, display_options)
+        self.summarized: set[str] = set()
         self._start = 0.0
         self._tasks: dict[int, TaskStart] = {}
         self._printed: dict[tuple[object, ...], _Failure] = {}
@@ -112,7 +113,7 @@ class TerminalReporter(TextReporter):
             return
         result, output = ended.result, self._output
         unreachable = bool(result.get("unreachable"))
-        text = failure_text(result, action, private=ended.private, verbosity=output.verbosity)
+        text = failure_text(result, action, ended.host, private=ended.private, verbosity=output.verbosity)
         is_item = isinstance(ended, ItemResult)
         state = ": UNREACHABLE!" if unreachable else ": FAILED!"
         state = f" (item={item_label(ended, str)}){state}" if is_item else state
@@ -194,9 +195,10 @@ class TerminalReporter(TextReporter):
             if title != previous_title:
                 yield one_line(title), ""
             previous_title = title
+            self.summarized.update(hosts)
             masked = self._output.mask(reason)
             if len(hosts) > 1 and re.search(rf"(?<!\w){re.escape(hosts[0])}(?!\w)", masked):
-                masked = f"as on {hosts[0]}: {masked}"
+                masked = f"for example on {hosts[0]}: {masked}"
             short = masked if len(masked) <= _MAX_SUMMARY_WIDTH else masked[:_MAX_SUMMARY_WIDTH] + "…"
             yield one_line(f"  [{host_list(hosts, self._output.verbosity)}] {short}"), "error"
         if len(entries) > MAX_SUMMARY_ENTRIES:

@@ -71,16 +71,19 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
     except Exception as error:  # noqa: BLE001  # results may hold anything, and the run must keep its own outcome
         advice = [f"This run cannot be resumed, because its checkpoint was not saved: {error}"]
     hosts_by_line: dict[str, list[str]] = {}
+    summarized = console.summarized_hosts
     for host, stop in stops.items():
         handlers = ", ".join(conclusion.handler_labels.get(key, key) for key in stop.pending)
-        line = stop.description + (f"; pending handlers: {handlers}" if handlers else "")
-        hosts_by_line.setdefault(line, []).append(host)
+        place = "" if host in summarized else stop.description
+        if line := "; ".join(filter(None, [place, handlers and f"pending handlers: {handlers}"])):
+            hosts_by_line.setdefault(line, []).append(host)
     lines = [f"  {some_of(hosts)}: {line}" for line, hosts in hosts_by_line.items()]
     if len(lines) > _MAX_LINES:
         lines[_MAX_LINES:] = [f"  and {len(lines) - _MAX_LINES} more places"]
+    heading = "Also left to do:" if any(host in summarized for host in stops) else "Unfinished hosts:"
     with suppress(OSError):  # the terminal has been closed
         console.close()
-        console.remark("\n".join(["Unfinished hosts:", *lines, *advice]))
+        console.remark("\n".join([heading, *lines, *advice] if lines else advice))
 
 
 class _Conclusion:
