@@ -57,6 +57,8 @@ def test_click_through_a_report(state, open_report) -> None:
     assert page.locator("h2").first.inner_text() == "Failures"
     assert page.locator("#failures pre").all_inner_texts() == [MARKUP]
     assert lanes.all_inner_texts() == ["web2", MARKUP, "web1"]
+    totals = " ".join(page.inner_text("#totals").split())
+    assert totals == "3 hosts 1 host ok 1 host changed 1 host failed 0 hosts unreachable"
     assert page.locator("#recap tbody tr").first.inner_text().split() == ["web2", "1", "0", "0", "1", "0", "0", "0"]
 
     assert page.locator(".diff").count() == 0

@@ -6,10 +6,11 @@ from collections import Counter
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from pyplay.report.failures import plain_message
 from pyplay.report.shown import one_line
 from pyplay.run.history.findings import UNREAD
 from pyplay.run.history.row_states import PROBLEMS, STATES
-from pyplay.run.history.text import local_time, table
+from pyplay.run.history.text import fitted_table, local_time
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
     from pyplay.run.history.text import Paint
 
 _TITLES = ("STATE", "HOST", "PLAYBOOK", "LAST RUN", "RESULT", "CHANGED", "LAST SUCCESS", "REVISION", "WHO", "NOTES")
+_SPARE_COLUMNS = ("REVISION", "WHO", "CHANGED", "RESULT", "LAST SUCCESS")
 _WITHOUT_NOTE = ("unreachable", "interrupted", "incomplete", "never", "stale")
 _EVENTS = {
     "unprobed": "not reached by a drift check",
@@ -26,12 +28,12 @@ _EVENTS = {
 }
 
 
-def table_lines(status: Document, paint: Paint) -> Iterator[str]:
-    """Yield the table, a line with the totals, and one for each playbook that could not start."""
+def table_lines(status: Document, paint: Paint, width: int | None = None) -> Iterator[str]:
+    """Yield the table within `width` columns, the totals, and a line for each playbook that could not start."""
     rows = status["rows"]
     namesakes = Counter(playbook for _, playbook in {(row["project"], row["playbook"]) for row in rows})
     cells = [_cells(row, with_project=namesakes[row["playbook"]] > 1) for row in rows]
-    lines = table([_TITLES, *cells])
+    lines = fitted_table([_TITLES, *cells], width, _SPARE_COLUMNS, room=len("NOTES"))
     yield next(lines)
     for line, (state, *_) in zip(lines, cells, strict=True):
         colour = "error" if state in PROBLEMS else "ok" if state == "ok" else "changed"
@@ -78,13 +80,16 @@ def notes(row: Document) -> Iterator[str]:
         place = f" on {cause['host']}" if cause["host"] != one_line(row["host"]) else ""
         is_past = "incomplete" in row["states"] and not row["error"]
         lead = "no whole run since the failure " if is_past else ""
-        yield lead + ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", cause["message"]]))
+        message = plain_message(cause["message"] or "", cause["host"] or "").removesuffix(".")
+        yield lead + ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", message]))
     if row["locked_out"]:
         yield f"locked out after run {row['locked_out']['id']}: {row['locked_out']['result']}"
     if row["error"]:
         yield f"error in run {row['error']['id']}"
     if row["pending_handlers"]:
-        yield f"pending: {', '.join(row['pending_handlers'])} (reported by {row['pending']['user']})"
+        user, last = row["pending"]["user"], row["last_run"]
+        source = "" if last and last["user"] == user else f" (reported by {user})"
+        yield f"pending: {', '.join(row['pending_handlers'])}{source}"
     yield from row["owed"]
     yield from (f"also {state}" for state in row["states"][1:] if state in _WITHOUT_NOTE)
     yield from (f"{text} ({_origin(row[key])})" for key, text in _EVENTS.items() if row[key])

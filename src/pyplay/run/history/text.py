@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import os
+import sys
+import textwrap
+from collections import Counter
 from datetime import datetime
+from pathlib import PurePath
 from typing import TYPE_CHECKING
 
+from pyplay.report.failures import plain_message
 from pyplay.report.shown import join_names
 from pyplay.run.history.schema import COUNTS
 
@@ -25,10 +31,17 @@ _COLOURS = {
     "rescued": "warn",
 }
 _RECAP_HOSTS = 30
+_INDENT = "    "
 
 
-def list_lines(runs: Sequence[Document], paint: Paint) -> Iterator[str]:
-    """Yield a table of runs."""
+def list_lines(runs: Sequence[Document], paint: Paint, width: int | None = None) -> Iterator[str]:
+    """Yield a table of runs that fits `width` columns. Runs from several directories name theirs."""
+    names = Counter(PurePath(directory).name for directory in {run["directory"] for run in runs})
+
+    def directory_of(run: Document) -> str:
+        name = PurePath(run["directory"]).name
+        return "" if names.total() == 1 else name if name and names[name] == 1 else run["directory"]
+
     rows = [
         (
             run["id"],
@@ -37,14 +50,16 @@ def list_lines(runs: Sequence[Document], paint: Paint) -> Iterator[str]:
             _duration(run["seconds"]),
             str(run["hosts"]),
             _changed_count(run),
+            directory_of(run),
             run["command"],
         )
         for run in runs
     ]
-    lines = table([("RUN", "BEGAN", "OUTCOME", "TIME", "HOSTS", "CHANGED", "COMMAND"), *rows])
+    titles = ("RUN", "BEGAN", "OUTCOME", "TIME", "HOSTS", "CHANGED", "DIRECTORY" * (names.total() > 1), "COMMAND")
+    lines = fitted_table([titles, *rows], width, ("TIME", "BEGAN", "HOSTS"), room=24)
     yield next(lines)
     for line, run in zip(lines, runs, strict=True):
-        yield line.replace(run["outcome"], _painted(run["outcome"], paint), 1)
+        yield line.replace(f"  {run['outcome']}", f"  {_painted(run['outcome'], paint)}", 1)
 
 
 def _changed_count(run: Document) -> str:
@@ -79,7 +94,7 @@ def show_lines(run: Document, paint: Paint) -> Iterator[str]:
 def _failure_lines(failures: Iterable[Document], paint: Paint) -> Iterator[str]:
     groups: dict[tuple[str, ...], list[str]] = {}
     for failure in failures:
-        text = LOCKED if failure.get("locked") else failure.get("failure", "")
+        text = LOCKED if failure.get("locked") else plain_message(failure.get("failure", ""), failure["host"])
         key = failure["status"], failure["task"], failure["place"], failure.get("note", ""), text
         groups.setdefault(key, []).append(failure["host"])
     for (status, task, place, note, text), hosts in groups.items():
@@ -114,9 +129,9 @@ def _slow_row(task: Document) -> tuple[str, ...]:
 def _recap_lines(run: Document) -> Iterator[str]:
     recap: dict[str, dict[str, int]] = run["recap"]
     hosts = sorted(recap, key=lambda host: not (recap[host]["failed"] or recap[host]["unreachable"]))
-    rows = [(host, recap[host]) for host in hosts[:_RECAP_HOSTS]]
+    rows = [(host, recap[host]) for host in sorted(hosts[:_RECAP_HOSTS])]
     rows += [(f"all {len(hosts)} hosts", run["totals"])] if len(hosts) > _RECAP_HOSTS else []
-    return table([(host, *(f"{name}={counts[name]}" for name in COUNTS)) for host, counts in rows])
+    return table([(host, *(f"{name}={counts[name]}" for name in COUNTS)) for host, counts in rows], gap=" ")
 
 
 def diff_lines(difference: Document) -> Iterator[str]:
@@ -148,8 +163,8 @@ def _state(entry: Document | None) -> str:
     return entry["status"] + (f" ({', '.join(entry['resources'])})" if entry["resources"] else "")
 
 
-def change_lines(changes: Sequence[Document]) -> Iterator[str]:
-    """Yield a table of changes."""
+def change_lines(changes: Sequence[Document], width: int | None = None) -> Iterator[str]:
+    """Yield a table of changes that fits `width` columns."""
     rows = [
         (
             local_time(change["time"]),
@@ -162,7 +177,8 @@ def change_lines(changes: Sequence[Document]) -> Iterator[str]:
         )
         for change in changes
     ]
-    return table([("TIME", "HOST", "USER", "RUN", "REVISION", "RESOURCE", "TASK"), *rows])
+    titles = ("TIME", "HOST", "USER", "RUN", "REVISION", "RESOURCE", "TASK")
+    return fitted_table([titles, *rows], width, ("REVISION", "RUN", "USER"), room=len("TASK"))
 
 
 def _section(title: str, lines: Iterable[str]) -> list[str]:
@@ -174,11 +190,33 @@ def _indent(lines: Iterable[str], width: int = 2) -> Iterator[str]:
     return (" " * width + line for line in lines)
 
 
-def table(rows: Sequence[Sequence[str]]) -> Iterator[str]:
+def table(rows: Sequence[Sequence[str]], gap: str = "  ") -> Iterator[str]:
     """Yield `rows` in aligned columns."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
-        yield "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True) if width).rstrip()
+        yield gap.join(cell.ljust(width) for cell, width in zip(row, widths, strict=True) if width).rstrip()
+
+
+def fitted_table(rows: Sequence[Sequence[str]], width: int | None, spare: Sequence[str], *, room: int) -> Iterator[str]:
+    """Yield the text of each of `rows`, of which the first has the titles, within `width` columns if possible.
+
+    The `spare` columns are left out in turn, until the last column has `room`. A last cell that is too long goes below
+    its row, and is broken between words.
+    """
+    for title in spare:
+        if width and len(next(table([(*row[:-1], "x" * room) for row in rows]))) > width:
+            rows = [[cell for cell, name in zip(row, rows[0], strict=True) if name != title] for row in rows]
+    for line, row in zip(table(rows), rows, strict=True):
+        if not width or len(line) <= width:
+            yield line
+            continue
+        below = textwrap.wrap(row[-1], max(1, width - len(_INDENT)), break_long_words=False, break_on_hyphens=False)
+        yield f"\n{_INDENT}".join([line.removesuffix(row[-1].rstrip()).rstrip(), *below])
+
+
+def terminal_width() -> int | None:
+    """Return the columns of standard output, or None unless it is a terminal that knows them."""
+    return (sys.stdout.isatty() and os.get_terminal_size(sys.stdout.fileno()).columns) or None
 
 
 def _hosts(hosts: Sequence[str]) -> str:

@@ -205,12 +205,20 @@ function showHead() {
     Revision: run.revision?.slice(0, 12),
     "Exit code": run.exit_code?.toString(),
     Summary: run.summary,
+    "Task results": Object.entries(run.totals).filter(([, count]) => count).map(([name, count]) => `${number(count)} ${name}`).join(", "),
   };
   for (const [name, value] of Object.entries(facts)) {
     if (value) byId("facts").append(element("div", "", element("dt", "", name), element("dd", "", value)));
   }
-  for (const [name, count] of Object.entries({ hosts: run.hosts, ...run.totals })) {
-    byId("totals").append(element("div", count ? name : "skipped", element("b", "", number(count)), name));
+  // As on the terminal, each host counts once, with its worst result.
+  const outcomes = { hosts: run.hosts, ok: 0, changed: 0, failed: 0, unreachable: 0 };
+  for (const counts of Object.values(run.recap)) {
+    outcomes[["unreachable", "failed", "changed"].find((name) => counts[name]) ?? "ok"] += 1;
+  }
+  for (const [name, count] of Object.entries(outcomes)) {
+    const noun = count === 1 ? "host" : "hosts";
+    const label = name === "hosts" ? noun : `${noun} ${name}`;
+    byId("totals").append(element("div", count ? name : "skipped", element("b", "", number(count)), label));
   }
   if (run.check_mode) byId("changes").firstElementChild.textContent = "Predicted changes";
   for (const status of BY_IMPORTANCE) if (statuses.includes(status)) byId("status").append(element("option", "", status));
