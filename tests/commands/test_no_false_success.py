@@ -38,6 +38,7 @@ def test_nothing_is_reverted_beside_an_apply_that_has_recorded_no_change_yet(pyp
     assert pyplay(*APPLY).code == 0
     assert "0" not in (pyplay.root / "codes").read_text().split()
     assert (pyplay.root / "errors").read_text().count("ledger-locked") == 2
+    assert (pyplay.root / "errors").read_text().count("with --limit") == 2
 
 
 def test_a_change_of_unknown_outcome_is_named(pyplay) -> None:

@@ -7,18 +7,21 @@ stores one, and `carry_out` applies it. The two halves are imported only when th
 from __future__ import annotations
 
 import os
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
+from pyplay.ledger.errors import LedgerError
 from pyplay.planning.file.overrides import request_of
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import PlanText, has_planned_hosts, summary
+from pyplay.report.names import MACHINE_READABLE, select_reporters
 from pyplay.run.opening import open_for_planning, open_project
 from pyplay.run.remembering import Remembering
 
@@ -85,6 +88,8 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObjec
         watch(project, console)
         with console.logging_errors():
             made = _make(project, console, destroy=request.destroy)
+            if problem := _key_problem(project, made):
+                project.warn(replace(problem, severity=Severity.WARNING, notes=("an apply would be refused",)))
             return making.describe(project, made, brief=request.brief and not project.options.verbosity), console
     from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
 
@@ -94,8 +99,20 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObjec
     if project.settings.diff_reveal:
         hint = "others may read a saved plan; leave out -o, or unset PYPLAY_DIFF_REVEAL"
         raise OptionsError.of("plan-option", "a plan cannot be saved with the setting diff_reveal", help=hint)
+    if problem := _key_problem(project, proposal.plan):
+        raise LedgerError([replace(problem, notes=("the plan is not saved, since its apply would be refused",))])
     plan_file.write_proposal(request.out, proposal, key, VERSION)
     return proposal.document, console
+
+
+def _key_problem(project: Project, made: Plan) -> Diagnostic | None:
+    """Return the error with which the ledger would refuse the apply of `made` for its key."""
+    if made.ledger is None or made.destroys:
+        return None
+    from pyplay.planning.record.opening import key_problem, open_ledger  # noqa: PLC0415
+
+    with closing(open_ledger(project)) as ledger:
+        return key_problem(ledger)
 
 
 def _make(project: Project, console: Console, early_locks: EarlyLocks | None = None, *, destroy: bool) -> Plan:
@@ -133,14 +150,17 @@ def _plan_and_apply(run: RunRequest, request: ApplyRequest, caller: Caller, watc
         check_can_ask(run.playbooks)
     with EarlyLocks() as early_locks:
         proposal, project, console = propose(run, replace(caller, reporters=()), early_locks, watch=watch)
-        PlanText(console.output).write(proposal.document)
+        output = console.output
+        if select_reporters(project.settings.stdout_callback, ()).stdout in MACHINE_READABLE:
+            output = output.on_stderr()
+        PlanText(output).write(proposal.document)
         if proposal.plan.has_work and not request.auto_approve:
             if console.history is not None:  # until the user approves, however the question ends
                 console.history().withdraw()
             if not is_approved(console):
                 return None
         if not proposal.plan.is_complete:
-            console.output.line(
+            output.line(
                 "The apply goes on, but stops each host that was not planned before it changes anything."
                 if has_planned_hosts(proposal.document)
                 else "Without a plan, each host stops before it changes anything."

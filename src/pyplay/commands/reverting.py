@@ -11,16 +11,18 @@ from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
+from pyplay.ledger.errors import LockedError
 from pyplay.ledger.locks import scope_lock
 from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.model.removals import Orphans, Removal, by_scope
 from pyplay.planning.record.opening import locks_of, open_ledger
 from pyplay.planning.record.recovery import recover
 from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.remover import FAILED, Remover
+from pyplay.planning.remove.remover import FAILED, NOTHING, Remover
 from pyplay.planning.remove.undoing import has_reported_change, not_undone
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
@@ -58,7 +60,11 @@ def open_command(
     with Remembering() as history, console.logging_errors(), closing(open_ledger(project)) as ledger:
         history.watch(project, console, command, (command, *arguments, *request.playbooks))
         project.check_limit()
-        yield project, console, ledger, history
+        try:
+            yield project, console, ledger, history
+        except LockedError as error:
+            notes = (f"with --limit, the {command} can go on for the hosts that are not locked",)
+            raise LockedError([replace(each, notes=notes) for each in error.diagnostics]) from error
 
 
 def end_command(history: Remembering, code: int) -> int:
@@ -113,7 +119,9 @@ def confirm(
         console.output.line(HOW_TO_REVEAL)
     for line in cause_lines(console.output, document):
         console.output.line(line)
-    totals = totals_text(document) or ("only handlers to run" if runs_handlers else "nothing to do")
+    has_only_unknown_hosts = remover.unknown_hosts and not removals
+    idle = "not possible without these hosts" if has_only_unknown_hosts else "nothing to do"
+    totals = totals_text(document) or ("only handlers to run" if runs_handlers else idle)
     console.output.line(f"{operation.capitalize()}: {totals}.")
     if left := not_undone(removals) if operation == "undo" else ():
         console.output.line(
@@ -121,12 +129,11 @@ def confirm(
         )
     is_incomplete = left or _has_undecryptable(removals)
     if project.request.check or not (removals or runs_handlers):
-        has_only_unknown_hosts = remover.unknown_hosts and not removals
         return FAILED if is_incomplete or orphans.has_failures or has_only_unknown_hosts else 0
     return _DECLINED if ask and not is_approved(console) else None
 
 
-def conclude(remover: Remover, removals: Sequence[Removal], operation: str) -> int:
+def conclude(remover: Remover, removals: Sequence[Removal], operation: str, *, ran_handlers: bool = False) -> int:
     """Print the totals of `removals`, which have been carried out, and return the exit code."""
     left = not_undone(removals) if operation == "undo" else ()
     quiet = [removal for removal in removals if removal.is_action and not has_reported_change(removal)]
@@ -136,7 +143,9 @@ def conclude(remover: Remover, removals: Sequence[Removal], operation: str) -> i
             hosts[join_names([*dict.fromkeys(map(_name_of, group))], 20)].append(scope)
         for names, scopes in hosts.items():
             remover.print_line(f"{heading} on {join_names(scopes)}: {names}.")
-    remover.print_line(f"Done: {remover.totals}.")
+    missed = len(remover.missed(removals))
+    if missed or remover.totals != NOTHING or not ran_handlers:  # the handlers have their own lines
+        remover.print_line(f"Done: {remover.totals}." + (f" Failed or not reached: {missed}." if missed else ""))
     is_incomplete = left or _has_undecryptable(removals)
     return remover.code or (FAILED if is_incomplete else 0)
 

@@ -23,7 +23,13 @@ from pyplay.commands.reverting import (
     report_unsettled,
     settle_applies,
 )
-from pyplay.commands.undo_choice import check_can_be_undone, check_own_run, find_run, interrupted_before
+from pyplay.commands.undo_choice import (
+    check_can_be_undone,
+    check_own_run,
+    find_run,
+    interrupted_before,
+    unrecorded_after,
+)
 from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.runs import RunRecord, moves_since
@@ -53,7 +59,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.run import LoadedPlaybook
 
 
-_UNTRIED = "What comes back cannot all be tried beforehand. If some of it fails, the rest is still restored."
+_UNTRIED = "Bringing a resource back may still fail on the host. The undo then goes on with the others."
 
 
 def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, run_handlers: bool = False) -> int:
@@ -123,6 +129,7 @@ class Undoing:
         if any(each.returns and each.changes for each in self._removals):
             yield _UNTRIED
         yield from interrupted_before(self._remover.ledger, self._run)
+        yield from unrecorded_after(self._remover.ledger, self._run, {claim.host for claim in self._claims})
         yield from self._cut_off_lines()
         if self._pending:
             when = "they run now" if self._playbooks else "--run-handlers or the next apply runs them"
@@ -148,7 +155,7 @@ class Undoing:
             self._handlers.report_debts(hosts)
         for line in self._cut_off_lines():
             remover.print_line(line)
-        code = conclude(remover, self._shown, "undo")
+        code = conclude(remover, self._shown, "undo", ran_handlers=bool(self._playbooks and self._pending))
         unsettled_code = report_unsettled(remover, stack, self._run.name)
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
         if not (remover.code or unsettled_code or not_undone(self._removals)) and all(map(remover.covers, claims)):

@@ -13,9 +13,10 @@ from pyplay.ledger.runs import RunRecord, moves_since, read_run, read_runs
 from pyplay.planning.record.opening import project_of, stack_of
 from pyplay.planning.remove.undoing import changes_among
 from pyplay.report.shown import join_names
+from pyplay.run.history.queries import later_changes
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Collection, Iterator, Sequence
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
@@ -59,6 +60,17 @@ def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
         yield f"The run before it was interrupted. To bring back what that has removed, then undo {name} too."
 
 
+def unrecorded_after(ledger: Ledger, run: RunRecord, hosts: Collection[str]) -> Iterator[str]:
+    """Yield a note if the history has a later change of `hosts` that the ledger lacks, such as that of a plain run."""
+    recorded = {each.name for each in read_runs(ledger)}
+    later = {host: name for host, name in (later_changes(run.name, hosts) or {}).items() if name not in recorded}
+    if later:
+        yield (
+            f"The later run {max(later.values())} has changed {join_names(sorted(later))} too. "
+            "It is not undone, since the ledger has not recorded it."
+        )
+
+
 def check_own_run(project: Project, ledger: Ledger, run: RunRecord, stack: str) -> None:
     """Raise OptionsError if `run`, whose stack is now called `stack`, belongs to another project or playbook."""
     settings = project.settings
@@ -82,7 +94,9 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
     """
     run = read_run(ledger, name)
     if not run.has_records:
-        message = f"the {run.operation} of run {name} cannot be undone"
+        message = (
+            f"run {name} cannot be undone: it is itself {'an' if run.operation == 'undo' else 'a'} {run.operation}"
+        )
         hint = "apply a playbook that declares those resources, or name an earlier run; `pyplay ledger runs` lists them"
     elif run.trimmed:
         message = f"run {name} cannot be undone: its records have been trimmed"

@@ -52,7 +52,7 @@ def test_undo_last_spares_another_project_below_the_same_ledger(pyplay: Any) -> 
     assert "belongs to another project" in pyplay("undo", "last", "--auto-approve").err
     pyplay.root = top / "shop/roles"
     assert "Done: 1 removed." in pyplay("undo", "last", "--auto-approve").out
-    assert "the undo of run" in pyplay("undo", "last", "--auto-approve").err
+    assert "it is itself an undo" in pyplay("undo", "last", "--auto-approve").err
     assert (top / "made").exists()
 
 

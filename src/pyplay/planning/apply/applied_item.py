@@ -333,7 +333,7 @@ class AppliedItem:
         is_planned_read = bool(steps) and steps[0].verdict is Verdict.READ
         if status is not HostStatus.PLANNED and not is_planned_read:
             make_result = outcome.unreachable if status is HostStatus.UNREACHABLE else outcome.failure
-            raise HaltError(make_result(f"The host is skipped because it is {status} in the plan."))
+            raise HaltError(make_result(f"The host is skipped, because the plan lists it as {status}."))
         actual = to_stored(args)
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
         if self._exemption.granted or self._is_on_added_host():  # it follows from what the plan could not know

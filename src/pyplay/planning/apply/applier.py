@@ -109,6 +109,7 @@ class Applier(Observer):
         # For the summary.
         self.changes: Counter[Change] = Counter()
         self.actions = self.failed_actions = 0
+        self.failed_steps: set[tuple[str, str]] = set()  # host and address
         self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
         self.contradicted: dict[str, TaskResult] = {}
         self.unshown: defaultdict[str, list[str]] = defaultdict(list)
@@ -234,6 +235,8 @@ class Applier(Observer):
             has_run = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
             if has_failed_trigger and not has_run:  # the trigger has run, and so has the task if it made its change
                 has_run = _is_failed_trigger(task, step) or any(resource.changes for resource in step.resources)
+            if step.verdict is Verdict.FAILURE:
+                self.failed_steps.add((result.host, stable_address(step.address)))
             if has_run:
                 self._done[result.host][stable_address(step.address)] += 1
 

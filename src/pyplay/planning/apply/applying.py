@@ -194,7 +194,7 @@ def _write_summary(project: Project, console: Console, applier: Applier, code: i
 
 def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     """Yield the summary: what was not applied or not planned, and the counts."""
-    is_complete = True
+    is_complete, hosts_by_tasks = True, dict[str, list[str]]()
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
             if cut_off := applier.cut_off(host):
@@ -202,7 +202,9 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
                 yield f"Perhaps partly applied on {host}: {_format_task_names(cut_off)}; a new plan shows what is left"
             begun = {step.address for step in cut_off}
             if steps := [step for step in steps if step.address not in begun]:
-                yield f"Not applied on {host}: {_format_task_names(steps)}"
+                failed = [step for step in steps if (host, stable_address(step.address)) in applier.failed_steps]
+                hosts_by_tasks.setdefault(_format_task_names(steps, failed), []).append(host)
+    yield from (f"Not applied on {', '.join(hosts)}: {tasks}" for tasks, hosts in hosts_by_tasks.items())
     yield from _unshown_lines(applier)
     heading = "Applied" if is_complete else "Applied apart from that"
     counts = _format_counts(applier, code)
@@ -263,8 +265,9 @@ def _unshown_lines(applier: Applier) -> Iterator[str]:
         yield from (f"  {line}" for line in lines)
 
 
-def _format_task_names(steps: Sequence[Step]) -> str:
-    names = list(dict.fromkeys(step.title or step.name for step in steps))
+def _format_task_names(steps: Sequence[Step], failed: Sequence[Step] = ()) -> str:
+    marked = {step.address for step in failed}
+    names = list(dict.fromkeys((step.title or step.name) + " (failed)" * (step.address in marked) for step in steps))
     shown, others = ", ".join(names[:_MAX_NAMED_TASKS]), names[_MAX_NAMED_TASKS:]
     return f"{shown} and {pluralize(len(others), 'more task')}" if others else shown
 

@@ -72,7 +72,12 @@ class HistorySteps:
 
     def add_failure(self, removal: Removal, reason: str) -> None:
         """Add `removal` as a step that has failed."""
-        self._add_step(removal, (), reason)
+        self._add_step(removal, (), f"{describe(removal.entry)}: {reason}")
+
+    def add_left(self, removal: Removal) -> None:
+        """Add `removal`, which an undo leaves, as a step that has failed."""
+        what = "this task" if removal.is_action else describe(removal.entry)
+        self._add_step(removal, (), f"the undo has left {what}" + (f" ({removal.reason})" if removal.reason else ""))
 
     def _host_of(self, removal: Removal) -> str:
         is_other_name_of_controller = removal.machine == CONTROLLER and removal.claim.host not in self._machines
@@ -83,8 +88,6 @@ class HistorySteps:
             return
         host, claim = self._host_of(removal), removal.claim
         changes = [(name, *resource) for name in dict.fromkeys((host, removal.machine)) for resource in resources]
-        if failure:
-            failure = f"{describe(removal.entry)}: {failure}"
         self._console.history().reverted(host, _step_name(removal), claim.action, changes, failure)
 
 

@@ -36,6 +36,7 @@ from pyplay.planning.remove.history_steps import HistorySteps
 from pyplay.planning.remove.order import Edge, Graph
 from pyplay.planning.remove.outcomes import batch_of, without_claims
 from pyplay.planning.remove.rules import rule_of
+from pyplay.planning.remove.undoing import not_undone
 from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
@@ -53,7 +54,7 @@ FAILED = 2
 """The exit code for a failed removal. It is the same as for a failed task."""
 
 _VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "forgotten"}
-_LEFT = "left in place"
+_LEFT, _PARTLY, NOTHING = "left in place", "only partly undone", "nothing"
 
 
 def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
@@ -86,6 +87,7 @@ class Remover:
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[str] = Counter()  # by verb
         self._run = ""  # the one among whose changes the removals are recorded
+        self._is_undo = False
         self._stopped: set[str] = set()  # machines
         self.done: list[Removal] = []
         self._completed: set[Key] = set()
@@ -211,7 +213,8 @@ class Remover:
             update(self.ledger, partial(self._batch, scope, completed))
             self._completed.update(removal.key for removal in group)
             for removal, outcome in completed:
-                self._counts[_verb_for(removal, outcome)] += 1
+                verb = _verb_for(removal, outcome)
+                self._counts[_PARTLY if verb and self._is_undo and not_undone([removal]) else verb] += 1
                 if removal.changes and outcome.status is Status.DONE:
                     self.done.append(removal)
 
@@ -234,7 +237,7 @@ class Remover:
         `more_hosts` take part even without a removal.
         """
         project = self.project
-        self._run = "" if undoes else project.run_id
+        self._run, self._is_undo = "" if undoes else project.run_id, bool(undoes)
         name = "" if operation == "prune" else project.run_id  # a prune is part of an apply, which has that id
         link = {"partly_undoes": undoes} if undoes else {"records_as": self._run}
         run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
@@ -251,7 +254,7 @@ class Remover:
             self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")
             self.print_line("To finish it, repeat the command. A saved plan must be made again.")
             raise
-        changed = self._counts["removed"] + self._counts["restored"]
+        changed = self._counts["removed"] + self._counts["restored"] + self._counts[_PARTLY]
         kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
         is_limited = project.options.limit or self.unknown_hosts or (self.guard and self.guard.held)
         is_unfinished = self.code or self.waiting_hosts or is_limited or any(not each.is_action for each in kept)
@@ -281,8 +284,14 @@ class Remover:
     @property
     def totals(self) -> str:
         """What has been done, such as `2 removed`."""
-        verbs = (*_VERBS.values(), _LEFT)
-        return ", ".join(f"{self._counts[verb]} {verb}" for verb in verbs if self._counts[verb]) or "nothing"
+        verbs = (*_VERBS.values(), _LEFT, _PARTLY)
+        return ", ".join(f"{self._counts[verb]} {verb}" for verb in verbs if self._counts[verb]) or NOTHING
+
+    def missed(self, removals: Iterable[Removal]) -> list[Removal]:
+        """Return those of `removals` that were due, but have failed or were not reached."""
+        return [
+            each for each in removals if each.disposition is not Disposition.KEEP and each.key not in self._completed
+        ]
 
     def _record_outcomes(
         self,
@@ -324,7 +333,7 @@ class Remover:
     def report_left(self, removals: Iterable[Removal]) -> None:
         """Tell the status that an undo leaves the changes of `removals`."""
         for removal in {removal.claim.host: removal for removal in reversed([*removals])}.values():
-            self._history.add_failure(removal, removal.reason or "it is not undone")
+            self._history.add_left(removal)
 
     def _report_failure(self, removal: Removal, outcome: RemovalAnswer) -> None:
         """Report that `removal` was not made, and set the exit code."""

@@ -34,6 +34,7 @@ from pyplay.planning.render.quiet_steps import (
 )
 from pyplay.planning.render.removals_text import cause_lines, owed_lines, removal_lines, totals_text, write_removals
 from pyplay.planning.render.sections import Sections
+from pyplay.report.failures import plain_message
 from pyplay.report.places import line_of
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
@@ -290,7 +291,9 @@ def _rechecked_text(count: int) -> str:
 def _reason_lines(step: JsonObject, told: set[str]) -> Iterator[str]:
     reason = step["reason"]
     if step["verdict"] in ("failure", "tolerated"):
-        yield from (reason, f"at {step['place']}")
+        yield plain_message(reason)
+        if f"({step['place'].partition(':')[0]}:" not in reason:
+            yield f"at {step['place']}"
     elif reason and step.get("assumed") and ("expected" in step or "preview" in step):
         yield f"depends on {reason}; shown with present values"
     elif reason and (reason not in told or step["verdict"] == "undecided"):
