@@ -76,6 +76,13 @@ def test_the_totals_of_a_destroy_count_what_has_failed(pyplay):
     assert pyplay("destroy", "site.yml", "--auto-approve").out.endswith("Done: nothing. Failed or not reached: 1.\n")
 
 
+def test_the_totals_of_an_undo_do_not_call_restored_what_is_not_undone(pyplay):
+    pyplay.write({"tree/file": ""})
+    write(pyplay, {"file": {"path": "./tree", "mode": "0700", "recurse": True, "state": "directory"}})
+    pyplay(*APPLY)
+    assert pyplay(*UNDO).out.endswith("/tree.\nDone: 1 partly undone.\n")
+
+
 def test_an_undo_without_the_inventory_does_not_say_there_is_nothing_to_do(pyplay):
     write(pyplay, COPY, hosts="all")
     pyplay(*APPLY, "-i", "a,", "-c", "local")

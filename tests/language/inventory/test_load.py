@@ -106,6 +106,11 @@ def test_a_broken_file_in_a_directory_is_a_warning(load: Any) -> None:
     assert warning.notes == ()
 
 
+def test_the_error_of_an_enabled_plugin_is_not_hidden_by_that_of_a_format(load: Any) -> None:
+    loaded = load({"b.yml": "all:\n  hosts: [x]\n"}, settings=Settings(inventory_enabled=("mine", "yaml", "ini")))
+    assert loaded.warnings[0].notes == ("mine: unknown inventory plugin",)
+
+
 def test_a_source_that_ends_in_an_error_leaves_nothing_behind(load: Any) -> None:
     loaded = load({"a.ini": "[g]\nh\n", "b.ini": "[k]\nx\n[g:vars\n"})
     assert list(loaded.inventory.hosts) == ["h"]

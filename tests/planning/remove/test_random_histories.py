@@ -144,7 +144,9 @@ class History(RuleBasedStateMachine):
         created = sum(old is None for old, _ in changed.values())
         removed = sum(new is None for _, new in changed.values())
         reverted = [
-            counted(done.out, heading, verb) for verb in ("removed", "restored") for heading in ("Pruned:", "Done:")
+            counted(done.out, heading, verb)
+            for verb in ("removed", "restored", "partly")
+            for heading in ("Pruned:", "Done:")
         ]
         assert sum(reverted[:2]) == removed, "the count of removals is wrong"
         assert counted(done.out, "Applied:", "created", "updated") + sum(reverted[2:]) == len(changed) - removed

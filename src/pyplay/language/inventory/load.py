@@ -275,6 +275,11 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
     if (end := suffix(source)) != end.lower() and end.lower() in (".yml", ".yaml", ".json", ".toml"):
         reason, hint = "its extension is not in lower case", f"rename it to end in {end.lower()}"
         likeliest = Diagnostic("unparsed-inventory", reason, Origin(source), help=hint)
+    # Another file format's complaint is noise, but a plugin that the user has enabled may be the one that was meant.
+    others = ((name, reason) for name, reason in reasons if reason is not likeliest and not named)
+    notes = [
+        f"{name}: {each.message}" for name, each in others if short_name(name) not in {"auto", *SELF_MARKING_PARSERS}
+    ]
     return Diagnostic(
         "unparsed-inventory",
         f"{source} cannot be read as an inventory" + (f": {likeliest.message}" if likeliest else ""),
@@ -283,7 +288,7 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
         label=likeliest.label if likeliest else "",
         help=likeliest.help if likeliest else "",
         severity=Severity.WARNING,
-        notes=likeliest.notes if likeliest else (),
+        notes=(*(likeliest.notes if likeliest else ()), *notes),
     )
 
 

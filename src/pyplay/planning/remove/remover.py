@@ -54,7 +54,7 @@ FAILED = 2
 """The exit code for a failed removal. It is the same as for a failed task."""
 
 _VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "forgotten"}
-_LEFT, _PARTLY, NOTHING = "left in place", "only partly undone", "nothing"
+_LEFT, _PARTLY, NOTHING = "left in place", "partly undone", "nothing"
 
 
 def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
