@@ -66,7 +66,7 @@ def test_the_run_goes_on_with_one_warning(pyplay, keywords, arguments, message):
     ("keywords", "arguments", "shown"),
     [
         ({"vars_files": ["{{ ansible_facts.module_setup }}.yml"], **FACTS}, (), "RAN fact"),
-        ({**STAGED, **FACTS}, ("-t", "other"), "ok=1"),
+        ({**STAGED, **FACTS}, ("-t", "never"), "ok=1"),
         (reading("'fileglob', 'bare/*'"), (), "RAN []"),
         (reading("'csvfile', 'other file=t.csv delimiter=;'"), (), "RAN []"),
     ],
