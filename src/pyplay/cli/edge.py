@@ -70,6 +70,9 @@ def _run(program: Program, argv: list[str]) -> int:
     if not program.is_ansible and name == "playbook" and arguments:
         _check_misspelling(arguments[0])
     command: click.Command = importlib.import_module(COMMANDS[name]).command
+    if not program.is_ansible and len(argv) == 1:
+        _print_error(command.get_help(click.Context(command, info_name=program.name, **command.context_settings)))
+        return 2
     code = command.main(arguments, prog_name=program.usage_name(name), obj=program, standalone_mode=False)
     return code if isinstance(code, int) else 0
 

@@ -57,17 +57,20 @@ ANSIBLE_NAMES = {program: name for name, program, _ in _TABLE if program}
 COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
 """Maps each subcommand to the module that defines its click `command`. The default subcommand is `playbook`."""
 
+SHOWN_COMMANDS = tuple(name for name in COMMANDS if name not in ("rollout", "workspace"))
+"""The commands that help and completion offer. The others are old names."""
+
 _MAIN_GROUPS = {
     "Run": ("playbook", "resume", "adhoc", "console", "pull", "runs", "status", "init"),
     "Plan and apply": ("plan", "show", "apply", "graph"),
-    "Applied state": ("drift", "ledger", "workspace", "undo", "destroy"),
-    "Roll out": ("playset", "rollout"),
+    "Applied state": ("drift", "ledger", "undo", "destroy"),
+    "Roll out": ("playset",),
     "Roles and collections": ("install", "galaxy", "mirror"),
     "Look things up": ("explain", "doctor", "inventory", "config", "doc", "help"),
 }
 GROUPS = {
     **{title: tuple(name for name in names if name in COMMANDS) for title, names in _MAIN_GROUPS.items()},
-    "Other tools": tuple(name for name in COMMANDS if all(name not in names for names in _MAIN_GROUPS.values())),
+    "Other tools": tuple(name for name in SHOWN_COMMANDS if all(name not in each for each in _MAIN_GROUPS.values())),
 }
 """The commands by heading, as `--help` lists them."""
 

@@ -25,18 +25,31 @@ EXCLUSIVE = (
     ("ask_vault_pass", "vault_password_file"),
 )
 """Pairs of mutually exclusive options."""
-_NEWER = frozenset({"--executor"})
-"""Options that leave a prefix to the options that it already selects in Ansible or in a release of pyplay."""
 
 
 class Option(click.Option):
-    """An option whose help text is used verbatim. click would dedent it, which needs a slow import of `inspect`."""
+    """An option whose help text is used verbatim. click would dedent it, which needs a slow import of `inspect`.
+
+    Its `old` names and `old_choices` still work, but help and completion leave them out. If it `is_newer`, it leaves
+    a prefix to the options that the prefix already selects in Ansible or in a release of pyplay.
+    """
 
     # `help` shadows a builtin, but click dictates the parameter's name.
     def __init__(self, names: Sequence[str], *, help: str | None = None, **attributes: Any) -> None:  # noqa: A002
         self.section: str = attributes.pop("section", _GENERAL)  # its heading in the help
+        self.old: Sequence[str] = attributes.pop("old", ())
+        self.old_choices: Sequence[str] = attributes.pop("old_choices", ())
+        self.is_newer: bool = attributes.pop("is_newer", False)
         super().__init__(names, **attributes)
-        self.help = help
+        self.help, self.opts = help, [*self.opts, *self.old]
+
+    def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
+        """Return the names and the text for the help, without the old names."""
+        names, self.opts = self.opts, [name for name in self.opts if name not in self.old]
+        try:
+            return super().get_help_record(ctx)
+        finally:
+            self.opts = names
 
 
 class PositiveInt(click.IntRange):
@@ -101,7 +114,7 @@ class Command(click.Command):
         """List the options under their headings."""
         sections: dict[str, list[tuple[str, str]]] = {_GENERAL: []}
         for parameter in self.get_params(ctx):
-            if record := parameter.get_help_record(ctx):
+            if isinstance(parameter, click.Option) and (record := parameter.get_help_record(ctx)):
                 sections.setdefault(getattr(parameter, "section", _GENERAL), []).append(record)
         for heading, records in sections.items():
             with formatter.section(heading):
@@ -222,7 +235,10 @@ CONNECTION = (
     _connection_option("-u", "--user", metavar="NAME", help="Log in as this user."),
     _connection_option("-c", "--connection", metavar="KIND", help="The connection type, such as ssh or local."),
     _connection_option(
-        "--executor", metavar="URL", help="Run the tasks on this cluster's workers; `local` for this machine."
+        "--executor",
+        metavar="URL",
+        is_newer=True,
+        help="Run the tasks on this cluster's workers; `local` for this machine.",
     ),
     _connection_option("-T", "--timeout", type=Seconds(), metavar="SECONDS", help="Connection timeout."),
     _connection_option(
@@ -332,7 +348,7 @@ def _expand_long(word: str, options: dict[str, click.Option]) -> str:
     if name in options:
         return word
     matches = sorted(option for option in options if option.startswith(name))
-    matches = [match for match in matches if match not in _NEWER] or matches
+    matches = [match for match in matches if not getattr(options[match], "is_newer", False)] or matches
     if len({id(options[match]) for match in matches}) > 1:
         raise click.UsageError(f"{name} is ambiguous: it matches {', '.join(matches)}")
     return f"{matches[0]}{equals}{value}" if matches else word

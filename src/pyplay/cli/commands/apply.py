@@ -10,12 +10,13 @@ from click.core import ParameterSource
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.commands.plan import PLANNING_OPTIONS, check_options
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.ledger_options import LOCK, LOCKOUT
 
 APPLY_OPTIONS = (
     *LOCK,
     *LOCKOUT,
-    o.option("--auto-approve", is_flag=True, help="Apply without asking."),
+    meanings.auto_approve(),
     o.option(
         "--strict",
         is_flag=True,

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import click
 
 from pyplay.cli.commands.help import TOPICS
-from pyplay.cli.names import COMMANDS
+from pyplay.cli.names import COMMANDS, SHOWN_COMMANDS
 from pyplay.cli.options import Command
 
 if TYPE_CHECKING:
@@ -106,7 +106,7 @@ def candidates(typed: Sequence[str]) -> list[str]:
     *before, word = typed
     name = before[0] if before and before[0] in COMMANDS else "playbook"
     if not before and not word.startswith("-"):
-        return _with_prefix(word, [*COMMANDS, "help"])
+        return _with_prefix(word, SHOWN_COMMANDS)
     subcommand, rest = _find_subcommand(importlib.import_module(COMMANDS[name]).command, before[name in before[:1] :])
     options = [parameter for parameter in subcommand.params if isinstance(parameter, click.Option)]
     if rest and (option := _option_expecting_value(rest[-1], options)) is not None:
@@ -117,12 +117,12 @@ def candidates(typed: Sequence[str]) -> list[str]:
     if word.startswith("-"):
         return _with_prefix(word, [*_long_option_names(options), "--help"])
     if isinstance(subcommand, click.Group):
-        return _with_prefix(word, subcommand.commands)
+        return _with_prefix(word, (name for name, each in subcommand.commands.items() if not each.hidden))
     positionals = _positional_arguments(rest, options)
     if name == "adhoc" and not positionals:
         return _complete_in_list(word, _hosts(before))
     if name == "help" and not positionals:
-        return _with_prefix(word, [*COMMANDS, *TOPICS])
+        return _with_prefix(word, [*SHOWN_COMMANDS, *TOPICS])
     arguments = [parameter for parameter in subcommand.params if isinstance(parameter, click.Argument)]
     argument_name = arguments[len(positionals)].name if len(positionals) < len(arguments) else None
     if argument_name in _RUN_ARGUMENTS:
@@ -154,7 +154,8 @@ def _positional_arguments(words: Sequence[str], options: Sequence[click.Option])
 def _long_option_names(options: Iterable[click.Option]) -> Iterator[str]:
     for option in options:
         if not option.hidden:
-            yield from (name for name in (*option.opts, *option.secondary_opts) if name.startswith("--"))
+            names = {*option.opts, *option.secondary_opts}.difference(getattr(option, "old", ()))
+            yield from (name for name in names if name.startswith("--"))
 
 
 def _option_expecting_value(word: str, options: Iterable[click.Option]) -> click.Option | None:
@@ -165,7 +166,7 @@ def _option_expecting_value(word: str, options: Iterable[click.Option]) -> click
 
 def _complete_value(option: click.Option, before: Sequence[str], word: str) -> list[str]:
     if isinstance(option.type, click.Choice):
-        return _with_prefix(word, map(str, option.type.choices))
+        return _with_prefix(word, {*map(str, option.type.choices)}.difference(getattr(option, "old_choices", ())))
     names = set(option.opts)
     if names.intersection(_HOST_OPTIONS):
         return _complete_in_list(word, _hosts(before))

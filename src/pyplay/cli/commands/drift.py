@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from pyplay.cli import options as o
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
 DRIFT_OPTIONS = (
     *FORMAT,
     *NO_DIFF,
+    meanings.exit_code("there is drift", default=True),
     o.option("--accept", is_flag=True, help="Record the current state in the ledger. No host is changed."),
     o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )
@@ -63,4 +65,4 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
     show(document, console.output, output_format, is_drift=True)
     if not document["complete"]:
         return 1
-    return 2 if document["has_drift"] else 0
+    return 2 if params["exit_code"] and document["has_drift"] else 0

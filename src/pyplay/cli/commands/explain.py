@@ -7,11 +7,12 @@ from typing import Any
 import click
 
 from pyplay.cli import options as o
+from pyplay.cli.tools import meanings
 
 _EXPLAIN = (
     o.option("--playbook-dir", metavar="DIRECTORY", help="Without a playbook: also read this directory's group_vars."),
     o.option("--reveal", is_flag=True, help="Show vault values, which are masked by default."),
-    o.option("--json", "as_json", is_flag=True, help="Print JSON."),
+    *meanings.TEXT_OR_JSON,
 )
 
 
@@ -28,5 +29,7 @@ def command(**params: Any) -> int:
     from pyplay.commands.explain.walk import explain  # noqa: PLC0415
 
     found = explain(o.request(params), o.caller(params), params["host"], params["variable"], reveal=params["reveal"])
-    click.echo(json.dumps(found, indent=2) + "\n" if params["as_json"] else as_text(found), nl=False)
+    click.echo(
+        json.dumps(meanings.versioned(found), indent=2) + "\n" if params["as_json"] else as_text(found), nl=False
+    )
     return 1 if all(place["state"] in ("undefined", "error") for place in found["places"]) else 0

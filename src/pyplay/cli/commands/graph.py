@@ -5,20 +5,22 @@ from __future__ import annotations
 from typing import Any
 
 import click
+from click.core import ParameterSource
 
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
+from pyplay.cli.tools import meanings
+from pyplay.cli.tools.report_options import format_of
 
 GRAPH_OPTIONS = (
     o.option("--host", metavar="HOST", help="Show only this host's graphs."),
-    o.option(
-        "--format",
-        type=click.Choice(["dot", "mermaid", "json", "svg"]),
-        help="The output format (default: dot). svg needs Graphviz.",
+    *meanings.formats(
+        "dot", "mermaid", "json", "svg", "text", text="The default is dot, or text with --audit. svg needs Graphviz."
     ),
     o.option("--plan", metavar="FILE", help="Show the playbooks of a saved plan, with its changes."),
     o.option("--all-edges", is_flag=True, help="Also show the edges that longer paths imply."),
-    o.option("--audit", is_flag=True, help="List unordered tasks that share a resource; exit with 2 if any."),
+    o.option("--audit", is_flag=True, help="List unordered tasks that share a resource."),
+    meanings.exit_code("--audit finds any", default=True),
 )
 
 
@@ -31,6 +33,10 @@ def command(**params: Any) -> int:
 
     if not params["playbooks"] and not params["plan"]:
         raise click.UsageError("name a playbook, or a saved plan with --plan")
-    if params["audit"] and params["format"] not in (None, "json"):
+    form = format_of(params, "text" if params["audit"] else "dot")
+    if params["audit"] and form not in ("text", "json"):
         raise click.UsageError("--audit supports only text, or JSON with --format json")
-    return show_graphs(params)
+    has_exit_code = click.get_current_context().get_parameter_source("exit_code") is ParameterSource.COMMANDLINE
+    if not params["audit"] and (form == "text" or has_exit_code):
+        raise click.UsageError("--format text, --exit-code and --no-exit-code need --audit")
+    return show_graphs({**params, "format": "audit" if form == "text" else form})

@@ -7,7 +7,7 @@ import importlib
 import click
 
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.cli.names import COMMANDS, GROUPS
+from pyplay.cli.names import COMMANDS, GROUPS, SHOWN_COMMANDS
 from pyplay.cli.options import Command, option
 
 TOPICS = {
@@ -39,8 +39,8 @@ If a variable is set in several places, the last one in this list wins:
     "exit-codes": """\
   0    success
   1    an error; plan: a host failed or is unreachable; apply: refused or not approved
-  2    a host failed, or the command line was wrong; with --detailed-exitcode: there is something to do
-  3    playset sync: waiting for a rollout command, a sync window or a host
+  2    a host failed, or the command line was wrong; with --exit-code: there is a finding
+  3    playset sync: waiting for `playset promote` or the like, a sync window or a host
   4    a host could not be reached, or a playbook cannot be read
   5    invalid options or settings
   6    apply: a host or the ledger no longer matches the plan
@@ -75,7 +75,7 @@ def command(topic: str | None, man: bool) -> int:  # noqa: FBT001  # called by c
     elif topic in TOPICS:
         click.echo(TOPICS[topic], nl=False)
     else:
-        hint = did_you_mean(topic, [*COMMANDS, *TOPICS]) or "run `pyplay help` for a list"
+        hint = did_you_mean(topic, [*SHOWN_COMMANDS, *TOPICS]) or "run `pyplay help` for a list"
         raise click.UsageError(f"unknown command or topic '{topic}'; {hint}")
     return 0
 
@@ -119,7 +119,7 @@ def man_page() -> str:
         ".B pyplay\nCOMMAND [OPTIONS] ...",
         ".SH COMMANDS",
     ]
-    for name in sorted(COMMANDS):
+    for name in sorted(SHOWN_COMMANDS):
         subcommand = _load_command(name)
         context = click.Context(subcommand, info_name=_invocation(name), **subcommand.context_settings)
         parts += [f".SS {_escape_roff(_invocation(name))}", _escape_roff(_summary(name))]

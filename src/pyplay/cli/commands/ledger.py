@@ -10,7 +10,8 @@ import json
 import shutil
 import sys
 import tempfile
-from contextlib import closing
+from contextlib import closing, contextmanager
+from datetime import datetime
 from itertools import chain
 from typing import IO, TYPE_CHECKING, Any
 
@@ -19,23 +20,26 @@ import yaml
 
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, STACK, WORKSPACE
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe
 from pyplay.ledger.moves import move_of
+from pyplay.ledger.runs import read_runs
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
 from pyplay.planning.edit import editing
 from pyplay.planning.record.opening import check_workspace, open_ledger
 from pyplay.report.shown import one_line
+from pyplay.run.history.queries import Document, with_run_keys
 from pyplay.run.opening import open_quietly
 from pyplay.run.remembering import remember_findings
 from pyplay.run.request import REQUEST_FIELDS
 from pyplay.run.status_notes import of_moves
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -43,7 +47,7 @@ if TYPE_CHECKING:
 
     Subcommand = Callable[..., None]
 
-_JSON = (o.option("--json", "as_json", is_flag=True, help="Write one JSON object per line."),)
+_JSON = meanings.TEXT_OR_JSON
 _KEYS = (*OF_STACK, click.argument("keys", nargs=-1, required=True, metavar="KEY..."))
 
 
@@ -55,7 +59,17 @@ def command() -> None:
     """
 
 
-def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[Subcommand], object]:
+@contextmanager
+def opened(params: Mapping[str, Any]) -> Generator[tuple[Project, Ledger]]:
+    """Open the project that a command's options select, and its ledger."""
+    project, _ = open_quietly(o.request(params), o.caller(params))
+    with closing(open_ledger(project)) as ledger:
+        yield project, ledger
+
+
+def _subcommand(
+    name: str, *options: Sequence[Callable[..., Any]], hidden: bool = False
+) -> Callable[[Subcommand], object]:
     """Return a decorator that registers a function as the subcommand `name`.
 
     The decorated function is called with the project, the open ledger, and the options that are its own.
@@ -64,11 +78,10 @@ def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[
     def decorate(function: Subcommand) -> object:
         @functools.wraps(function)
         def run(**params: Any) -> None:
-            project, _ = open_quietly(o.request(params), o.caller(params))
-            with closing(open_ledger(project)) as ledger:
+            with opened(params) as (project, ledger):
                 function(project, ledger, **{name: params[name] for name in params if name not in REQUEST_FIELDS})
 
-        return command.command(name, cls=o.Command)(o.shared(*options, WORKSPACE, o.VAULT)(run))
+        return command.command(name, hidden=hidden)(o.shared(*options, WORKSPACE, o.VAULT)(run))
 
     return decorate
 
@@ -94,7 +107,7 @@ def list_entries(project: Project, ledger: Ledger, *, keys: Sequence[str], as_js
     for row in chain(map(summary_of, editing.matching_entries(ledger, keys, stack)), planned):
         flags = "".join(f" ({flag})" for flag in row["flags"])
         text = f"{row['status']:<9} {row['key']}{flags}  [{', '.join(row['stacks'])}]  {row.get('label', '')}"
-        _print_line(json.dumps(row) if as_json else text.rstrip())
+        _print_line(json.dumps(meanings.versioned(row)) if as_json else text.rstrip())
 
 
 @_subcommand("show", _JSON, _KEYS)
@@ -103,21 +116,41 @@ def show(project: Project, ledger: Ledger, *, keys: Sequence[str], as_json: bool
     entries = list(editing.matching_entries(ledger, keys, project.request.stack))
     editing.check_each_matches(entries, keys)
     for entry in entries:
-        line = json.dumps(details_of(ledger, entry))
+        details = details_of(ledger, entry)
+        line = json.dumps(meanings.versioned(details) if as_json else details)
         as_yaml = functools.partial(yaml.safe_dump, sort_keys=False, default_flow_style=None, width=120)
         sys.stdout.write(line + "\n" if as_json else as_yaml([json.loads(line)]))
 
 
-@_subcommand("runs", _JSON, OF_STACK)
-def runs(project: Project, ledger: Ledger, *, as_json: bool) -> None:
-    """List the recorded runs, oldest first."""
+def applied_runs(project: Project, ledger: Ledger) -> list[Document]:
+    """Return the runs of the project's stack, or of all stacks, as `runs applied --json` has them."""
     check_workspace(ledger)
-    for run in ledger.documents(RUN):
-        body = run.body
-        if project.request.stack in (None, body["stack"]):
-            outcome = f"{body.get('changed', 0)} changed" if "ended" in body else "unfinished"
-            text = f"{run.name}  {body['operation']} {body['stack']}  {body['who']}  {outcome}"
-            _print_line(json.dumps({"run": run.name, **body}) if as_json else text)
+    return with_run_keys([
+        {
+            "id": run.name,
+            "began": datetime.fromisoformat(run.began.replace(" UTC", "Z")).isoformat() if run.began else None,
+            "user": run.who,
+            "kind": run.operation,
+            "stack": run.stack,
+            "changed": (run.changed or 0) if run.ended else None,
+        }
+        for run in read_runs(ledger)
+        if project.request.stack in (None, run.stack)
+    ])  # fmt: skip
+
+
+def run_line(run: Document) -> str:
+    """Return one of the `applied_runs` as text."""
+    outcome = "unfinished" if run["changed"] is None else f"{run['changed']} changed"
+    return one_line(f"{run['id']}  {run['kind']} {run['stack']}  {run['user']}  {outcome}")
+
+
+@_subcommand("runs", _JSON, OF_STACK, hidden=True)
+def runs(project: Project, ledger: Ledger, *, as_json: bool) -> None:
+    """List the recorded runs, oldest first. This is the old form of `pyplay runs applied`."""
+    stored = {run.name: {"run": run.name, **run.body} for run in ledger.documents(RUN)}
+    for run in applied_runs(project, ledger):
+        _print_line(json.dumps(meanings.versioned(run | stored.get(run["id"], {}))) if as_json else run_line(run))
 
 
 @_subcommand("workspaces")
@@ -132,8 +165,8 @@ def move(project: Project, ledger: Ledger, *, old: str, new: str) -> None:
     """Rename a host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY."""
     editing.move(project, ledger, old, new)
     if findings := [*of_moves(project, [move_of(old, new)])]:
-        opened = open_quietly(project.request, project.caller, earlier=project)
-        remember_findings(*opened, "move", findings, ("ledger", "mv", old, new))
+        reopened = open_quietly(project.request, project.caller, earlier=project)
+        remember_findings(*reopened, "move", findings, ("ledger", "mv", old, new))
     _print_line(f"Moved {old} to {new}")
 
 

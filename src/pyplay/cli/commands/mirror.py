@@ -11,6 +11,7 @@ import click
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.install_options import (
     LOCK_OPTIONS,
     UPGRADE,
@@ -161,7 +162,7 @@ def list_(directory: str, **_flags: Any) -> int:
 @o.option(
     "--keep", type=click.IntRange(min=1), required=True, metavar="N", help="Number of versions of each package to keep."
 )
-@o.option("--dry-run", is_flag=True, help="Show what would be removed, and change nothing.")
+@meanings.check("dry_run")
 @o.shared(o.COMMON)
 @click.argument("directory")
 def prune(directory: str, *, keep: int, dry_run: bool, **_flags: Any) -> int:
@@ -174,7 +175,7 @@ def prune(directory: str, *, keep: int, dry_run: bool, **_flags: Any) -> int:
 
 @command.command()
 @o.option("-f", "--force", is_flag=True, help="Remove it even if another role or collection needs it.")
-@o.option("--dry-run", is_flag=True, help="Show what would be removed, and change nothing.")
+@meanings.check("dry_run")
 @o.shared(o.COMMON)
 @click.argument("directory")
 @click.argument("name")

@@ -10,6 +10,7 @@ import click
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import PLAYBOOK, TAGS
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.ledger_options import PRUNE, STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, refuse_other_options, show
 
@@ -37,7 +38,7 @@ TARGET = (
     ),
 )
 _REFUSED = (  # parsed only so that `check_options` can say what to do instead
-    o.option("-C", "--check", is_flag=True, hidden=True),
+    meanings.check(hidden=True),
     o.option("--step", is_flag=True, hidden=True),
 )
 PLANNING_OPTIONS = (
@@ -57,10 +58,10 @@ PLANNING_OPTIONS = (
     o.COMMON,
 )
 OUTPUT_OPTIONS = (
-    o.option("-o", "--out", metavar="FILE", help="Save the plan, for `pyplay show` and `pyplay apply`."),
+    meanings.output("Save the plan, for `pyplay show` and `pyplay apply`."),
     *FORMAT,
     *NO_DIFF,
-    o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do."),
+    meanings.exit_code("there is something to do"),
     o.option("--destroy", is_flag=True, help="Plan what `pyplay destroy` would do."),
     o.option("--refresh-only", is_flag=True, help="Show drift instead, as `pyplay drift` does."),
 )
@@ -78,16 +79,16 @@ def command(**params: Any) -> int:
     from pyplay.commands import plan_and_apply  # noqa: PLC0415  # --help needs none of it
 
     check_options(params)
-    path, output_format = params["out"], format_of(params)
+    path, output_format = params["output"], format_of(params)
     if params["refresh_only"]:
         from pyplay.cli.commands import drift  # noqa: PLC0415
 
-        refuse_other_options("--refresh-only", {"detailed_exitcode", *(each.name for each in drift.command.params)})
-        return drift.report_drift(params, accepts=False)
+        refuse_other_options("--refresh-only", {each.name for each in drift.command.params})
+        return drift.report_drift({**params, "exit_code": True}, accepts=False)
     if params["destroy"]:
         from pyplay.cli.commands import destroy  # noqa: PLC0415
 
-        own = {"out", "output_format", "as_json", "no_diff", "detailed_exitcode"}
+        own = {"output", "output_format", "as_json", "no_diff", "exit_code"}
         refuse_other_options("--destroy", {*own, *(each.name for each in destroy.command.params)})
         run = destroy.request_of(params)
     elif params["playbooks"]:
@@ -103,7 +104,7 @@ def command(**params: Any) -> int:
         console.write_note(f"Saved as {shlex.quote(path)}, but it covers no hosts.\n")
     if not document["complete"]:
         return 1
-    return 2 if params["detailed_exitcode"] and document["has_work"] else 0
+    return 2 if params["exit_code"] and document["has_work"] else 0
 
 
 def check_options(params: Mapping[str, Any]) -> None:

@@ -14,6 +14,7 @@ import click
 from pyplay.base.source import inputs
 from pyplay.cli import options as o
 from pyplay.cli.options import PositiveInt, option
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.ledger_options import WORKSPACE
 
 if TYPE_CHECKING:
@@ -27,8 +28,8 @@ FILE = (
     *WORKSPACE,
 )
 APP = (option("--app", multiple=True, metavar="NAME", help="Only this application. Can be repeated."),)
-JSON = (option("--json", "as_json", is_flag=True, help="Write JSON."),)
-DRY_RUN = (option("--dry-run", is_flag=True, help="Show what would be done, and change nothing."),)
+JSON = meanings.TEXT_OR_JSON
+CHECK = (meanings.check("dry_run"),)
 SOURCES = (
     option(
         "-i",
@@ -59,7 +60,7 @@ def open_project(params: Mapping[str, Any], *, adopts: bool = False) -> Project:
 
 @click.group(cls=o.Group)
 def command() -> None:
-    """Generate applications from one template, and sync them in steps. FILE is playset.yml by default."""
+    """Generate applications from one template, and roll them out in steps. FILE is playset.yml by default."""
 
 
 @command.command()
@@ -73,21 +74,21 @@ def render(**params: Any) -> int:
 
 
 @command.command()
-@o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do.")
+@meanings.exit_code("there is something to do")
 @o.shared(FILE, APP, JSON, SOURCES, HOSTS)
 def plan(**params: Any) -> int:
     """Show what a sync would do to applications and hosts."""
     from pyplay.cli.tools import playset_output
 
     with open_project(params) as project:
-        return playset_output.plan(project, probe=True, detailed_exitcode=params["detailed_exitcode"])
+        return playset_output.plan(project, probe=True, exit_code=params["exit_code"])
 
 
 @command.command()
 @o.option("--watch", is_flag=True, help="Keep running as the controller.")
 @o.option("--interval", metavar="DURATION", help="With --watch: the time between reconciles (default: 3m).")
 @o.option("--refresh", is_flag=True, help="Also check synced applications for health and, with self_heal, for drift.")
-@o.shared(FILE, APP, JSON, DRY_RUN, WINDOWS, SOURCES, HOSTS)
+@o.shared(FILE, APP, JSON, CHECK, WINDOWS, SOURCES, HOSTS)
 def sync(**params: Any) -> int:
     """Create, update and remove applications, and plan and apply them."""
     from pyplay.cli.tools import playset_output
@@ -98,7 +99,7 @@ def sync(**params: Any) -> int:
     if params["interval"] and not (params["watch"] and schema.PERIOD.test(interval)):
         raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.description}")
     if params["dry_run"] and (params["watch"] or params["refresh"]):
-        raise click.UsageError("--dry-run cannot be used with --watch or --refresh")
+        raise click.UsageError("--check cannot be used with --watch or --refresh")
     with open_project(params) as project:
         if params["dry_run"]:
             return playset_output.plan(project, probe=False)
@@ -122,7 +123,7 @@ def status(**params: Any) -> int:
 
 
 @command.command()
-@o.shared(FILE, APP, DRY_RUN, SOURCES)
+@o.shared(FILE, APP, CHECK, SOURCES)
 def adopt(**params: Any) -> int:
     """Take over generated applications from another playset or a plain stack."""
     from pyplay.playset import steering
@@ -137,14 +138,51 @@ def adopt(**params: Any) -> int:
     default=None,
     help="Whether to run on_delete and destroy the applications' resources (default: set by preserve_on_deletion).",
 )
-@o.option("--auto-approve", is_flag=True, help="Destroy resources without asking.")
-@o.shared(FILE, APP, DRY_RUN, WINDOWS, SOURCES, HOSTS)
+@meanings.auto_approve("Destroy resources without asking.")
+@o.shared(FILE, APP, CHECK, WINDOWS, SOURCES, HOSTS)
 def delete(**params: Any) -> int:
     """Remove applications from the ledger. By default their hosts are left alone."""
     from pyplay.playset import steering
 
     with open_project(params) as project:
         return steering.delete(project, **{name: params[name] for name in ("cascade", "dry_run", "auto_approve")})
+
+
+_PRUNE = o.option("--prune", is_flag=True, help="Also remove the resources that those revisions do not manage.")
+_ORDERS = (  # each subcommand's name (also a method of `Order`), its extra options and its help text
+    ("pause", (), "Start no more syncs; running ones finish."),
+    ("resume", (), "Continue after a pause."),
+    ("promote", (), "Start the step that waits for approval, or end the current soak."),
+    ("abort", (), "Abandon the current revisions, and leave the hosts as they are."),
+    ("retry", APP, "Sync failed applications again, and cancel any abort, rollback or skip."),
+    ("rollback", (*APP, _PRUNE), "Return applications to their last healthy revisions."),
+    ("skip", APP, "Continue without the applications selected by --app."),
+)
+
+
+def _make_command(verb: str, options: Any, text: str) -> click.Command:
+    @command.command(verb, help=text)
+    @o.shared(FILE, options, CHECK)
+    def order(**params: Any) -> int:
+        from pyplay.playset import steering
+
+        with open_project(params) as project:
+            return steering.give_order(project, verb, prune=params.get("prune", False), dry_run=params["dry_run"])
+
+    return order
+
+
+ORDERS = [_make_command(*row) for row in _ORDERS]
+
+
+@command.command()
+@o.shared(FILE, APP, JSON)
+def history(**params: Any) -> int:
+    """List the revisions that each application had, and how they turned out."""
+    from pyplay.cli.tools import playset_output
+
+    with open_project(params) as project:
+        return playset_output.history(project)
 
 
 @command.command()

@@ -9,6 +9,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import RESUMABLE
+from pyplay.cli.tools import meanings
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -17,16 +18,16 @@ _OPTIONS = (
     o.option("--from", "start", metavar="TASK", help="Run again from this task, on the hosts that had reached it."),
     o.option("-l", "--limit", metavar="PATTERN", help="Resume only these hosts, and keep the others for later."),
     o.option("--done", metavar="PATTERN", help="On these hosts, the task whose outcome is in doubt did finish."),
-    o.option("-C", "--check", is_flag=True, help="Show where each host would go on, and change nothing."),
-    o.option("-y", "--yes", is_flag=True, help="Go on without asking, whatever has changed or is unknown."),
+    meanings.check(text="Show where each host would go on, and change nothing."),
+    meanings.auto_approve("Go on without asking, whatever has changed or is unknown."),
     o.option("--list", "as_list", is_flag=True, help="List the runs that can be resumed, and exit."),
-    o.option("--json", "as_json", is_flag=True, help="Show the list as JSON."),
+    *meanings.TEXT_OR_JSON,
     o.option("--discard", is_flag=True, help="Delete the run's checkpoint instead of resuming it."),
     o.option("-e", "--extra-vars", multiple=True, metavar="VARS", help="Variables to add to those of the stopped run."),
     o.option("-D", "--diff", is_flag=True, help="Show how files change."),
     o.option("-f", "--forks", type=o.PositiveInt(), metavar="N", help="Maximum number of hosts at a time."),
 )
-_OWN = ("run", "start", "limit", "done", "check", "yes")
+_OWN = ("run", "start", "limit", "done", "check", "auto_approve")
 
 
 @click.command(cls=o.Command)
@@ -46,7 +47,7 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
             raise click.UsageError("--list takes no run, and no other option than --json")
         return _list(as_json=as_json)
     if discard:
-        if given - {"run", "check", "yes"}:
+        if given - {"run", "check", "auto_approve"}:
             raise click.UsageError("--discard takes only a run and --check")
         return _discard(params["run"], is_check=params["check"])
     from pyplay.commands.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # --help needs none of it
@@ -54,18 +55,19 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
     request = ResumeRequest(
         **{name: params[name] for name in ("run", "start", "limit", "done")},
         is_check=params["check"],
-        is_confirmed=params["yes"],
+        is_confirmed=params["auto_approve"],
         overrides={name: params[name] for name in given.difference(_OWN)},
     )
     return resume(request, o.caller(params))
 
 
 def _list(*, as_json: bool) -> int:
-    from pyplay.run.resume.stopped_runs import describe_all  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.history.queries import with_run_keys  # noqa: PLC0415  # --help needs none of it
+    from pyplay.run.resume.stopped_runs import describe_all  # noqa: PLC0415
 
     runs = describe_all()
     if as_json:
-        click.echo(json.dumps(runs, indent=2))
+        click.echo(json.dumps(meanings.versioned(with_run_keys(runs)), indent=2))
     elif runs:
         click.echo("\n".join(map(_text_of, runs)))
     else:

@@ -15,7 +15,9 @@ from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.state import state_directory
 from pyplay.cli import options as o
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.history_options import painted, time_option, write_out
+from pyplay.cli.tools.ledger_options import OF_STACK, WORKSPACE
 from pyplay.run.history import text, trimming
 from pyplay.run.history.comparing import compare
 from pyplay.run.history.database import writing
@@ -29,7 +31,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.diagnostics.model import Diagnostic
 
-_JSON = o.option("--json", "as_json", is_flag=True, help="Show the answer as JSON.")
+_JSON = o.shared(meanings.TEXT_OR_JSON)
 _DIFFS = o.option("-D", "--diff", "diffs", is_flag=True, help="Include the diffs that the run printed.")
 _RUN = click.argument("run", default="last")
 _SPAN = (
@@ -99,7 +101,8 @@ def _details(run: str, *, diffs: bool) -> Document:
 
 
 def _write(document: object, lines: Callable[[Any], Iterable[str]], *, as_json: bool) -> None:
-    sys.stdout.writelines(f"{line}\n" for line in ([json.dumps(document, indent=2)] if as_json else lines(document)))
+    shown = [json.dumps(meanings.versioned(document), indent=2)] if as_json else lines(document)
+    sys.stdout.writelines(f"{line}\n" for line in shown)
 
 
 def _write_rows(
@@ -156,15 +159,24 @@ def changes(*, path: str | None, as_json: bool, count: int | None, **wanted: Any
     _write_rows(rows, text.change_lines, "changes", as_json=as_json, count=count)
 
 
-@_subcommand("report", _RUN, o.option("-o", "--out", required=True, metavar="FILE", help="The file to write."), _DIFFS)
-def report(*, run: str, out: str, diffs: bool) -> None:
+@_subcommand("report", _RUN, meanings.output("The file to write.", required=True), _DIFFS)
+def report(*, run: str, output: str, diffs: bool) -> None:
     """Write a run as one HTML page that needs no network."""
     from pyplay.run.history.page import report_page  # noqa: PLC0415  # only this command needs it
 
     details = _details(run, diffs=diffs)
-    write_out(out, report_page(details), is_private=True)  # it holds output that the history keeps encrypted
-    if out != "-":
-        sys.stderr.write(f"Wrote the report of run {details['id']} to {out}.\n")
+    write_out(output, report_page(details), is_private=True)  # it holds output that the history keeps encrypted
+    if output != "-":
+        sys.stderr.write(f"Wrote the report of run {details['id']} to {output}.\n")
+
+
+@_subcommand("applied", _JSON, *OF_STACK, *WORKSPACE, *o.VAULT)
+def applied(*, as_json: bool, **params: Any) -> None:
+    """List the runs in this project's ledger, oldest first. These are the runs that `undo` knows."""
+    from pyplay.cli.commands import ledger  # noqa: PLC0415  # only this command opens a project
+
+    with ledger.opened(params) as (project, opened):
+        _write(ledger.applied_runs(project, opened), lambda runs: map(ledger.run_line, runs), as_json=as_json)
 
 
 @_subcommand(

@@ -8,6 +8,7 @@ from typing import Any
 import click
 
 from pyplay.cli import options as o
+from pyplay.cli.tools import meanings
 from pyplay.cli.tools.history_options import painted, time_option, write_out
 from pyplay.cli.tools.ledger_options import WORKSPACE
 from pyplay.report.shown import one_line
@@ -15,7 +16,6 @@ from pyplay.run.history import status_text
 from pyplay.run.history.row_states import PROBLEMS, STATES, Document
 from pyplay.run.history.status import StatusFilter
 
-_FORMATS = ("table", "json", "names", "prometheus", "html")
 _OPTIONS = (
     o.option("--stale", metavar="AGE", callback=time_option, help="Hosts are stale without a success in 12h, 2d ..."),
     o.option(
@@ -26,10 +26,9 @@ _OPTIONS = (
         metavar="STATE",
         help=f"Only rows that are {', '.join(STATES)}, or have any `problem`. Can be repeated.",
     ),
-    o.option("--format", "form", type=click.Choice(_FORMATS), metavar="FORMAT", help=f"One of {', '.join(_FORMATS)}."),
-    o.option("--json", "as_json", is_flag=True, help="The same as --format json."),
-    o.option("-o", "--out", default="-", metavar="FILE", help="Replace this file, all at once."),
-    o.option("--exit-code", is_flag=True, help="Exit with 2 if a problem is shown."),
+    *meanings.formats("text", "json", "names", "prometheus", "html", old=("table",)),
+    meanings.output("Replace this file, all at once.", default="-"),
+    meanings.exit_code("a problem is shown"),
     o.option("--retire", "retires", is_flag=True, help="Take the rows of PLAYBOOK or --limit out of the status."),
 )
 
@@ -37,7 +36,7 @@ _OPTIONS = (
 @click.command(cls=o.Command)
 @o.shared(_OPTIONS, o.INVENTORY_SOURCES, o.LIMIT, WORKSPACE, o.VAULT, o.COMMON)
 @click.argument("patterns", nargs=-1, metavar="[PLAYBOOK]...")
-def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retires: bool, **params: Any) -> int:
+def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **params: Any) -> int:
     """Show which hosts are failing, stale or never run, and who ran what last. Contacts no host.
 
     Exits with 1 if an inventory source or the shared history cannot be read, after showing what is known.
@@ -45,9 +44,10 @@ def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retir
     from pyplay.run.fleet import retire, status_of  # noqa: PLC0415  # --help needs none of it
     from pyplay.run.opening import open_quietly  # noqa: PLC0415
 
+    form = params["output_format"]
     if as_json and form not in (None, "json"):
         raise click.UsageError(f"--json contradicts --format {form}")
-    if retires and (form or as_json or exit_code or out != "-"):
+    if retires and (form or as_json or exit_code or output != "-"):
         raise click.UsageError("--retire shows no status, so it takes no --format, --json, -o or --exit-code")
     if retires and not (params["patterns"] or params["limit"]):
         raise click.UsageError("say which rows to retire: name a playbook, or give --limit")
@@ -68,8 +68,8 @@ def command(*, form: str | None, as_json: bool, out: str, exit_code: bool, retir
         )
         return 0
     status = status_of(project, wanted)
-    text = _text(status, "json" if as_json else form, is_coloured=out == "-")
-    write_out(out, text)
+    text = _text(status, "json" if as_json else form, is_coloured=output == "-")
+    write_out(output, text)
     if not status["complete"]:
         return 1
     return 2 if exit_code and status["has_problems"] else 0

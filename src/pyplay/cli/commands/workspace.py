@@ -13,7 +13,7 @@ from pyplay.cli.commands import ledger
 
 @click.group(cls=o.Group)
 def command() -> None:
-    """List the workspaces of the ledger.
+    """List the workspaces of the ledger. This is the old form of `pyplay ledger workspaces`.
 
     To select one, use --workspace or the setting `workspace`. The first apply creates it.
     """

@@ -4,6 +4,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.options import Seconds, option
+from pyplay.cli.tools import meanings
 
 WORKSPACE = (option("--workspace", metavar="NAME", help="Use this workspace of the ledger."),)
 STACK = (option("--stack", metavar="NAME", help="The stack name in the ledger (default: the playbook's path)."),)
@@ -26,8 +27,8 @@ PRUNE = (
     _WITH_DATA,
 )
 _CONFIRMATION_OPTIONS = (
-    o.option("--auto-approve", is_flag=True, help="Do not ask for confirmation."),
-    o.option("-C", "--check", is_flag=True, help="Show what would be done, and change nothing."),
+    meanings.auto_approve(),
+    meanings.check(),
     o.option("-D", "--diff", is_flag=True, help="Show how files change."),
     _WITH_DATA,
 )

@@ -1,4 +1,4 @@
-"""`playset render`, `plan`, `status` and `rollout history`. These commands change neither hosts nor the ledger.
+"""`playset render`, `plan`, `status` and `history`. These commands change neither hosts nor the ledger.
 
 The docstring of `pyplay.playset` explains the terms, such as reconcile, sync and member.
 """
@@ -15,6 +15,7 @@ import click
 import yaml
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.cli.tools.meanings import versioned
 from pyplay.planning.record.opening import check_workspace
 from pyplay.planning.render.plan_text import PlanText, pluralize
 from pyplay.playset.documents import (
@@ -67,7 +68,7 @@ def render(project: Project) -> int:
     return 0
 
 
-def plan(project: Project, *, probe: bool, detailed_exitcode: bool = False) -> int:
+def plan(project: Project, *, probe: bool, exit_code: bool = False) -> int:
     """Print what a sync would do. If `probe` is true, also plan each pending application and print its plan."""
     failed = has_work = False
     for result in project.reconcile_all():
@@ -79,7 +80,7 @@ def plan(project: Project, *, probe: bool, detailed_exitcode: bool = False) -> i
             difference.spec is None and not difference.held for difference in result.differences
         )
         if project.request.as_json:
-            project.print_json(reconcile_document(result) | {"apply": syncs, "destroy": destroys})
+            project.print_json(versioned(reconcile_document(result) | {"apply": syncs, "destroy": destroys}))
             continue
         project.print_lines(reconcile_lines(reconcile_document(result)))
         project.print_lines([Line(f"  apply     {pluralize(len(syncs), 'application')} to sync")])
@@ -91,7 +92,7 @@ def plan(project: Project, *, probe: bool, detailed_exitcode: bool = False) -> i
                 PlanText(project.console.output).write(sync["plan"])
             else:
                 project.print_lines([Line(f"error: {sync['error']}", "error")])
-    return 1 if failed else 2 if has_work and detailed_exitcode else 0
+    return 1 if failed else 2 if has_work and exit_code else 0
 
 
 def _destroy_lines(destroys: Sequence[Record]) -> Iterator[Line]:
@@ -154,7 +155,7 @@ def history(project: Project) -> int:
     for playset in project.playsets:
         document = history_document(rollouts[playset.name], playset, project.request.app)
         if project.request.as_json:
-            project.print_json(document)
+            project.print_json(versioned(document))
         else:
             project.print_lines(history_lines(document))
     return 0
@@ -169,7 +170,7 @@ def _status(project: Project, playset: Playset) -> dict[str, Any]:
 def _show_status(project: Project, documents: Sequence[Record], *, watch: bool) -> None:
     if project.request.as_json:
         for document in documents:
-            project.print_json(document)
+            project.print_json(versioned(document))
         return
     lines = [line for document in documents for line in status_lines(document)]
     if watch and sys.stdout.isatty():

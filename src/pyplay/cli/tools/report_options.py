@@ -9,6 +9,7 @@ from click.core import ParameterSource
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
+from pyplay.cli.tools import meanings
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -16,24 +17,16 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import JsonObject
     from pyplay.report.output import Output
 
-FORMAT = (
-    o.option(
-        "--format",
-        "output_format",
-        type=click.Choice(["text", "json", "markdown"]),
-        help="The output format; markdown fits a comment on a pull request.",
-    ),
-    o.option("--json", "as_json", is_flag=True, help="The same as --format json."),
-)
+FORMAT = meanings.formats("text", "json", "markdown", text="The output format; markdown fits a pull request.")
 NO_DIFF = (o.option("--no-diff", is_flag=True, help="Leave the contents of files out of the output."),)
 
 
-def format_of(params: Mapping[str, Any]) -> str:
+def format_of(params: Mapping[str, Any], default: str = "text") -> str:
     """Return the format that a command's options ask for. Raises OptionsError if they ask for two."""
     chosen = params["output_format"]
     if params["as_json"] and chosen not in (None, "json"):
         raise OptionsError.of("plan-option", f"--json cannot be used with --format {chosen}", help="leave one out")
-    return "json" if params["as_json"] else chosen or "text"
+    return "json" if params["as_json"] else chosen or default
 
 
 def show(
@@ -66,4 +59,5 @@ def refuse_other_options(mode: str, allowed: Collection[str | None]) -> None:
         if isinstance(parameter, click.Option) and is_given and mode not in parameter.opts:
             if parameter.name in allowed:
                 continue
-            raise OptionsError.of("plan-option", f"{max(parameter.opts, key=len)} cannot be used with {mode}")
+            name = max((name for name in parameter.opts if name not in getattr(parameter, "old", ())), key=len)
+            raise OptionsError.of("plan-option", f"{name} cannot be used with {mode}")

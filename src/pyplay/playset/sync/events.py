@@ -42,7 +42,7 @@ class Event:
 
     def document(self) -> dict[str, Any]:
         """Return the event as JSON."""
-        return asdict(self) | {"time": timestamp(self.time)}
+        return {"format_version": 1, **asdict(self), "time": timestamp(self.time)}
 
 
 def events_between(old: Rollout, new: Rollout, playset: Playset, now: float) -> Iterator[Event]:

@@ -275,6 +275,20 @@ def last_successes(directory: str, playbooks: Sequence[str]) -> list[Finding]:
         return [Finding(*row) for row in database.execute(query, (SUCCESS, one_line(directory), json.dumps(playbooks)))]
 
 
+def with_run_keys(runs: Sequence[Document]) -> list[Document]:
+    """Return `runs`, each of which has an `id`, with the keys that a run has in every document.
+
+    The history gives the missing values. They are None if it does not know the run, or cannot be read.
+    """
+    keys = "began", "user", "revision", "job_url"
+    known: dict[str, Document] = {}
+    with suppress(AuthorError), reading(state_directory(os.environ)) as database:
+        query = "SELECT id, began, user, revision, job FROM runs WHERE id = ?"
+        for run_id, began, *others in (row for run in runs for row in database.execute(query, (run["id"],))):
+            known[run_id] = dict(zip(keys, (_timestamp(began), *(value or None for value in others)), strict=True))
+    return [dict.fromkeys(("id", *keys)) | run | known.get(run["id"], {}) for run in runs]
+
+
 def known_runs(after: str) -> set[str]:
     """Return the ids of the runs that follow the run `after`, as far as the history can be read."""
     try:

@@ -37,7 +37,8 @@ def document_of(
     def place(origin: Origin | None) -> str:
         return "" if origin is None else safe(origin.shown.removeprefix(directory + "/"))
 
-    return {"format": 1, "graphs": [_describe(picture, safe, place, reduced=reduced) for picture in pictures]}
+    graphs = [_describe(picture, safe, place, reduced=reduced) for picture in pictures]
+    return {"format_version": 1, "format": 1, "graphs": graphs}
 
 
 def _describe(

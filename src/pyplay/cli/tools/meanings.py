@@ -1,0 +1,78 @@
+"""The options that mean the same on all of pyplay's own commands. Ansible's commands keep Ansible's options."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from pyplay.cli.options import option
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    Decorator = Callable[[Any], Any]
+
+_FORMAT_KEY = "pyplay.format"
+_option = partial(option, is_newer=True)
+
+
+def check(name: str = "check", text: str = "Show what would be done, and change nothing.", **more: Any) -> Decorator:
+    """Return the option to change nothing, as the parameter `name`."""
+    return _option("-C", "--check", name, old=["--dry-run"], is_flag=True, help=text, **more)
+
+
+def auto_approve(text: str = "Do not ask for confirmation.") -> Decorator:
+    """Return the option not to ask."""
+    return _option("-y", "--auto-approve", old=["--yes"], is_flag=True, help=text)
+
+
+def output(text: str, **more: Any) -> Decorator:
+    """Return the option that names the file to write."""
+    return _option("-o", "--output", old=["--out"], metavar="FILE", help=text, **more)
+
+
+def exit_code(finding: str, *, default: bool = False) -> Decorator:
+    """Return the option to exit with 2 on a `finding`. Where that is the `default`, it has a negation."""
+    name = "--exit-code" + "/--no-exit-code" * default
+    text = f"Exit with 2 if {finding}{' (default)' * default}."
+    return _option(name, old=["--detailed-exitcode"], is_flag=True, default=default, help=text)
+
+
+def formats(*names: str, text: str = "The output format.", old: tuple[str, ...] = ()) -> tuple[Decorator, ...]:
+    """Return `--format` and `--json`, as the parameters `output_format` and `as_json`."""
+    return _format(names, old, help=text), _json()
+
+
+def _format(names: tuple[str, ...], old: tuple[str, ...] = (), **more: Any) -> Decorator:
+    choice = click.Choice([*names, *old])
+    return _option("--format", "output_format", type=choice, old_choices=old, metavar="|".join(names), **more)
+
+
+def _json(**more: Any) -> Decorator:
+    return _option("--json", "as_json", is_flag=True, help="The same as --format json.", **more)
+
+
+def _note_format(context: click.Context, _option: click.Parameter, value: str | None) -> None:
+    context.meta[_FORMAT_KEY] = value
+
+
+def _wants_json(context: click.Context, _option: click.Parameter, value: bool) -> bool:  # noqa: FBT001  # called by click
+    if value and context.meta[_FORMAT_KEY] == "text":
+        raise click.UsageError("--json cannot be used with --format text", context)
+    return value or context.meta[_FORMAT_KEY] == "json"
+
+
+TEXT_OR_JSON = (
+    _format(("text", "json"), help="The output format.", is_eager=True, expose_value=False, callback=_note_format),
+    _json(callback=_wants_json),
+)
+"""The options of a command with just these two formats. It gets only the parameter `as_json`."""
+
+
+def versioned(document: Any) -> Any:
+    """Return a JSON object with its `format_version`. An array has no place for one, so each of its objects gets it."""
+    if isinstance(document, dict):
+        return {"format_version": 1, **document}
+    return [versioned(member) for member in document]
