@@ -32,11 +32,11 @@ def test_without_a_playbook_the_verdict_asks_for_one(pyplay):
     assert "Name a playbook" in verdict(done)
 
 
-def test_a_missing_handler_is_in_the_way_of_a_run_that_notifies_it(pyplay):
+def test_a_missing_handler_is_an_error_of_a_run_that_notifies_it(pyplay):
     pyplay.write({"site.yml": "- {hosts: all, tasks: [{command: 'true', notify: absent}]}"})
     words = ("doctor", "-i", "one,", "site.yml")
-    assert "'absent'" in section(pyplay(*words), "In the way only if a run gets there")
-    assert verdict(pyplay(*words, ANSIBLE_ERROR_ON_MISSING_HANDLER="0")).startswith("Ready. ")
+    assert "'absent'" in section(pyplay(*words), "Errors that Ansible reports too, only if a run gets there")
+    assert "'absent'" not in section(pyplay(*words, ANSIBLE_ERROR_ON_MISSING_HANDLER="0"), "only if a run gets there")
 
 
 def test_what_is_missing_or_unsupported(pyplay):
@@ -81,12 +81,13 @@ def test_what_is_missing_or_unsupported(pyplay):
     assert verdict(pyplay("doctor", "-i", "hosts", "-l", "linux", "site.yml")) == "Ready after these 2 steps."
 
 
-def test_an_unreadable_inventory_or_playbook_stands_in_the_way(pyplay):
+def test_an_unreadable_inventory_or_playbook_is_an_error(pyplay):
     pyplay.write({"hosts": "[x\n"})
     done = pyplay("doctor", "-i", "hosts", "nope.yml")
     assert done.code == 1
     assert all(
-        text in section(done, "In the way") for text in ("cannot be read as an inventory", "nope.yml was not found")
+        text in section(done, "Errors that Ansible reports too")
+        for text in ("cannot be read as an inventory", "nope.yml was not found")
     )
 
 
@@ -165,7 +166,7 @@ def test_a_built_in_action_is_not_a_collections_module_of_that_name(pyplay):
         "{hosts: all, tasks: [{ping: , become_user: '{{ a | nope }}'}]}",
     ],
 )
-def test_what_syntax_check_refuses_stands_in_the_way(pyplay, play):
+def test_what_syntax_check_refuses_is_an_error(pyplay, play):
     pyplay.write({"site.yml": f"- {play}"})
     assert pyplay("--syntax-check", "-i", "one,", "site.yml").code == 4
     assert pyplay("doctor", "-i", "one,", "site.yml").code == 1

@@ -28,7 +28,7 @@ def test_an_import_that_pyplay_lacks_is_named(pyplay, code: str, name: str, stat
 @pytest.mark.parametrize(
     ("code", "is_valid"), [("print 'hello'", False), ("continue", False), ("\N{BOM}print('hello')", True)]
 )
-def test_a_plugin_that_python_cannot_parse_is_a_blocker(pyplay, code, is_valid):
+def test_a_plugin_that_python_cannot_parse_is_an_error(pyplay, code, is_valid):
     pyplay.write({"action_plugins/probe.py": f"{code}\n{CLASS}", "site.yml": "- {hosts: localhost, tasks: [probe: ]}"})
     done = pyplay("doctor", "site.yml")
     assert (done.code, "(probe.py, line 1)" in done.out) == ((0, False) if is_valid else (1, True)), done.out

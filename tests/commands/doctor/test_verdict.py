@@ -26,14 +26,14 @@ def test_missing_roles_and_collections_take_one_line(pyplay, file: str) -> None:
 
 def test_a_role_without_a_source_is_never_fetched_by_its_name(pyplay) -> None:
     out = doctor(pyplay, "roles: [team.dns, team.mail]").out
-    assert out.startswith("Blocked by this.")
+    assert out.startswith("Ready after this step.")
     assert ("team.dns in site.yml:1 and 1 more" in out, "install" in out) == (True, False)
 
 
 def test_a_mistyped_role_is_no_step(pyplay) -> None:
     files = {"requirements.yml": "[team.dns]", "roles/nginx/tasks/main.yml": "[]"}
     out = doctor(pyplay, "roles: [team.dns, ngnix]", files).out
-    assert (out.startswith("Blocked by this."), "did you mean 'nginx'?" in out) == (True, True), out
+    assert (out.startswith("Correct this error"), "did you mean 'nginx'?" in out) == (True, True), out
 
 
 def test_an_empty_submodule_may_hold_the_missing_module(pyplay) -> None:
@@ -62,7 +62,7 @@ def test_a_removed_setting_leads_to_compat_and_then_counts(pyplay) -> None:
 
 def test_what_old_syntax_hides_is_found_at_once(pyplay) -> None:
     out = doctor(pyplay, "tasks: [include: inner.yml]", {"inner.yml": "- copy: {dest: /x, sauce: y}"}).out
-    assert (out.startswith("Blocked by"), "sauce" in out, "set compat" in out) == (True, True, True), out
+    assert (out.startswith("Correct these"), "sauce" in out, "set compat" in out) == (True, True, True), out
 
 
 @pytest.mark.parametrize(("condition", "code", "is_named"), [
@@ -101,8 +101,9 @@ def test_a_named_ansible_core_must_exist(pyplay) -> None:
 
 
 @pytest.mark.parametrize(("body", "code", "words"), [
-    ("def v2_playbook_on_stats(self, stats): continue", 1, "not valid Python"),
-    ("def __init__(self): self.name = UNHEARD", 1, "UNHEARD"),
+    ("def v2_playbook_on_stats(self, stats): continue", 0, "not valid Python"),
+    ("def __init__(self): self.name = UNHEARD", 0, "UNHEARD"),
+    ("def __init__(self): self.unheard()", 1, "Blocked by this."),
     ("def __init__(self): raise SystemExit(3)", 1, "has stopped the run"),
     ("import absent_lib", 1, "Ready after this step."),
     ("CALLBACK_NEEDS_ENABLED = True; import absent_lib", 0, "only some tasks need"),

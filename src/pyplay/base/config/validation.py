@@ -44,9 +44,17 @@ def unknown_in_file(path: str, plugin_rows: Sequence[Setting]) -> list[Diagnosti
 def _unknown_key(path: str, section: str, key: str, known_keys: Mapping[str, set[str]]) -> Diagnostic:
     origin, length = find_key(path, section, key)
     message = f"[{section}] has no setting '{key}'"
-    home = next((name for name, keys in known_keys.items() if key in keys), None)
-    hint = f"it belongs under [{home}]" if home else did_you_mean(key, known_keys[section])
+    hint = _home_hint(key, known_keys) or did_you_mean(key, known_keys[section])
     return Diagnostic("unknown-setting", message, origin, length=length, help=hint)
+
+
+def _home_hint(key: str, known_keys: Mapping[str, set[str]]) -> str:
+    """Return where `key` belongs, or "". If Ansible has the setting too, that is the place where both read it."""
+    if home := next((name for name, keys in known_keys.items() if key in keys and name != OWN_SECTION), None):
+        return f"it belongs under [{home}]"
+    if place := next((row.ini[-1] for row in all_rows() if row.name == key and row.ini), None):
+        return f"write it as '{place[1]}' under [{place[0]}]"
+    return f"it belongs under [{OWN_SECTION}]" if key in known_keys[OWN_SECTION] else ""
 
 
 def unknown_variables(environ: Mapping[str, str], plugin_rows: Sequence[Setting]) -> list[Diagnostic]:
@@ -54,8 +62,13 @@ def unknown_variables(environ: Mapping[str, str], plugin_rows: Sequence[Setting]
     known_names = {"ANSIBLE_CONFIG", "PYPLAY_CONFIG"}
     for row in (*all_rows(), *plugin_rows):
         known_names |= {*row.env, *([row.own_env] if row.own else [])}
+    of_both = {name for name in known_names if not name.startswith("PYPLAY_")}
     return [
-        Diagnostic("unknown-variable", f"{name} is not a known setting", help=did_you_mean(name, known_names))
+        Diagnostic(
+            "unknown-variable",
+            f"{name} is not a known setting",
+            help=did_you_mean(name, known_names if name.startswith("PYPLAY_") else of_both),
+        )
         for name in sorted(environ)
         if name.startswith(("ANSIBLE_", "PYPLAY_")) and name not in known_names and not OTHER_VARIABLES.fullmatch(name)
     ]

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import os
+from contextlib import closing
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
+from pyplay.cli.tools import meanings
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -19,14 +22,23 @@ if TYPE_CHECKING:
 @click.command(cls=o.Command)
 @o.option("--portable", is_flag=True, help="Also list what ansible-core would refuse, with its portable form.")
 @o.option("--executor", metavar="URL", help="Also check this cluster's broker, certificates, workers and zones.")
-@o.shared(o.INVENTORY_SOURCES, o.LIMIT, o.PROJECT, o.VAULT, o.COMMON)
+@o.shared(meanings.TEXT_OR_JSON, o.INVENTORY_SOURCES, o.LIMIT, o.PROJECT, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check whether a project can switch to pyplay, without contacting a host."""
-    from pyplay.commands.doctor.examine import examine  # noqa: PLC0415  # --help needs none of it
+    import json  # noqa: PLC0415  # --help needs none of it
 
-    findings = examine(o.request({**params, "verbose": 0}), o.caller(params), _unknown, portable=params["portable"])
-    click.echo(findings.as_text(verbose=bool(params["verbose"])), nl=False)
+    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
+    from pyplay.cli.tools.step_line import StepLine  # noqa: PLC0415
+    from pyplay.commands.doctor.examine import Scope, examine  # noqa: PLC0415
+
+    with closing(StepLine(load_settings(os.environ, os.getcwd()).progress)) as line:  # noqa: PTH109  # str paths
+        scope = Scope(_unknown, line.show, params["portable"])
+        findings = examine(o.request({**params, "verbose": 0}), o.caller(params), scope)
+    if params["as_json"]:
+        click.echo(json.dumps(meanings.versioned(findings.document()), indent=2))
+    else:
+        click.echo(findings.as_text(verbose=bool(params["verbose"])), nl=False)
     return 0 if findings.is_ready else 1
 
 

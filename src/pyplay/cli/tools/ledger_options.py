@@ -13,6 +13,7 @@ LOCK = (option("--lock-timeout", type=Seconds(), metavar="SECONDS", help="Wait t
 LOCKOUT = (
     option(
         "--on-lockout",
+        is_newer=True,
         type=click.Choice(("ask", "undo", "warn", "ignore")),
         help="What follows if a changed host refuses a new login (default: ask; with --auto-approve, warn).",
     ),

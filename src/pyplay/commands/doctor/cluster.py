@@ -26,7 +26,7 @@ def check_cluster(project: Project, plays: Sequence[Play], findings: Findings) -
     """Add the findings about the project's executor. Raises AuthorError for the fault that ends the check."""
     server = Server.of(project.settings.executor, project.settings.executor_timeout)
     for refusal in refusals(project, plays):
-        findings.add_diagnostic(refusal)
+        findings.add_diagnostic(refusal, is_ours=True)
     for path in server.files[:2]:
         with suppress(OSError, ValueError):  # `check` explains these
             _check_dates(findings, f"the certificate {path}", *validity(path))

@@ -16,7 +16,9 @@ from pyplay.scheduler.graph.preview import loop_variables
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from pyplay.base.config.settings import Settings
     from pyplay.base.diagnostics.model import Origin
+    from pyplay.commands.doctor.findings import Findings
     from pyplay.language.playbook.model import Play, Task
     from pyplay.run.project import Project
 
@@ -39,11 +41,24 @@ DIFFERENCES = {
 }
 """The differences that can be seen in a project. The guide for those coming from Ansible lists them in this order."""
 UNSEEN = "what only a run shows, such as each host's Python and libraries, and the manual's rarer differences"
-OLD_VALUES = "templates' values if you come from ansible-core 2.18 or older: then set compat = 2.16 under [pyplay]"
+_OLD_VALUES = "templates' values if you come from ansible-core 2.18 or older: then set compat = 2.16 under [pyplay]"
 SET_FILTERS = frozenset({"union", "intersect", "difference"})
 _CORE_FORKS = 5
 
 Found = tuple[str, "Origin | str | None"]
+
+
+def check_compat(settings: Settings, findings: Findings) -> None:
+    """Add a finding if templates may give other values than in the release that the project comes from."""
+    if findings.pin is None:
+        if settings.compat is None:
+            findings.add("not_checked", _OLD_VALUES)
+        return
+    message = f"templates give other values than in ansible-core 2.{findings.pin.minor}, which the project pins"
+    if findings.is_pinned_old and settings.compat is None:
+        findings.add("difference", message, findings.pin.file, findings.set_compat.message)
+    elif findings.is_pinned_new and settings.compat == "2.16":
+        findings.add("difference", message, findings.pin.file, "remove the setting compat, or make it 2.18")
 
 
 def of_project(project: Project) -> Iterator[Found]:

@@ -5,18 +5,17 @@ from __future__ import annotations
 import os
 import re
 import sys
-import time
 from contextlib import closing, contextmanager, nullcontext, redirect_stdout, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from jinja2 import nodes
 
 from pyplay.base.config.settings import SETTINGS, load_settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, PluginExit
-from pyplay.base.diagnostics.model import AD_HOC, Origin, Severity
+from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.paths import without_cwd
@@ -25,10 +24,12 @@ from pyplay.base.source.text import origin_of
 from pyplay.base.source.vault import is_vault_text
 from pyplay.commands.doctor import differences
 from pyplay.commands.doctor.conditions import has_bare_template, is_literal_non_boolean, is_never_boolean, results
-from pyplay.commands.doctor.findings import NO_PLAYBOOK, SET_COMPAT, Finding, Findings
+from pyplay.commands.doctor.findings import GIVE_PASSWORD, NO_PLAYBOOK, REMOVED_IN, Finding, Findings
 from pyplay.commands.doctor.installs import add_installs
+from pyplay.commands.doctor.inventory import check_inventory
+from pyplay.commands.doctor.pins import find_pin, project_folders
 from pyplay.commands.doctor.plugin_imports import source_of
-from pyplay.commands.doctor.plugins import PluginCheck
+from pyplay.commands.doctor.plugins import PluginCheck, may_be_ours
 from pyplay.commands.doctor.portable import PortableCheck
 from pyplay.language.collections.ansible_package import package_directories
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -39,15 +40,13 @@ from pyplay.language.playbook.unused_plugins import unused_plugins
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.variables.log import LogWriter
-from pyplay.report.live.rows import Row
-from pyplay.report.live.screen import screen_of
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.run.callbacks import add_callbacks
 from pyplay.run.checks.connections import first_defined, plain_sources, route_key
 from pyplay.run.checks.options import is_unknown, option_diagnostics
 from pyplay.run.checks.plays import registered_names
 from pyplay.run.checks.static import check_plays, check_syntax
 from pyplay.run.cluster import require_libraries
-from pyplay.run.console import is_watched
 from pyplay.run.opening import open_for_planning
 from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
@@ -63,21 +62,18 @@ from pyplay.tasks.projections import projections
 from pyplay.transport.connection.kinds import DEVICE_KINDS
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
+    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Play, Task
     from pyplay.language.templating.templar import Templar
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
 
-    UnknownSettings = Callable[[Settings], Iterable[Diagnostic]]
-
-_INVENTORY_PLUGIN = re.compile(r"""(?m)^plugin: *["']?([\w.]+)""")
 _ROUTE_CODES = ("connection-unknown", "no-ansible-core")  # the examination reports these for all hosts and tasks
 _TEMPLATE_CODES = ("template-syntax", "unknown-filter", "unknown-test")  # likewise
 _PLUGIN_CODES = ("broken-plugin", "plugin-failed", "plugin-timeout")
+_INVENTORY_CODES = ("no-inventory", "unmatched-pattern")  # these may only follow from an unread source
 _OPT_IN = re.compile(r"CALLBACK_NEEDS_(ENABLED|WHITELIST) *= *True")
 _ALLOW_CONDITIONS = Finding("set allow_broken_conditionals = true under [defaults] in ansible.cfg", "not boolean")
 _PLACE_VARIABLES = frozenset({
@@ -85,33 +81,65 @@ _PLACE_VARIABLES = frozenset({
     "playbook_dir", "role_name", "role_path",
 })  # fmt: skip
 _ROUTE_VARIABLES = {"connection": "ansible_connection", "become": "ansible_become_method"}
-_QUIET_SECONDS = 1
 
 
-def examine(request: RunRequest, caller: Caller, unknown: UnknownSettings, *, portable: bool = False) -> Findings:
+class Scope(NamedTuple):
+    """How to examine a project.
+
+    Attributes:
+        unknown_settings: Returns the errors for the unknown entries of the configuration file.
+        on_progress: Called with the current step, and what it is working on.
+        portable: Whether to look for what ansible-core would refuse.
+    """
+
+    unknown_settings: Callable[[Settings], Iterable[Diagnostic]]
+    on_progress: Callable[[str, str], None]
+    portable: bool
+
+
+def examine(request: RunRequest, caller: Caller, scope: Scope) -> Findings:
     """Return the findings about the project of `request`. Raises AuthorError if its options or settings are invalid.
 
     A project with old syntax is examined again with `compat`, because only then can all of it be read.
     """
     with redirect_stdout(sys.stderr):  # plugins may print
-        first = _Examination(request, caller)
-        findings = first.run(unknown, portable=portable)
-        if places := findings.places.get(SET_COMPAT):
-            caller = replace(caller, settings=load_settings({**os.environ, "PYPLAY_COMPAT": "2.16"}, str(Path.cwd())))
-            findings = _Examination(request, caller, first.project).run(unknown, portable=portable)
+        lacks: Sequence[Diagnostic] = ()
+        try:
+            first = _Examination(request, caller, scope)
+        except AuthorError as error:  # if it recurs, it is not about the vault passwords that the settings name
+            lacks, first = error.diagnostics, _Examination(request, _without_passwords(caller, os.environ), scope)
+        findings = first.run()
+        if places := findings.places.get(findings.set_compat):
+            environ = {**os.environ, "PYPLAY_COMPAT": "2.18" if findings.is_pinned_new else "2.16"}
+            findings = _Examination(request, _without_passwords(caller, environ), scope, first.project).run()
             for place in places:
-                findings.add_step(SET_COMPAT, place, certain=True)
+                findings.add_step(findings.set_compat, place, certain=True)
+        for lack in lacks:
+            findings.add_step(GIVE_PASSWORD, lack.message, certain=True)
     return findings
+
+
+def _without_passwords(caller: Caller, environ: Mapping[str, str]) -> Caller:
+    settings = load_settings(environ, str(Path.cwd()))
+    return replace(
+        caller, settings=settings.changed(vault_password_file=None, vault_identity_list=(), ask_vault_pass=False)
+    )
 
 
 class _Examination(Reachable):
     """One examination. It takes every condition as unknown."""
 
-    def __init__(self, request: RunRequest, caller: Caller, earlier: Project | None = None) -> None:
-        self._findings = Findings()
+    def __init__(self, request: RunRequest, caller: Caller, scope: Scope, earlier: Project | None = None) -> None:
+        directories = [str(Path(path).parent) for path in request.playbooks]
+        self._findings = Findings(find_pin(project_folders(directories)))
+        self._scope = scope
+        self._accepts_old_forms = False
+        self._broken: list[Diagnostic] = []  # about files of filters and tests
+        self._unread: list[Diagnostic] = []  # about sources of the inventory
         project, self._console = open_for_planning(request, caller, earlier=earlier, on_warning=self._warn)
         super().__init__(project.loader)
-        self.project, self._progress = project, Progress(project.settings)
+        self.project = project
+        self._accepts_old_forms = project.settings.accepts_legacy_syntax and not scope.portable
         self._plugins = PluginCheck(project, self._findings)
         self._checked: set[object] = set()  # template files and mappings of variables
         self._checked_values: dict[int, object] = {}  # by id
@@ -127,37 +155,41 @@ class _Examination(Reachable):
     def _warn(self, diagnostic: Diagnostic) -> None:
         if diagnostic.code == "unknown-handler" and self.project.settings.error_on_missing_handler:
             self._findings.add_fault(diagnostic.message, diagnostic.origin, diagnostic.help, certain=False)
-        elif diagnostic.code not in (*_ROUTE_CODES, *_TEMPLATE_CODES):
+            self._findings.may_be_installed(diagnostic.message, diagnostic.help)
+        elif diagnostic.code in REMOVED_IN and self._accepts_old_forms:
+            pass  # its new form may be too new for the team's Ansible
+        elif diagnostic.code == "broken-plugin":
+            self._broken.append(diagnostic)
+        elif diagnostic.code == "unparsed-inventory":
+            self._unread.append(diagnostic)
+        elif diagnostic.code not in (*_ROUTE_CODES, *_TEMPLATE_CODES, *(_INVENTORY_CODES if self._unread else ())):
             self._findings.add_diagnostic(diagnostic)
 
     @contextmanager
-    def _noting_errors(self, but: Sequence[str] = ()) -> Generator[None]:
+    def _noting_errors(self, but: Sequence[str] = (), *, is_ours: bool = False) -> Generator[None]:
         try:
             yield
         except AuthorError as error:
             for diagnostic in error.diagnostics:
                 if diagnostic.code not in but:
-                    self._findings.add_diagnostic(diagnostic)
+                    self._findings.add_diagnostic(diagnostic, is_ours=is_ours)
 
-    def run(self, unknown: UnknownSettings, *, portable: bool) -> Findings:
-        with closing(self._progress):
-            return self._run(unknown, portable=portable)
-
-    def _run(self, unknown: UnknownSettings, *, portable: bool) -> Findings:
+    def run(self) -> Findings:
         project = self.project
         with self._noting_errors():
             project.load_plays()
         project.services.add_role_plugins()
         plays = [play for play in project.loader.plays.values() if play.flush_points]  # those parsed to their end
-        self._settings(unknown)
-        self._inventory_plugins()
+        self._settings()
         with self._noting_errors():
             self._plays(plays or [project.loader.empty_play(project.directory)])
+        with self._noting_errors():
+            check_inventory(project, self._unread, self._plugins, self._findings)
         self._other_templates()
         with self._noting_errors():
             self._callbacks(plays)
         if project.request.executor not in (None, "", "local"):  # only on request: all else works offline
-            with self._noting_errors():
+            with self._noting_errors(is_ours=True):
                 require_libraries()
                 from pyplay.commands.doctor.cluster import check_cluster  # noqa: PLC0415  # needs those libraries
 
@@ -175,28 +207,32 @@ class _Examination(Reachable):
             self._plugins_in_settings()
         else:
             self._findings.add("not_checked", NO_PLAYBOOK.message)
+        for warning in self._broken:
+            if not any(path in f"{warning.origin} {warning.message}" for path in self._plugins.reported):
+                self._findings.add_diagnostic(warning)
         add_installs(project, self._findings)
-        if not project.settings.accepts_legacy_syntax:
-            self._findings.add("not_checked", differences.OLD_VALUES)
+        differences.check_compat(project.settings, self._findings)
         self._findings.add("not_checked", differences.UNSEEN)
-        if portable:
+        if self._scope.portable:
             PortableCheck(project, self._findings).run(self._connections)
         return self._findings
 
-    def _settings(self, unknown: UnknownSettings) -> None:
+    def _settings(self) -> None:
         settings = self.project.settings
         for row in SETTINGS:
             source = settings.origins.get(row.name)
             if row.no_effect and source in settings.no_effect:
                 self._findings.add("setting", f"{source}: {row.no_effect}")
-        for diagnostic in unknown(settings):
+        for diagnostic in self._scope.unknown_settings(settings):
             self._findings.add_diagnostic(replace(diagnostic, severity=Severity.WARNING), warning="setting")
+            if not diagnostic.help:  # it may be a setting of a plugin
+                self._findings.may_be_installed(diagnostic.message, diagnostic.help)
         self._plugins.named("cache", settings.fact_caching, settings.origins.get("fact_caching"))
 
     def _callbacks(self, plays: Sequence[Play]) -> None:
         """Load the callbacks as a plan does, which stops them before any side effect.
 
-        A run goes on without a callback that fails, but then it lacks the plugin's effect.
+        Both programs go on without a callback that fails. It is in the way only if it may work with ansible-core.
         """
         project, named = self.project, self._console.choice.names
         for name in named:
@@ -211,7 +247,11 @@ class _Examination(Reachable):
         def note(warning: Diagnostic) -> None:
             path = warning.origin and warning.origin.path
             if warning.code in _PLUGIN_CODES and path not in self._plugins.reported:
-                self._findings.add_fault(warning.message, warning.origin, warning.help, certain=path not in idle)
+                is_ours = warning.code == "plugin-timeout" or may_be_ours(warning.message)
+                certain = is_ours and path not in idle
+                self._findings.add_fault(
+                    warning.message, warning.origin, warning.help, certain=certain, is_ours=is_ours
+                )
 
         project.send_warnings_to(note)
         try:
@@ -220,7 +260,7 @@ class _Examination(Reachable):
                 with callbacks or nullcontext():
                     pass
         except PluginExit as error:
-            hint = "if it checks Ansible's version, set compatible_version under [pyplay] to one that it accepts"
+            hint = f"if it checks Ansible's version, {self._findings.version_advice}"
             self._findings.add("blocker", without_cwd(str(error)), hint=hint)
         finally:
             project.send_warnings_to(self._warn)
@@ -238,19 +278,12 @@ class _Examination(Reachable):
                 message = f"{setting}: none of the checked tasks uses an action plugin named '{name}'"
                 hint = f"did you mean '{match}'?" if match else "write the name as the tasks do"
                 self._findings.add("setting", message, settings.origins.get(setting), hint)
-
-    def _inventory_plugins(self) -> None:
-        for source in map(Path, self.project.options.inventory_sources):
-            with suppress(OSError):
-                for file in sorted(source.rglob("*.y*ml")) if source.is_dir() else [source]:
-                    is_config = file.suffix in (".yml", ".yaml") and not {"group_vars", "host_vars"} & set(file.parts)
-                    if is_config and (match := _INVENTORY_PLUGIN.search(file.read_text(errors="replace"))):
-                        self._plugins.named("inventory", match[1], str(file))
+                self._findings.may_be_installed(message, hint)
 
     def _plays(self, plays: Sequence[Play]) -> None:
         project = self.project
         variables = LazyVariables(project, plays)
-        if not project.inventory.hosts:
+        if not project.inventory.hosts and not self._unread:
             self._findings.add("not_checked", "connections, since the inventory has no hosts", hint="name it with -i")
         with self._noting_errors(but=_ROUTE_CODES):
             check_plays(project, plays, variables, run=True)
@@ -259,7 +292,7 @@ class _Examination(Reachable):
             with self._noting_errors():
                 self._play(play, hosts, variables)
             for task, position in self.walk_play(play):
-                self._progress.show(f"checking play {number} of {len(plays)}", task.role.fqcn if task.role else "")
+                self._scope.on_progress(f"checking play {number} of {len(plays)}", task.role.fqcn if task.role else "")
                 project.services.add_role_plugins()
                 certain = position.certain and "never" not in task.tags and bool(hosts or not project.inventory.hosts)
                 self._task(play, task, certain=certain)
@@ -270,8 +303,9 @@ class _Examination(Reachable):
                 if self._runs_with_our_python(play, task, hosts, variables):
                     self._module_libraries(task, certain=certain)
                 for name in differences.of_task(play, task, rescued=position.rescued):
-                    self._findings.add("difference", differences.DIFFERENCES[name], task.origin)
-        with self._noting_errors(but=_TEMPLATE_CODES if self._findings.of("blocker") else ()):
+                    if name != "loop_text" or not self._findings.is_pinned_old:
+                        self._findings.add("difference", differences.DIFFERENCES[name], task.origin)
+        with self._noting_errors(but=_TEMPLATE_CODES if self._findings.of("blocker", "error") else ()):
             check_syntax(project, plays, variables)
 
     def _hosts(self, play: Play) -> Sequence[str]:
@@ -398,14 +432,18 @@ class _Examination(Reachable):
             if isinstance(text, str) and text.strip():
                 tree = self._plugins.template(text, place, certain=certain, bare=not has_template(text))
                 if has_bare_template(text) and not self.project.settings.accepts_legacy_syntax:
-                    self._findings.add_step(SET_COMPAT, place, certain=True)
+                    message = "a condition has {{ }} around a part of it"
+                    fault = Diagnostic("broken-condition", message, place, help="remove them", notes=(COMPAT_NOTE,))
+                    self._findings.add_diagnostic(fault, certain=certain)
             if tree is None or self.project.environment.allows_broken_conditionals:
                 continue
             parts = list(results(tree)) if not has_template(str(text)) else []
             names = {part.name for part in parts if isinstance(part, nodes.Name)} - self._assigned
             is_proved = any(map(is_never_boolean, parts))
             if is_proved or any(is_literal_non_boolean(templar().scope.get(name)) for name in names):
-                self._findings.add_step(_ALLOW_CONDITIONS, place, certain=is_proved)
+                needs_compat = self._findings.is_pinned_old and not self.project.settings.accepts_legacy_syntax
+                step = self._findings.set_compat if needs_compat else _ALLOW_CONDITIONS
+                self._findings.add_step(step, place, certain=is_proved)
 
     def _template_file(self, path: str, *, certain: bool) -> None:
         if path not in self._checked:
@@ -420,7 +458,7 @@ class _Examination(Reachable):
     def _other_templates(self) -> None:
         """Check the templates that no task names literally. A loop, a lookup or another template may use them."""
         for folder in map(Path, self._folders):
-            self._progress.show("checking templates", str(folder))
+            self._scope.on_progress("checking templates", str(folder))
             for path in sorted(folder.rglob("*.j2") if folder.name == "templates" else folder.glob("*.j2")):
                 self._template_file(str(path), certain=False)
 
@@ -455,21 +493,3 @@ class _Examination(Reachable):
             self._findings.add_diagnostic(diagnostic, certain=certain)
         if error.diagnostics[0].code != "missing-role":  # `add_installs` says that
             self._findings.add("not_checked", "the rest of what an include with an error brings in", include.origin)
-
-
-class Progress:
-    """One line on a terminal, which appears after a second and is erased at the end."""
-
-    def __init__(self, settings: Settings) -> None:
-        self._screen = screen_of(sys.stderr, coloured=False) if is_watched(sys.stderr, settings.progress) else None
-        self._start = time.monotonic()
-
-    def show(self, step: str, subject: str) -> None:
-        """Show the current `step`, and what it is working on."""
-        if self._screen is not None and time.monotonic() - self._start > _QUIET_SECONDS:
-            self._screen.draw(lambda: [Row(step, subject)])
-
-    def close(self) -> None:
-        """Erase the line."""
-        if self._screen is not None:
-            self._screen.close()

@@ -1,31 +1,40 @@
-"""What the doctor has found, its verdict, and its text."""
+"""What the doctor has found, its verdict, and its text.
+
+Only what ansible-core would run and pyplay would not is *in the way*. What a clone lacks for both programs is a *step*,
+and a mistake that both report is an *error*.
+"""
 
 from __future__ import annotations
 
 import re
 from textwrap import shorten
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.deprecated import OLD_FORMS
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.paths import without_cwd
-from pyplay.remote.module_utils.core_version import COMPAT_NOTE
+from pyplay.commands.doctor.pins import NATIVE_VALUES
+from pyplay.remote.module_utils.core_version import COMPAT_NOTE, COMPATIBLE
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.base.diagnostics.model import Diagnostic, Origin
+    from pyplay.commands.doctor.pins import Pin
 
 Section = Literal[
-    "blocker", "unportable", "step", "step_if_reached", "if_reached", "handed_over", "cluster", "difference",
-    "setting", "warning", "found", "not_checked",
+    "blocker", "unportable", "error", "step", "step_if_reached", "if_reached", "error_if_reached", "handed_over",
+    "cluster", "difference", "setting", "warning", "found", "not_checked",
 ]  # fmt: skip
 _TITLES: dict[Section, str] = {
     "blocker": "In the way",
     "unportable": "ansible-core would refuse",
+    "error": "Errors that Ansible reports too",
     "step": "Steps",
     "step_if_reached": "Steps that only some tasks need",
     "if_reached": "In the way only if a run gets there",
+    "error_if_reached": "Errors that Ansible reports too, only if a run gets there",
     "handed_over": "Executed by ansible-core",
     "cluster": "The cluster",
     "difference": "Differences from ansible-core that can change a host",
@@ -35,10 +44,26 @@ _TITLES: dict[Section, str] = {
     "not_checked": "Not checked",
 }
 """The sections, the most serious first."""
-_SHOWN_FINDINGS: dict[Section, int] = {"blocker": 8, "if_reached": 4, "setting": 3, "warning": 4}
+_SHOWN_FINDINGS: dict[Section, int] = {
+    "blocker": 8, "error": 8, "if_reached": 4, "error_if_reached": 4, "setting": 3, "warning": 4,
+}  # fmt: skip
 _HINT_WIDTH = 160
-_COLLECTION = re.compile(r"pyplay install (\w+\.\w+)")
+_COLLECTION = re.compile(r"pyplay install '?(\w+\.\w+(?::<\d+)?)")
 _NOT_FOUND = re.compile(r"(role|module) '(.*)' not found")
+REMOVED_IN = {code: form[0] for code, form in OLD_FORMS.items() if code != "unknown-option"} | dict.fromkeys(
+    ("broken-condition", "condition-not-boolean", "empty-condition", "template-syntax"), "2.19"
+)
+"""By code, the release of ansible-core that has removed an old form. Modules have lost their options at other times."""
+_OUR_CODES = frozenset({
+    "ambiguous-filter", "ambiguous-lookup", "ambiguous-module", "ambiguous-test", "bad-lifecycle", "bad-resource",
+    "cycle", "duplicate-id", "executor", "host-pattern", "host-range", "ignored-change", "input-too-large",
+    "later-task", "limit-exceeded", "missing-library", "nested-too-deep", "no-ansible-core", "no-break-space",
+    "not-on-cluster", "plugin-timeout", "template-timeout", "unknown-task", "unsafe-directory", "unsafe-template",
+    "unsupported-plugin", "windows-module", "writable-by-all", "zone",
+})  # fmt: skip
+"""The errors that ansible-core does not have: pyplay's limits, its refusals, and the mistakes in its own features."""
+_OUR_OPTION_ERRORS = re.compile(r"copy' has no option 'raw'|\b(fetch|template|include_vars): .*\bbool")
+_PASSWORD_CODES = ("no-vault-password", "wrong-vault-password")
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,9 +74,10 @@ class Finding:
     help: str = ""
 
 
-SET_COMPAT = Finding(
-    "set compat = 2.16 under [pyplay] in ansible.cfg (2.18 if you come from 2.19 or newer)", "old syntax"
-)
+NEEDED_BY_BOTH = "Ansible needs these too"
+GIVE_PASSWORD = Finding("give the vault's password, with -J or --vault-password-file", "Ansible needs it too")
+ASK_AGAIN = "what the steps bring; run doctor again after them"
+_ADD_FILES = Finding("add the missing files", NEEDED_BY_BOTH)
 NO_PLAYBOOK = Finding("tasks and roles, since no playbook was named")
 
 
@@ -59,10 +85,19 @@ class Findings:
     """The findings, each in the most serious section that it was added to.
 
     `missing` holds what is not installed, by kind and name, with whether every run needs it. `installs` turns these
-    into steps.
+    into steps. The advice fits the `pin`.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, pin: Pin | None) -> None:
+        self.pin = pin
+        self.is_pinned_old = pin is not None and pin.minor < NATIVE_VALUES
+        self.is_pinned_new = pin is not None and not self.is_pinned_old
+        otherwise = "" if pin else " (2.18 if you come from 2.19 or newer)"
+        compat = "2.18" if self.is_pinned_new else "2.16"
+        self.set_compat = Finding(f"set compat = {compat} under [pyplay] in ansible.cfg{otherwise}", "old syntax")
+        version = f"2.{pin.minor}.0" if pin else "one that it accepts"
+        self.version_advice = f"set compatible_version under [pyplay] to {version}"
+        self.installable: list[Finding] = []  # those that a missing role or collection may explain
         self.sections: dict[Finding, Section] = {}
         self.places: dict[Finding, dict[str, None]] = {}
         self.missing: dict[str, dict[str, bool]] = {"role": {}, "module": {}, "collection": {}, "library": {}}
@@ -80,13 +115,26 @@ class Findings:
         else:
             places |= new
 
-    def add_fault(self, message: str, place: Origin | str | None, hint: str = "", *, certain: bool) -> None:
-        """Add something that fails. `certain` is whether every run would meet it."""
+    def add_fault(
+        self, message: str, place: Origin | str | None, hint: str = "", *, certain: bool, is_ours: bool = False
+    ) -> None:
+        """Add something that fails. `certain` is whether every run would meet it, `is_ours` whether only pyplay's."""
         if match := _COLLECTION.search(hint):
             self.add_missing("collection", match[1], certain=certain)
             self.first_uses.setdefault(match[1], f"{message} ({shown_place(place)})" if place else message)
-        else:
+        elif is_ours:
             self.add("blocker" if certain else "if_reached", message, place, hint)
+        else:
+            self.add("error" if certain else "error_if_reached", message, place, hint)
+
+    def add_lack(self, step: Finding, place: Origin | str | None, *, certain: bool = True) -> None:
+        """Add a step that brings a part of the project, which is therefore not checked."""
+        self.add_step(step, place, certain=certain)
+        self.add("not_checked", ASK_AGAIN)
+
+    def may_be_installed(self, message: str, hint: str) -> None:
+        """Note that a finding is about a name which a missing role or collection may define."""
+        self.installable.append(Finding(message, hint))
 
     def add_missing(self, kind: str, name: str, *, certain: bool) -> None:
         """Note a role, module, collection or library that is not installed."""
@@ -96,19 +144,30 @@ class Findings:
         """Add a command to run or a setting to make."""
         self.add("step" if certain else "step_if_reached", step.message, place, step.help)
 
-    def add_diagnostic(self, diagnostic: Diagnostic, *, certain: bool = True, warning: Section = "warning") -> None:
+    def add_diagnostic(
+        self, diagnostic: Diagnostic, *, certain: bool = True, warning: Section = "warning", is_ours: bool = False
+    ) -> None:
         """Add an error, or a warning to the section `warning`."""
-        if COMPAT_NOTE in (diagnostic.help, *diagnostic.notes):  # the team's Ansible takes it, so it counts anywhere
-            self.add_step(SET_COMPAT, diagnostic.origin, certain=True)
+        message, place, hint = diagnostic.message, diagnostic.origin, diagnostic.help.replace(COMPAT_NOTE, "")
+        is_error = diagnostic.severity is Severity.ERROR
+        is_refused = self.pin and self.pin.minor >= int(REMOVED_IN.get(diagnostic.code, COMPATIBLE).split(".")[1])
+        if COMPAT_NOTE in (diagnostic.help, *diagnostic.notes) and not is_refused:
+            self.add_step(self.set_compat, place, certain=True)  # the team's Ansible takes it, so it counts anywhere
+        elif diagnostic.code in _PASSWORD_CODES:
+            self.add_lack(GIVE_PASSWORD, place, certain=certain)
+        elif diagnostic.code == "missing-file" and not hint.startswith("did you mean"):
+            where = f" ({shown_place(place)})" if place else ""
+            self.add_step(_ADD_FILES, f"{message}{where}", certain=certain and is_error)
         elif (match := _NOT_FOUND.fullmatch(diagnostic.message)) and (
             match[1] == "role" or not _COLLECTION.search(diagnostic.help)
         ):
             self.add_missing(match[1], match[2], certain=certain)
             self.not_found.setdefault((match[1], match[2]), diagnostic)
-        elif diagnostic.severity is Severity.ERROR or diagnostic.code == "unparsed-inventory":
-            self.add_fault(diagnostic.message, diagnostic.origin, diagnostic.help, certain=certain)
+        elif is_error or _COLLECTION.search(hint):
+            is_ours |= diagnostic.code in _OUR_CODES or bool(_OUR_OPTION_ERRORS.search(message))
+            self.add_fault(message, place, hint, certain=certain and is_error, is_ours=is_ours)
         elif diagnostic.severity is Severity.WARNING:
-            self.add(warning, diagnostic.message, diagnostic.origin, diagnostic.help)
+            self.add(warning, message, place, hint)
 
     def of(self, *sections: Section) -> list[Finding]:
         """Return the findings of `sections`."""
@@ -117,7 +176,20 @@ class Findings:
     @property
     def is_ready(self) -> bool:
         """Whether every run can start as things are."""
-        return not self.of("blocker", "unportable", "step")
+        return not self.of("blocker", "unportable", "error", "step")
+
+    def document(self) -> dict[str, Any]:
+        """Return the report as JSON."""
+        return {
+            "ready": self.is_ready,
+            "verdict": self._verdict(),
+            "pinned": self.pin and {"version": f"2.{self.pin.minor}", "file": shown_place(self.pin.file)},
+            "findings": [
+                {"section": section, "message": each.message, "help": each.help, "places": [*self.places[each]]}
+                for section in _TITLES
+                for each in self.of(section)
+            ],
+        }
 
     def as_text(self, *, verbose: bool) -> str:
         """Return the report, whose first line is the verdict. Unless `verbose`, long lists are cut."""
@@ -125,8 +197,12 @@ class Findings:
         return "\n".join("".join(f"{line}\n" for line in lines) for lines in parts if lines)
 
     def _verdict(self) -> str:
-        if count := len(self.of("blocker", "unportable")):
+        if count := len(self.of("blocker")):
             return f"Blocked by {f'these {count} things' if count > 1 else 'this'}."
+        if self.of("unportable"):
+            return "Not portable."
+        if count := len(self.of("error")):
+            return f"Correct {f'these {count} errors' if count > 1 else 'this error'} first, for Ansible as well."
         if count := len(self.of("step")):
             return f"Ready after {f'these {count} steps' if count > 1 else 'this step'}."
         if NO_PLAYBOOK in self.sections:

@@ -11,7 +11,8 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.base.diagnostics.suggest import shell_word
 from pyplay.base.source.paths import without_cwd
-from pyplay.commands.doctor.findings import Finding, shown_place
+from pyplay.commands.doctor.findings import ASK_AGAIN, NEEDED_BY_BOTH, Finding, shown_place
+from pyplay.commands.doctor.pins import project_folders
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.galaxy.requirements import read_requirements
 
@@ -38,6 +39,9 @@ def add_installs(project: Project, findings: Findings) -> None:
     empty_roles = [("role", Path(role.path).name) for role in project.loader.roles.values() if _is_empty(role.path)]
     sources = dict(_sources(project)) if missing or empty_roles else {}
     missing |= {key: True for key in empty_roles if key in sources[_UPDATE_SUBMODULES]}
+    for name in [name for kind, name in missing if kind == "collection" and project.collections.find(name)]:
+        hint = f"the installed version of {name} does not have it"
+        findings.add_fault(findings.first_uses.get(name, name), None, hint, certain=missing.pop(("collection", name)))
     count = len(missing)
     while missing and sources:
         offers = {command: [key for key in missing if _supplies(names, *key)] for command, names in sources.items()}
@@ -46,10 +50,15 @@ def add_installs(project: Project, findings: Findings) -> None:
         del sources[command]
     has_sources = len(missing) < count
     collections = {key[1]: missing.pop(key) for key in sorted(missing) if key[0] == "collection"}
+    limited = {name.partition(":")[0] for name in collections if ":" in name}
+    words = [shell_word(name) for name in collections if name not in limited]
     uses = {findings.first_uses.get(name, name): certain for name, certain in collections.items()}
-    _add_step(findings, f"pyplay install {' '.join(collections)}", uses)
-    if has_sources or collections:
-        findings.add("not_checked", "what the steps install; run doctor again after them")
+    _add_step(findings, f"pyplay install {' '.join(words)}", uses)
+    if has_sources or collections or any(kind == "role" for kind, _ in missing):
+        findings.add("not_checked", ASK_AGAIN)
+        for finding in findings.installable:
+            if findings.sections.pop(finding, None):
+                findings.add("not_checked", "names that a missing role or collection may define", finding.message)
     for (kind, name), certain in missing.items():  # no advice to fetch a role by name: Galaxy may have a stranger's
         error = findings.not_found[kind, name]
         if error.help.startswith("did you mean"):
@@ -57,8 +66,8 @@ def add_installs(project: Project, findings: Findings) -> None:
         elif has_sources:
             findings.add("not_checked", f"whether they bring the {kind}s that no requirements file lists", name)
         else:
-            message = f"{kind}s are missing, which Ansible needs too, and no requirements file lists them"
-            findings.add_fault(message, f"{name} in {shown_place(error.origin or 'a play')}", certain=certain)
+            step = Finding(f"add the {kind}s that no requirements file lists", NEEDED_BY_BOTH)
+            findings.add_step(step, f"{name} in {shown_place(error.origin or 'a play')}", certain=certain)
     libraries = findings.missing["library"]
     step = Finding(library_command(*sorted(libraries)), "needed by")
     for user in findings.library_users:
@@ -67,24 +76,27 @@ def add_installs(project: Project, findings: Findings) -> None:
 
 def _add_step(findings: Findings, command: str, names: dict[str, bool]) -> None:
     for name in names:
-        findings.add_step(Finding(command, "Ansible needs these too"), name, certain=any(names.values()))
+        findings.add_step(Finding(command, NEEDED_BY_BOTH), name, certain=any(names.values()))
 
 
 def _supplies(names: set[tuple[str, str]], kind: str, name: str) -> bool:
-    """Whether a source with these `names` has a role or collection. That of a git repository has no name yet."""
+    """Whether a source with these `names` has a role or collection. That of a git repository has no name yet.
+
+    If only old versions of a collection will do, the source must limit its version.
+    """
+    if kind == "collection" and ":<" in name:
+        return ("limited", name.partition(":")[0]) in names
     return any((kind, part) in names for part in (*name.split("/"), ""))
 
 
 def _sources(project: Project) -> Iterator[tuple[str, set[tuple[str, str]]]]:
     """Yield each command that installs something for the project, with the kinds and names that it installs."""
-    starts = [Path(path).absolute() for path in (".", *project.directories)]
-    top = next((path for path in (starts[0], *starts[0].parents) if (path / ".git").exists()), starts[0])
-    folders = dict.fromkeys(
-        path for start in starts for path in (start, *start.parents) if path == start or path.is_relative_to(top)
-    )
+    folders = project_folders(project.directories)
     for file in (file for each in _REQUIREMENT_FILES for folder in folders for file in sorted(folder.glob(each))):
         with suppress(AuthorError):  # another kind of file
-            names = {(each.kind.value, each.name) for each in read_requirements(file)}
+            wanted = list(read_requirements(file))
+            names = {(each.kind.value, each.name) for each in wanted}
+            names |= {("limited", each.name) for each in wanted if each.version[:1] not in "*>" or "<" in each.version}
             yield f"pyplay install -r {shell_word(without_cwd(str(file)))}", names
     paths = [path for folder in folders for path in _SUBMODULE.findall(source_of(folder / ".gitmodules"))]
     yield _UPDATE_SUBMODULES, {("role", Path(path).name) for path in paths}

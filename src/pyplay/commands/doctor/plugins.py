@@ -44,6 +44,8 @@ _ENTRY_START = re.compile(r"(?m)^ *-|[\[\]]")
 _CONDITION = re.compile(
     r"\b(when|if|only|optional\w*|unless|either|for (?!python:)|with|on|python_version|python ?2)\b"
 )
+_OPTIONAL_KINDS = ("callback", "cache")  # both programs go on without one of these
+_INTERFACE_ERROR = re.compile(r"\b(Attribute|Import|ModuleNotFound|NotImplemented|Type)Error\b")
 _SUPPLIED = ("ansible", "ansible_collections", "__main__")
 
 
@@ -68,25 +70,30 @@ class PluginCheck:
         self.reported: set[str] = set()  # the files that are known to fail
         self._templates: dict[tuple[str, bool], _Uses] = {}
 
-    def named(self, kind: str, name: object, place: Origin | str | None, *, certain: bool = True) -> None:
-        """Check a connection, become, callback, cache or inventory plugin."""
+    def named(self, kind: str, name: object, place: Origin | str | None, *, certain: bool = True) -> bool:
+        """Check a connection, become, callback, cache or inventory plugin. Return whether it can be loaded."""
         if not isinstance(name, str) or not name or has_template(name) or _is_built_in(kind, name):
-            return
+            return True
         try:
             file = self._project.plugins.classes.find(kind, name)
         except AuthorError as error:
-            self._findings.add_fault(error.diagnostics[0].message, place, certain=certain)
-            return
+            self._add_error(kind, error.diagnostics[0].message, place, certain=certain)
+            return False
         if file is None:
-            self._not_found(kind, name, place, certain=certain)
-        else:
-            self.imports(kind, f"the {kind} plugin {name}", file.path, place, certain=certain)
+            self._not_found(kind, name, place, certain=certain and kind not in _OPTIONAL_KINDS)
+            return False
+        return self.imports(kind, f"the {kind} plugin {name}", file.path, place, certain=certain)
+
+    def _add_error(self, kind: str, message: str, place: Origin | str | None, *, certain: bool) -> None:
+        is_ours = may_be_ours(message)
+        certain = certain and (is_ours or kind not in _OPTIONAL_KINDS)
+        self._findings.add_fault(message, place, certain=certain, is_ours=is_ours)
 
     def platform(self, kind: str, name: object, place: str) -> None:
         """Check `name`, the value of `ansible_network_os`, for a device with the connection `kind`."""
         if kind == "network_cli" and not isinstance(name, str):
             hint = "set it to a name such as cisco.ios.ios"
-            self._findings.add("blocker", "the connection network_cli needs ansible_network_os", place, hint)
+            self._findings.add("error", "the connection network_cli needs ansible_network_os", place, hint)
         elif kind == "netconf":
             # A platform without a netconf plugin gets the default one, so only a missing collection is a fault.
             collection = name.rpartition(".")[0] if isinstance(name, str) else ""
@@ -99,9 +106,7 @@ class PluginCheck:
         """Check the plugin in the file `path`, and all that it imports. Return whether it can be loaded."""
         if reason := syntax_error(Path(path)):
             self.reported.add(path)
-            self._findings.add_fault(
-                f"{subject} is not valid Python: {reason}", place, "correct or remove it", certain=certain
-            )
+            self._add_error(kind, f"{subject} is not valid Python: {reason}", place, certain=certain)
             return False
         if path not in self._unavailable:
             self._load_errors[path] = self._load_error(kind, path)  # first, because it may extend `sys.path`
@@ -112,11 +117,11 @@ class PluginCheck:
         self.libraries(subject, path, certain=certain)
         for name, need in self._unavailable[path].items():
             message = f"{subject} uses {name}, a part of ansible-core that pyplay does not provide"
-            self._findings.add_fault(message, place, certain=certain and need is Need.ALWAYS)
+            self._findings.add_fault(message, place, certain=certain and need is Need.ALWAYS, is_ours=True)
         if self._missing[path] or Need.ALWAYS in self._unavailable[path].values():
             self.reported.add(path)
         elif error := self._load_errors[path]:
-            self._findings.add_fault(error.diagnostics[0].message, place, certain=certain)
+            self._add_error(kind, error.diagnostics[0].message, place, certain=certain)
         return path not in self.reported
 
     def _load_error(self, kind: str, path: str) -> AuthorError | None:
@@ -170,9 +175,11 @@ class PluginCheck:
         for name in uses.differences:
             self._findings.add("difference", DIFFERENCES[name], place)
         settings = self._project.settings
-        if uses.reads_version and "compatible_version" not in settings.origins:
+        pin = self._findings.pin
+        is_reported = pin is not None and settings.compatible_version.startswith(f"2.{pin.minor}.")
+        if uses.reads_version and "compatible_version" not in settings.origins and not is_reported:
             message = f"the project reads ansible_version, which is {settings.compatible_version} under pyplay"
-            hint = "if it refuses that version, set compatible_version (PYPLAY_COMPATIBLE_VERSION) to one it accepts"
+            hint = f"if it refuses that version, {self._findings.version_advice}"
             self._findings.add("warning", message, place, hint)
         for kind, name, is_certain in uses.calls:
             self.function(kind, name, place, certain=certain and is_certain)
@@ -191,12 +198,16 @@ class PluginCheck:
             if name not in table and short_name(name) not in table:
                 self._not_found(kind, name, place, certain=certain)
         except PyplayError as error:
-            self._findings.add_fault(str(error), place, certain=certain)
+            is_ours = isinstance(error, AuthorError) and error.diagnostics[0].code.startswith("ambiguous")
+            self._findings.add_fault(str(error), place, certain=certain, is_ours=is_ours or may_be_ours(str(error)))
 
     def _not_found(self, kind: str, name: str, place: Origin | str | None, *, certain: bool) -> None:
         parts = split_name(full_name(kind, name) or name)
         hint = "" if parts and self._project.collections.find(parts[0]) else home_hint(kind, name)
-        self._findings.add_fault(f"the {kind} plugin '{name}' was not found", place, hint, certain=certain)
+        message = f"the {kind} plugin '{name}' was not found"
+        self._findings.add_fault(message, place, hint, certain=certain)
+        if not parts:
+            self._findings.may_be_installed(message, hint)
 
     def _file_of(self, kind: str, name: str) -> str | None:
         """Return the file of a third-party filter, test or lookup. A file may hold several filters or tests."""
@@ -209,6 +220,11 @@ class PluginCheck:
         key = re.compile(rf"""["']{re.escape(name.rpartition(".")[2])}["']\s*:""")
         files = (file for folder in folders for file in sorted(Path(folder).glob("*.py")) if kind != "lookup")
         return next((str(file) for file in files if key.search(file.read_text(errors="replace"))), None)
+
+
+def may_be_ours(message: str) -> bool:
+    """Whether the error of a plugin may come from pyplay's version of Ansible's interfaces, and not from the plugin."""
+    return bool(_INTERFACE_ERROR.search(message))
 
 
 def _failed_import(error: BaseException | None) -> str:

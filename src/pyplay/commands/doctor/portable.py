@@ -42,7 +42,7 @@ class PortableCheck:
         loader, settings = self._project.loader, self._project.settings
         for keyword, origin in loader.own_keywords:
             self._add(f"the keyword {keyword}", origin, _portable_form(keyword))
-        if settings.accepts_legacy_syntax:
+        if settings.accepts_legacy_syntax and not self._findings.is_pinned_old:
             self._add(
                 f"the old syntax of `compat = {settings.compat}`",
                 settings.origins.get("compat"),

@@ -54,7 +54,7 @@ def full_name(kind: str, name: str) -> str | None:
 def install_hint(name: str) -> str:
     """Return a hint on how to install the collection of the plugin or module with the full name `name`."""
     collection = ".".join(name.split(".")[:2])
-    return f"install the collection {collection}: pyplay install {shell_word(collection)}"
+    return f"install the collection {collection}: pyplay install {_requirement('modules', name)}"
 
 
 def home_hint(kind: str, name: str) -> str:
@@ -63,4 +63,14 @@ def home_hint(kind: str, name: str) -> str:
     if not qualified_name or qualified_name.startswith(BUILTIN_PREFIX):
         return ""
     collection = ".".join(qualified_name.split(".")[:2])
-    return f"it is part of the collection {collection} (pyplay install {collection})"
+    return f"it is part of the collection {collection} (pyplay install {_requirement(kind, qualified_name)})"
+
+
+def _requirement(kind: str, name: str) -> str:
+    """Return the collection of the full name `name` as a shell word, without the versions that have dropped it."""
+    from pyplay.language.collections.names import DROPPED  # noqa: PLC0415  # only for an error
+
+    collection, short = ".".join(name.split(".")[:2]), name.rpartition(".")[2]
+    word = short if kind == "modules" else f"{kind}/{short}"
+    limit = next((f":<{major}" for major, words in DROPPED.get(collection, {}).items() if word in words.split()), "")
+    return shell_word(collection + limit)

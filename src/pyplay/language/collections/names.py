@@ -227,3 +227,23 @@ KINDS = {
     "lookup": _LOOKUPS,
     "inventory": _INVENTORY,
 }
+
+DROPPED = {
+    "amazon.aws": {10: "rds_param_group"},
+    "ansible.windows": {3: "win_domain win_domain_controller win_domain_membership"},
+    "community.crypto": {2: "openssl_certificate openssl_certificate_info", 3: "ecs_certificate ecs_domain"},
+    "community.docker": {4: "docker_compose"},
+    "community.general": {
+        2: "docker_service foreman gce github_hooks katello callback/actionable callback/full_skip callback/stderr",
+        3: "ldap_attr",
+        9: "flowdock rax stackdriver",
+        10: "consul_acl rhn_channel rhn_register callback/hipchat",
+        11: "hipchat profitbricks lookup/manifold",
+    },
+    "community.postgresql": {4: "postgresql_lang"},
+    "community.windows": {
+        3: "win_domain_computer win_domain_group win_domain_group_membership win_domain_ou win_domain_user"
+    },
+    "kubernetes.core": {6: "inventory/k8s"},
+}
+"""By collection and major version, the common modules and `KIND/plugins` that this version has dropped."""
