@@ -32,6 +32,8 @@ PROJECTS = {  # the play, other files, and the sections that have findings
         {"requirements.yml": "[dns]"},
         "step",
     ),
+    "files locked": ("", {"group_vars/all.yml": "\0GITCRYPT\0abc"}, "step"),
+    "lookup absent": ("tasks: [{debug: , with_a.b.tree: x}, debug: {msg: \"{{ lookup('a.b.tree') }}\"}]", {}, "step"),
     "role without a source": ("roles: [dns]", {}, "step"),
     "collection absent": (
         "tasks: [a.b.c: ]",
@@ -112,7 +114,7 @@ def test_the_pinned_release(text: str, minor: int | None) -> None:
 @pytest.mark.parametrize(("pin", "task", "expected", "compat"), [
     ("2.19", "{ping: }", "", ""), ("2.17", "{ping: }", "difference", "2.16"),
     ("2.17", "{ping: , vars: [a: 1]}", "step", "2.16"), ("2.19", "{ping: , vars: [a: 1]}", "error", ""),
-    ("2.19", "{user: {name: a, append: true}}", "step", "2.18"), ("2.19", "{ping: , when: '{{ 2 }} > 1'}", "error", ""),
+    ("2.19", "{user: {name: a, append: true}}", "step", "2.18"), ("2.19", "{ping: , when: [a, '{{ b }} > 1']}", "error_if_reached", ""),
     ("2.19", "{yum_repository: {name: a, state: absent, keepcache: '1'}}", "step", "2.18"),
     ("2.16", "{ping: , when: a | length}", "step", "2.16"), ("2.19", "{ping: , when: a | length}", "step", ""),
 ])  # fmt: skip
@@ -131,6 +133,12 @@ def test_the_advice_fits_the_pin(pyplay, pin: str, task: str, expected: str, com
 def test_a_dropped_module_needs_a_version_that_has_it(pyplay, entry: str, step: str) -> None:
     document = report(pyplay, "tasks: [docker_compose: ]", {"requirements.yml": f"collections: [{entry}]"})
     assert [each["message"] for each in document["findings"] if each["section"] == "step"] == [f"pyplay install {step}"]
+
+
+def test_the_playbook_of_a_collection_comes_with_it(pyplay) -> None:
+    files = {"site.yml": "- import_playbook: a.b.setup", "requirements.yml": "collections: [a.b]"}
+    steps = [each["message"] for each in report(pyplay, "", files)["findings"] if each["section"] != "not_checked"]
+    assert steps == ["pyplay install -r requirements.yml"]
 
 
 def test_the_hints_of_a_run_name_that_version_too() -> None:

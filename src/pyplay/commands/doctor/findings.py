@@ -7,6 +7,7 @@ and a mistake that both report is an *error*.
 from __future__ import annotations
 
 import re
+from pathlib import Path
 from textwrap import shorten
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -15,6 +16,7 @@ from pyplay.base.diagnostics.deprecated import OLD_FORMS
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.paths import without_cwd
 from pyplay.commands.doctor.pins import NATIVE_VALUES
+from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE, COMPATIBLE
 
 if TYPE_CHECKING:
@@ -54,6 +56,7 @@ REMOVED_IN = {code: form[0] for code, form in OLD_FORMS.items() if code != "unkn
     ("broken-condition", "condition-not-boolean", "empty-condition", "template-syntax"), "2.19"
 )
 """By code, the release of ansible-core that has removed an old form. Modules have lost their options at other times."""
+_COLLECTION_PLAYBOOK = re.compile(r"playbook '(\w+\.\w+)\.(?!ya?ml')\w+' not found")
 _OUR_CODES = frozenset({
     "ambiguous-filter", "ambiguous-lookup", "ambiguous-module", "ambiguous-test", "bad-lifecycle", "bad-resource",
     "cycle", "duplicate-id", "executor", "host-pattern", "host-range", "ignored-change", "input-too-large",
@@ -63,6 +66,7 @@ _OUR_CODES = frozenset({
 })  # fmt: skip
 """The errors that ansible-core does not have: pyplay's limits, its refusals, and the mistakes in its own features."""
 _OUR_OPTION_ERRORS = re.compile(r"copy' has no option 'raw'|\b(fetch|template|include_vars): .*\bbool")
+_NAME_CODES = ("unknown-filter", "unknown-group", "unknown-lookup", "unknown-strategy", "unknown-test")
 _PASSWORD_CODES = ("no-vault-password", "wrong-vault-password")
 
 
@@ -155,6 +159,10 @@ class Findings:
             self.add_step(self.set_compat, place, certain=True)  # the team's Ansible takes it, so it counts anywhere
         elif diagnostic.code in _PASSWORD_CODES:
             self.add_lack(GIVE_PASSWORD, place, certain=certain)
+        elif is_error and place and source_of(Path(place.path)).startswith("\0GITCRYPT"):
+            self.add_lack(Finding("git-crypt unlock", NEEDED_BY_BOTH), place.path, certain=certain)
+        elif match := _COLLECTION_PLAYBOOK.fullmatch(message):
+            self.add_fault(message, place, f"pyplay install {match[1]}", certain=certain)
         elif diagnostic.code == "missing-file" and not hint.startswith("did you mean"):
             where = f" ({shown_place(place)})" if place else ""
             self.add_step(_ADD_FILES, f"{message}{where}", certain=certain and is_error)
@@ -166,6 +174,8 @@ class Findings:
         elif is_error or _COLLECTION.search(hint):
             is_ours |= diagnostic.code in _OUR_CODES or bool(_OUR_OPTION_ERRORS.search(message))
             self.add_fault(message, place, hint, certain=certain and is_error, is_ours=is_ours)
+            if diagnostic.code in _NAME_CODES:
+                self.may_be_installed(message, hint)
         elif diagnostic.severity is Severity.WARNING:
             self.add(warning, message, place, hint)
 
