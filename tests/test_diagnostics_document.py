@@ -105,7 +105,7 @@ MEANINGS = {
     "plugin-message": "A plugin prints a message.",
     "plugin-warning": "A plugin warns in its own words.",
     "removed-plugin": "The installed version of the collection no longer has this module or plugin.",
-    "rollout-order": "The rollout command does not fit the present state. `pyplay rollout status` shows it.",
+    "rollout-order": "The rollout command does not fit the present state. `pyplay playset status` shows it.",
     "runner": "The host was reached, but pyplay's code could not start there. Check its Python.",
     "runner-ended": "pyplay's process on a host was killed, or the host is shutting down.",
     "server": "A server has answered with an error. Try again later.",

@@ -37,7 +37,7 @@ commit bad
 pyplay playset status                # notices the commit
 pyplay playset sync || test $? = 1   # stops at the canary
 
-pyplay rollout rollback --prune      # without --prune, the sync only names banner.txt
+pyplay playset rollback --prune      # without --prune, the sync only names banner.txt
 pyplay playset sync
-pyplay rollout history
+pyplay playset history
 printf '\nThe hosts and the ledger are in %s.\n' "$PWD"

@@ -116,7 +116,7 @@ def test_a_rollback_names_what_it_leaves_and_prunes_it_on_request(site):
         site.write({"app/site.yml": playbook(site, *names)})
         site.run("playset sync")
     site.run("rollout rollback")
-    left = f"left path:{site.root}/out-b on localhost; to revert that too, run `pyplay rollout rollback --prune"
+    left = f"left path:{site.root}/out-b on localhost; to revert that too, run `pyplay playset rollback --prune"
     assert left in site.run("playset sync")
     assert left in site.run("playset status")
     assert "will prune path:" in site.run("rollout rollback --prune")

@@ -267,7 +267,7 @@ def test_a_removal_needs_a_promotion_of_its_own(steps):
     world.playset = replace(world.playset, steps=world.playset.steps[:steps] or (RolloutStep(),))
     assert leave(world, "a1", "c1").settle() == "a1"
     assert world.verdict.status is OverallStatus.WAITING
-    assert "waiting for `pyplay rollout promote`" in world.verdict.reason
+    assert "waiting for `pyplay playset promote`" in world.verdict.reason
     assert world.order("promote").settle() == "c1"
 
 

@@ -107,7 +107,7 @@ def test_the_controller_takes_orders_heals_rereads_and_prunes(site):
     define(site, numbered(1), self_heal=True, strategy={"rolling": [{"match": {}, "pause": True}]})
     with site.start("playset sync --watch --interval 1h --json") as controller:
         try:
-            read_until(controller, "rollout promote")
+            read_until(controller, "playset promote")
             assert site.run("rollout promote") == "shop: step 1 may start\n"
             read_until(controller, '"completed"')
             Path("file1").write_text("edited")
@@ -217,7 +217,7 @@ def test_windows_orders_retries_and_notifications(site):
             ("playset sync", 3, "outside its sync windows"),
             ("playset sync", 3, "outside its sync windows"),
             ("rollout pause", 0, "paused"),
-            ("playset sync --ignore-windows", 3, "until `pyplay rollout resume`"),
+            ("playset sync --ignore-windows", 3, "until `pyplay playset resume`"),
             ("playset status", 0, "Suspended"),
             ("rollout resume", 0, "resumed"),
             ("rollout abort", 0, "app-2 is aborted"),

@@ -243,4 +243,4 @@ def _decide(
     answer = terminal.ask("Go on anyway? [y/N] ", echo=True) if terminal.interactive else None
     if (answer or "").strip().lower() not in ("y", "yes"):
         again = "" if request.start else ", or --from TASK to repeat everything from that task on"
-        raise AuthorError.of("resume-decision", "nothing was run", help=f"use --yes to go on anyway{again}")
+        raise AuthorError.of("resume-decision", "nothing was run", help=f"use --auto-approve to go on anyway{again}")

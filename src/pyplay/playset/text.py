@@ -120,7 +120,7 @@ def history_lines(document: Document) -> Iterator[Line]:
 
 def orphans_text(name: str, orphans: Sequence[str]) -> str:
     """Return a sentence that names what the rollback of the application `name` left on its hosts."""
-    command = f"pyplay rollout rollback --prune --app {name}"
+    command = f"pyplay playset rollback --prune --app {name}"
     return f"the rollback left {join_names(orphans, 20)}; to revert that too, run `{command}`"
 
 

@@ -43,7 +43,9 @@ class FinishedItems(TaskGate):
         if not self._is_confirmed and self._progress.match(digests, uses_positions=loop.shows_positions).is_unclear:
             run.outcomes.append(ItemOutcome({}, halts=True))  # nothing has failed that a `rescue` could mend
             message = "the list of this loop has changed, and it is unclear which items are finished; none was run"
-            raise AuthorError.of("resume-loop", message, run.task.origin, help="resume with --yes to go on anyway")
+            raise AuthorError.of(
+                "resume-loop", message, run.task.origin, help="resume with --auto-approve to go on anyway"
+            )
         progress = self._progress.carried_over(digests)
         return _items(run, loop, progress.finished, progress.in_doubt)
 

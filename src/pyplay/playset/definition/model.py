@@ -88,7 +88,7 @@ class RolloutStep:
 
     @property
     def needs_promotion(self) -> bool:
-        """Whether the step starts only after an operator runs `pyplay rollout promote`."""
+        """Whether the step starts only after an operator runs `pyplay playset promote`."""
         return self.pause or not self.max_update.number
 
 

@@ -4,7 +4,7 @@ A *member* is an application in the rollout. A *gate* is a reason why a step may
 
 - An earlier step is not healthy.
 - An earlier step is still *soaking*, which means that it has to stay healthy for a set time.
-- The step needs `pyplay rollout promote`, and no operator has run it yet.
+- The step needs `pyplay playset promote`, and no operator has run it yet.
 
 A removal waits at the gates of its step as a sync does.
 
@@ -41,7 +41,7 @@ class RolloutStatus:
         checks: The time of the next health check, for each member that a later step is waiting for.
         soaking: For each step that is soaking, when the soak ends.
         current: The first step that is not complete.
-        promotable: The step that `pyplay rollout promote` would start, if any.
+        promotable: The step that `pyplay playset promote` would start, if any.
         successors: For each host of a member that is to be destroyed, the member that takes it over first, if any.
     """
 
@@ -159,7 +159,7 @@ class _StatusBuilder:
         if (step is None or step.needs_promotion or member.gated) and index not in self.rollout.promoted:
             promotable = self.result.promotable
             self.result.promotable = index if promotable is None else min(index, promotable)
-            return _promotion_wait(index) if step else "it is in no step, and is waiting for `pyplay rollout promote`"
+            return _promotion_wait(index) if step else "it is in no step, and is waiting for `pyplay playset promote`"
         if step is None:
             return ""
         if self.playset.rolling and (blocking := list(filter(_blocks_step, self._members_not_leaving(index)))):
@@ -196,13 +196,13 @@ class _StatusBuilder:
             return NOT_SELECTED
         if not member.is_rolled_back:
             if member.override:
-                return f"{member.override}, until a new revision or `pyplay rollout retry`"
+                return f"{member.override}, until a new revision or `pyplay playset retry`"
             if self.rollout.paused:
-                return "paused, until `pyplay rollout resume`"
+                return "paused, until `pyplay playset resume`"
             if self.rollout.error:
                 return "the last reconcile failed"
         if not member.removal and not member.target.hosts:
-            return "no host matches it; add one, or use `pyplay rollout skip`"
+            return "no host matches it; add one, or use `pyplay playset skip`"
         if wait := self._wait_for_predecessor(member):
             return wait
         windows = [(window, covers) for window, covers in self.windows if window.match.matches(member.desired.labels)]
@@ -269,7 +269,7 @@ class _StatusBuilder:
 
 
 def _promotion_wait(index: int) -> str:
-    return f"step {index + 1} is waiting for `pyplay rollout promote`"
+    return f"step {index + 1} is waiting for `pyplay playset promote`"
 
 
 def _obeys_gates(member: Member) -> bool:

@@ -1,4 +1,4 @@
-"""The commands that an operator can give to a rollout, such as `pyplay rollout pause`.
+"""The commands that an operator can give to a rollout, such as `pyplay playset pause`.
 
 Each method returns the new state of the rollout, or raises PlaysetError if the command does not apply. A
 *member* is one application in the rollout, and to *sync* it is to plan and apply its playbook. `state.py` explains the
@@ -127,5 +127,5 @@ class Order:
         return selected
 
     def _refusal(self, reason: str) -> PlaysetError:
-        hint = "run `pyplay rollout status` to see its state"
+        hint = "run `pyplay playset status` to see its state"
         return PlaysetError.of("rollout-order", f"{self.playset.name}: {reason}", help=hint)

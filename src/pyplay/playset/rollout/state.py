@@ -116,7 +116,7 @@ class Member:
         removal: If the application is leaving the playset, whether to "forget" or "destroy" its resources.
         confirmed: Whether an operator has asked for the removal by name, so that no gate applies to it.
         step: The index of its step when it was last generated, and None if it had none.
-        gated: Whether that step needed `pyplay rollout promote`.
+        gated: Whether that step needed `pyplay playset promote`.
         held: The action that the `compare` stage held back, and why.
         was_reverted: For a rollback, whether the hosts had another revision. If not, it only keeps the new one away.
         prunes: Whether the rollback removes the resources that its revision does not manage.

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.playset.rollout.state import JobEnd, Member, Rollout
     from pyplay.playset.sync.store import RolloutStore
 
-_POLL_SECONDS = 0.5  # how often the ledger is checked for an operator's commands, such as `pyplay rollout pause`
+_POLL_SECONDS = 0.5  # how often the ledger is checked for an operator's commands, such as `pyplay playset pause`
 _MAX_THREADS = 1024
 
 

@@ -150,11 +150,11 @@ class Syncer:
         ]
         if any(member.removal for member in stalled):
             self._project.print_warning(
-                "Continue with `pyplay rollout retry`, or give up with `pyplay playset delete --no-cascade --app NAME`."
+                "Continue with `pyplay playset retry`, or give up with `pyplay playset delete --no-cascade --app NAME`."
             )
         elif stalled:
             self._project.print_warning(
-                "Continue with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`."
+                "Continue with a new revision, or with `pyplay playset retry`, `rollback` or `skip`."
             )
         return exit_code(statuses)
 
