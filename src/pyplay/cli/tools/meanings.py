@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from pyplay.base.source.shapes import is_map
 from pyplay.cli.options import option
 
 if TYPE_CHECKING:
@@ -73,6 +74,6 @@ TEXT_OR_JSON = (
 
 def versioned(document: Any) -> Any:
     """Return a JSON object with its `format_version`. An array has no place for one, so each of its objects gets it."""
-    if isinstance(document, dict):
+    if is_map(document):
         return {"format_version": 1, **document}
     return [versioned(member) for member in document]
