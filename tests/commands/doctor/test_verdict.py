@@ -27,7 +27,7 @@ def test_missing_roles_and_collections_take_one_line(pyplay, file: str) -> None:
 def test_a_role_without_a_source_is_never_fetched_by_its_name(pyplay) -> None:
     out = doctor(pyplay, "roles: [team.dns, team.mail]").out
     assert out.startswith("Ready after this step.")
-    assert ("team.dns in site.yml:1 and 1 more" in out, "install" in out) == (True, False)
+    assert ("team.dns in site.yml:1, team.mail in site.yml:1" in out, "install" in out) == (True, False)
 
 
 def test_a_mistyped_role_is_no_step(pyplay) -> None:
