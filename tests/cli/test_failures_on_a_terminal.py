@@ -132,3 +132,13 @@ def test_ansibles_name_or_a_chosen_callback_keeps_the_output_of_a_pipe(pyplay, n
     piped = pyplay(*WORDS).out
     assert piped.count('FAILED! => {"') > 10
     assert without_times(screen).partition("\n\nUnfinished")[0] == without_times(piped).strip("\n")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("words", [("status", "-i", "hosts"), ("runs",)])
+def test_the_tables_of_the_history_fit_the_terminal(pyplay, words):
+    pyplay.write(FILES)
+    pyplay(*WORDS)
+    with EmulatedTerminal([*PYPLAY, *words], pyplay.root, pyplay.environ, columns=64) as terminal:
+        heading = terminal.finish()[1].splitlines()[0]
+    assert (len(heading) <= 64, heading.split()[-1] in ("NOTES", "COMMAND")) == (True, True), heading

@@ -38,13 +38,14 @@ def test_a_plan_names_the_place_of_a_failure_once(pyplay):
     assert (shown.count("site.yml:"), "Task failed" in shown) == (1, False), shown
 
 
-def test_a_plan_under_another_key_says_so_and_is_not_saved(pyplay):
+def test_a_plan_under_another_key_says_so(pyplay):
     write(pyplay, COPY)
     pyplay(*APPLY)
     key = base64.b64encode(b"k" * 32).decode()
     shown, saved = (pyplay("plan", "site.yml", *words, PYPLAY_KEY=key) for words in ((), ("-o", "saved")))
     assert (shown.code, "warning[ledger-key]" in shown.err) == (0, True), shown
-    assert (saved.code, "error[ledger-key]" in saved.err, (pyplay.root / "saved").exists()) == (1, True, False)
+    assert (saved.code, (pyplay.root / "saved").exists()) == (0, True)
+    assert "plan again with the ledger's key" in saved.out + saved.err
 
 
 def test_an_undo_names_a_later_plain_run_and_the_status_what_it_has_left(pyplay):

@@ -9,15 +9,14 @@ from __future__ import annotations
 import os
 from contextlib import closing, contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
-from pyplay.ledger.errors import LedgerError
 from pyplay.planning.file.overrides import request_of
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import PlanText, has_planned_hosts, summary
@@ -71,16 +70,23 @@ class ApplyRequest:
     allow_unplanned_commands: bool = False
 
 
-def plan(request: PlanRequest, caller: Caller) -> tuple[JsonObject, Console]:
-    """Make a plan. Return its document, and the console on which to show it. Raises AuthorError."""
+class Planned(NamedTuple):
+    """A plan's document, the console on which to show it, and whether the ledger accepts the key of its apply."""
+
+    document: JsonObject
+    console: Console
+    has_right_key: bool
+
+
+def plan(request: PlanRequest, caller: Caller) -> Planned:
+    """Make a plan. Raises AuthorError."""
     with Remembering() as history:
-        document, console = _plan(request, caller, partial(history.watch, kind="plan"))
+        planned = _plan(request, caller, partial(history.watch, kind="plan"))
+        history.planned(summary(planned.document), complete=planned.document["complete"])
+        return planned
 
-        history.planned(summary(document), complete=document["complete"])
-        return document, console
 
-
-def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObject, Console]:
+def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
     from pyplay.planning.predict import making  # noqa: PLC0415
 
     if request.out is None:  # a plan that is never applied needs no snapshot
@@ -88,9 +94,8 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObjec
         watch(project, console)
         with console.logging_errors():
             made = _make(project, console, destroy=request.destroy)
-            if problem := _key_problem(project, made):
-                project.warn(replace(problem, severity=Severity.WARNING, notes=("an apply would be refused",)))
-            return making.describe(project, made, brief=request.brief and not project.options.verbosity), console
+            document = making.describe(project, made, brief=request.brief and not project.options.verbosity)
+            return Planned(document, console, _check_key(project, made))
     from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
@@ -99,20 +104,21 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> tuple[JsonObjec
     if project.settings.diff_reveal:
         hint = "others may read a saved plan; leave out -o, or unset PYPLAY_DIFF_REVEAL"
         raise OptionsError.of("plan-option", "a plan cannot be saved with the setting diff_reveal", help=hint)
-    if problem := _key_problem(project, proposal.plan):
-        raise LedgerError([replace(problem, notes=("the plan is not saved, since its apply would be refused",))])
     plan_file.write_proposal(request.out, proposal, key, VERSION)
-    return proposal.document, console
+    return Planned(proposal.document, console, _check_key(project, proposal.plan))
 
 
-def _key_problem(project: Project, made: Plan) -> Diagnostic | None:
-    """Return the error with which the ledger would refuse the apply of `made` for its key."""
+def _check_key(project: Project, made: Plan) -> bool:
+    """Return whether the ledger would accept the key of the apply of `made`. If not, warn."""
     if made.ledger is None or made.destroys:
-        return None
+        return True
     from pyplay.planning.record.opening import key_problem, open_ledger  # noqa: PLC0415
 
     with closing(open_ledger(project)) as ledger:
-        return key_problem(ledger)
+        problem = key_problem(ledger)
+    if problem:
+        project.warn(replace(problem, severity=Severity.WARNING, notes=("an apply would be refused",)))
+    return problem is None
 
 
 def _make(project: Project, console: Console, early_locks: EarlyLocks | None = None, *, destroy: bool) -> Plan:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-_LIST_HINT = "give the run's name; `pyplay ledger runs` lists them"
+_LIST_HINT = "give the run's name; `pyplay runs applied` lists them"
 
 
 def find_run(ledger: Ledger, name: str) -> tuple[RunRecord, str]:
@@ -97,7 +97,9 @@ def check_can_be_undone(ledger: Ledger, name: str, *, is_last: bool) -> RunRecor
         message = (
             f"run {name} cannot be undone: it is itself {'an' if run.operation == 'undo' else 'a'} {run.operation}"
         )
-        hint = "apply a playbook that declares those resources, or name an earlier run; `pyplay ledger runs` lists them"
+        hint = (
+            "apply a playbook that declares those resources, or name an earlier run; `pyplay runs applied` lists them"
+        )
     elif run.trimmed:
         message = f"run {name} cannot be undone: its records have been trimmed"
         hint = "apply the previous version of the playbook; `undo_runs` sets how many runs keep theirs"

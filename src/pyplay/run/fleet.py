@@ -61,7 +61,7 @@ def _gaps(project: Project, database: sqlite3.Connection, *, is_shared: bool) ->
         hint = "ask from the project's directory, or set ANSIBLE_CONFIG"
         yield "these runs belong to a shared history, but `history_url` is not set", hint
     if project.request.workspace and not has_workspace(database, project.workspace):
-        yield f"no run has used the workspace {project.workspace}", "`pyplay workspace list` shows all"
+        yield f"no run has used the workspace {project.workspace}", "`pyplay ledger workspaces` shows all"
 
 
 def _inventory_label(project: Project) -> str:

@@ -96,9 +96,11 @@ def command(**params: Any) -> int:
     else:
         raise click.MissingParameter(param_type="argument", param_hint="'PLAYBOOK...'")
     request = plan_and_apply.PlanRequest(run=run, out=path, brief=output_format != "json", destroy=params["destroy"])
-    document, console = plan_and_apply.plan(request, o.caller(params))
+    document, console, has_right_key = plan_and_apply.plan(request, o.caller(params))
     show(document, console.output, output_format, no_diff=params["no_diff"])
-    if path and (params["destroy"] or any(group["status"] == "planned" for group in document["groups"])):
+    if path and not has_right_key:
+        console.write_note(f"Saved as {shlex.quote(path)}. To apply it, plan again with the ledger's key.\n")
+    elif path and (params["destroy"] or any(group["status"] == "planned" for group in document["groups"])):
         console.write_note(f"Saved. To apply this plan: pyplay apply {shlex.quote(path)}\n")
     elif path:
         console.write_note(f"Saved as {shlex.quote(path)}, but it covers no hosts.\n")

@@ -128,7 +128,9 @@ def list_runs(*, as_json: bool, count: int | None, **wanted: Any) -> None:
     """List runs, newest first."""
     with _history() as history:
         runs = history.runs(RunFilter(**wanted), _limit(count, as_json=as_json))
-    _write_rows(runs, lambda rows: text.list_lines(rows, painted), "runs", as_json=as_json, count=count)
+    _write_rows(
+        runs, lambda rows: text.list_lines(rows, painted, text.terminal_width()), "runs", as_json=as_json, count=count
+    )
 
 
 @_subcommand("show", _RUN, _DIFFS, _JSON)
@@ -156,7 +158,9 @@ def changes(*, path: str | None, as_json: bool, count: int | None, **wanted: Any
     """Show who changed what on a host and when, newest first."""
     with _history() as history:
         rows = history.changes(RunFilter(**wanted), path, _limit(count, as_json=as_json))
-    _write_rows(rows, text.change_lines, "changes", as_json=as_json, count=count)
+    _write_rows(
+        rows, lambda shown: text.change_lines(shown, text.terminal_width()), "changes", as_json=as_json, count=count
+    )
 
 
 @_subcommand("report", _RUN, meanings.output("The file to write.", required=True), _DIFFS)

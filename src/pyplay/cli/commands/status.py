@@ -15,6 +15,7 @@ from pyplay.report.shown import one_line
 from pyplay.run.history import status_text
 from pyplay.run.history.row_states import PROBLEMS, STATES, Document
 from pyplay.run.history.status import StatusFilter
+from pyplay.run.history.text import terminal_width
 
 _OPTIONS = (
     o.option("--stale", metavar="AGE", callback=time_option, help="Hosts are stale without a success in 12h, 2d ..."),
@@ -87,5 +88,6 @@ def _text(status: Document, form: str | None, *, is_coloured: bool) -> str:
     elif form == "prometheus":
         lines = status_text.prometheus_lines(status)
     else:
-        lines = status_text.table_lines(status, painted if is_coloured else lambda text, _: text)
+        width = terminal_width() if is_coloured else None
+        lines = status_text.table_lines(status, painted if is_coloured else lambda text, _: text, width)
     return "".join(f"{line}\n" for line in lines)

@@ -101,7 +101,7 @@ def is_new_workspace(ledger: Ledger) -> bool:
 def check_workspace(ledger: Ledger) -> None:
     """Raise LedgerError if the user has named a workspace that does not exist."""
     if is_new_workspace(ledger):
-        hint = did_you_mean(ledger.workspace, ledger.workspaces()) or "`pyplay workspace list` shows all"
+        hint = did_you_mean(ledger.workspace, ledger.workspaces()) or "`pyplay ledger workspaces` shows all"
         raise LedgerError.of("empty-ledger", f"the workspace {ledger.workspace} does not exist", help=hint)
 
 

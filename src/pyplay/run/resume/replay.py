@@ -312,7 +312,7 @@ class Replay(ProgressJournal):
         """Raise AuthorError unless the host may go on in a looped include. None means that its list is unknown."""
         if (revision is None or revision.is_unclear) and not self._is_confirmed(host, task):
             message = f"the list of this loop has changed on {host}, and it is unclear which items are finished"
-            raise AuthorError.of("resume-loop", message, task.origin, help="resume with --yes to go on anyway")
+            raise AuthorError.of("resume-loop", message, task.origin, help="resume with --auto-approve to go on anyway")
 
     def _is_confirmed(self, host: str, task: Task) -> bool:
         return self.choices.is_confirmed or (host, self._key(task)[0]) in self.choices.confirmed_loops
