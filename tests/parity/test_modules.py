@@ -121,6 +121,18 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
     comparison.agrees()
 
 
+STANDARD_KEYS = (
+    ".changed: False for nothing",
+    ".failed: False for nothing",
+    ".failed: False for 0",
+    ".stdout_lines: [] for nothing",
+    "._ansible_facts_gathered: True for nothing",
+    ".warnings: not there for []",
+    ".deprecations: not there for []",
+)
+"""A handed-over task's result has these keys as on any other host. 2.16 treats them differently in a few actions."""
+
+
 def handed_over_cases() -> list[object]:
     """Return two cases, or in a search all that need a host. pyplay hands no others over."""
     chosen = (lambda name: traits_of(name).contacts_host) if SEED else ("async_status", "ping").__contains__
@@ -146,9 +158,7 @@ def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Ca
                 results = load(file, words(directory, host), case)
             ends.append({"results": results, "work": tree(directory / "work", str(directory))})
     assert ends[1]["results"] or core == OLD
-    standard_keys = (".changed: False for nothing", ".failed: False for nothing", ".failed: False for 0") * (
-        core == OLD
-    )
+    standard_keys = STANDARD_KEYS if core == OLD else ()
     assert [line for line in differences(*ends, case.name) if not line.endswith(standard_keys)] == []
 
 
