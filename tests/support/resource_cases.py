@@ -10,6 +10,7 @@ import shutil
 import sys
 from dataclasses import dataclass
 from pathlib import Path
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -17,6 +18,7 @@ import yaml
 from hosts import LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
 from starts import run_command
 
+from pyplay.ledger.resources.declarations import Declarations
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call
 from pyplay.transport.connection.open import Connector
@@ -33,6 +35,7 @@ FOLDER = Path(__file__).parents[1] / "ledger" / "resources"
 HOST = os.environ.get("PYPLAY_LAB_HOST", "h2")
 ADDRESS = f"198.18.0.{10 + int(HOST[1:])}"
 BUILDER = ModuleBuilder(ModuleSearch(None, [str(FOLDER)]))
+ACCESS = SimpleNamespace(builder=BUILDER, declarations=Declarations.load([str(FOLDER)]))
 CALLS: dict[str, Any] = yaml.safe_load((FOLDER / "calls.yml").read_text())
 UNTRIED = {"dnf5"}
 """The modules without a case, because Debian lacks their program. `modules/test_dnf5.py` uses a stand-in."""
@@ -109,12 +112,12 @@ class Caller:
     environment: dict[str, str]
 
     async def module(self, name: str, args: Any, *, examiner: Any, check_mode: bool = False) -> dict[str, Any]:
-        module, terms = examiner(BUILDER.build(name), BUILDER)
+        module, terms = examiner(BUILDER.build(name), ACCESS)
         given = {key: value for key, value in args.items() if value is not None} | {"_ansible_check_mode": check_mode}
         return parse_result(await self.client.call(module, given, terms=terms, environment=self.environment))
 
     def declaration(self, name: str) -> Any:
-        return BUILDER.declarations.get(name)
+        return ACCESS.declarations.get(name)
 
     async def probe(self, name: str, args: Any) -> Finding:
         finding = await examine(self, name, args, Terms(), check_mode=True)

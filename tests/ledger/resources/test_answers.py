@@ -9,7 +9,7 @@ import pytest
 from hosts import drive
 from hypothesis import given
 from hypothesis import strategies as st
-from resource_cases import BUILDER, Machine
+from resource_cases import ACCESS, BUILDER, Machine
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger.resources import answers
@@ -77,7 +77,7 @@ def test_only_an_unchanged_call_with_permission_may_send_the_short_answer(
 ) -> None:
     class Liar:
         async def module(self, name: str, _args: Any, *, examiner: Any) -> dict[str, Any]:
-            examiner(BUILDER.build(name), BUILDER)
+            examiner(BUILDER.build(name), ACCESS)
             return {**result, "_resources": "as approved"}
 
     approved = Call(module="file", args={}, resources=resources_of([ENTRY]))
@@ -116,7 +116,7 @@ def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
     ],
 )
 def test_a_shipped_declaration_reads_names_from_arguments(module: str, args: dict[str, Any], expected: Any) -> None:
-    desired = BUILDER.declarations.get(f"community.{module}").desired_resources(args)
+    desired = ACCESS.declarations.get(f"community.{module}").desired_resources(args)
     assert (desired and (desired.names, desired.endpoint, desired.present)) == expected
 
 

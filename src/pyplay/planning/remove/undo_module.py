@@ -27,7 +27,8 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.resources.model import Resource
-    from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.tasks.hosts.access import HostAccess
+    from pyplay.transport.shipping.build import BuiltModule
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 
@@ -37,9 +38,9 @@ def uses_undo_module(removal: Removal) -> bool:
     return (removal.rule.remove if removal.disposition is Disposition.REMOVE else removal.rule.restore) is True
 
 
-def build_undo_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
+def build_undo_module(_: BuiltModule, access: HostAccess) -> tuple[BuiltModule, None]:
     """Return the undo module, which is sent instead of `ping`. It has no name, so no playbook can call it."""
-    return builder.with_parts(builder.build_file(_MODULE), *surveys_of()), None
+    return access.builder.with_parts(access.builder.build_file(_MODULE), *surveys_of()), None
 
 
 def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str, Any]:
