@@ -152,6 +152,8 @@ tasks:
   - {command: "true", check_mode: true, register: passed_by}
   - {ping: null, loop: [], register: empty}
   - debug: {msg: "U:{{ passed_by.failed is defined }} {{ empty | sort | join(' ') }}"}
+  - {ping: null, changed_when: false, register: judged}
+  - debug: {msg: "U:{{ judged.changed_when_result is defined }}"}
   - debug: {var: d.b}
   - debug: {var: missing}
   - {command: "echo '[1, 2]'", register: echoed}

@@ -154,10 +154,14 @@ def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Ca
             file = directory / "results.json"
             results = None
             if file.exists():
-                file.write_text(re.sub(r"_payload_\w+", "_payload", file.read_text()))  # random, in 2.16's tracebacks
+                text = re.sub(r"_payload_\w+", "_payload", file.read_text())  # random, in 2.16's tracebacks
+                file.write_text(text.replace("AnsibleUnsafeText", "AnsibleUnicode"))  # pyplay sends all text as data
                 results = load(file, words(directory, host), case)
             ends.append({"results": results, "work": tree(directory / "work", str(directory))})
     assert ends[1]["results"] or core == OLD
+    if core == OLD and case.name == "mount_facts":  # it refuses the playbook; pyplay can only fail each task
+        assert all("was not found" in result["msg"] and result["failed"] for result in ends[0]["results"].values())
+        return
     standard_keys = STANDARD_KEYS if core == OLD else ()
     assert [line for line in differences(*ends, case.name) if not line.endswith(standard_keys)] == []
 

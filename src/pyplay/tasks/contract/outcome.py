@@ -122,6 +122,8 @@ def use_old_keys(result: Result, *, looped: bool) -> None:
     for each in (result, *items):
         if each.get("failed") is False and ("false_condition" in each or (looped and each is result)):
             del each["failed"]
+        if isinstance(each.get("changed_when_result"), bool):
+            del each["changed_when_result"]
         if "ansible_job_id" in each:
             each.update({key: int(each[key]) for key in ("started", "finished") if isinstance(each.get(key), bool)})
     if items:
