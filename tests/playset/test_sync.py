@@ -50,6 +50,7 @@ def test_a_bad_revision_is_degraded_and_rolled_back(site):
     site.commit({"site.yml": playbook(COPY % "bad")})
     assert "app-1: Degraded: h1: not good" in site.run("playset sync", 1)
     assert json.loads(Path("events").read_text())["application"] == "app-1"
+    assert ".pyplay-" not in site.run("runs")  # no later check could end such a failure in `pyplay status`
     assert "app-1 goes back to" in site.run("rollout rollback")
     Path("repo").rename("gone")  # a rollback needs neither the generators nor the repository
     assert "shop: generate:" in site.run("playset sync", 1)

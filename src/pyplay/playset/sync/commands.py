@@ -122,16 +122,17 @@ class Commands:
     def _destroy_options(self) -> list[str]:
         return [f"--stack={self.application.name}", *self._inventory(), self._variables()]
 
-    def play(self, play: Mapping[str, Any], timeout: float | None = None) -> JobEnd:
-        """Run `play`, such as the health checks, on the application's hosts.
+    def play(self, play: Mapping[str, Any], timeout: float | None = None, *, is_check: bool = False) -> JobEnd:
+        """Run `play` on the application's hosts.
 
-        The play is written to a file next to the playbook, so that it finds the same roles and variables.
+        The play is written to a file next to the playbook, so that it finds the same roles and variables. A health
+        check stays out of the history: its file is new in each snapshot, so no later check would end its failure.
         """
         plays = [{"hosts": "{{ playset_hosts }}", **play}]
         path = self._playbook.with_name(f".pyplay-{digest(plays)}.yml")
         (self.scratch / "play.yml").write_text(to_yaml(plays))
         (self.scratch / "play.yml").replace(path)
-        environ = {**self._search_paths, "PYPLAY_LEDGER": "never"}
+        environ = {**self._search_paths, "PYPLAY_LEDGER": "never"} | ({"PYPLAY_HISTORY": "false"} if is_check else {})
         return self._on_hosts(["playbook", *self._selection(), str(path)], environ, timeout)
 
     def _on_hosts(self, args: list[str], environ: Mapping[str, str], timeout: float | None = None) -> JobEnd:

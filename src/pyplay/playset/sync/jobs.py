@@ -107,7 +107,8 @@ class ProcessJobs:
         if job is Job.DRIFT:
             return drift_outcome(commands.plan())
         if job is Job.CHECK and application.spec["health"] and application.hosts:
-            outcome = commands.play(application.spec["health"], max(_MIN_CHECK_TIMEOUT, playset.progress_deadline))
+            timeout = max(_MIN_CHECK_TIMEOUT, playset.progress_deadline)
+            outcome = commands.play(application.spec["health"], timeout, is_check=True)
             return JobEnd(hosts=dict.fromkeys(outcome.hosts, "ok"))
         if job is Job.DESTROY:
             if playset.on_delete and member.live and application.hosts:
