@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import base64
 import json
+import re
+import subprocess
 
 import pytest
 
@@ -89,3 +91,36 @@ def test_an_undo_without_the_inventory_does_not_say_there_is_nothing_to_do(pypla
     pyplay(*APPLY, "-i", "a,", "-c", "local")
     done = pyplay(*UNDO)
     assert (done.code, done.out.splitlines()[-1]) == (2, "Undo: not possible without these hosts.")
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("words", [("plan", "site.yml", "--exit-code"), APPLY])
+def test_no_hosts_for_lack_of_the_inventory_is_no_success(pyplay, words):
+    write(pyplay, COPY, hosts="all")
+    done = pyplay(*words, "-i", "absent.ini")
+    assert done.code == 1
+    assert "absent.ini could not be read" in done.err
+    assert pyplay(*words).code == 0
+
+
+def test_resume_takes_the_end_of_an_id_as_runs_does(pyplay):
+    write(pyplay, COPY, {"command": "test -e ready"})
+    pyplay("site.yml")
+    run = json.loads(pyplay("runs", "show", "--json").out)["id"]
+    pyplay.write({"ready": ""})
+    assert pyplay("resume", run[-6:], "--auto-approve").code == 0
+
+
+@pytest.mark.needs("git")
+def test_the_advice_of_a_failed_pull_works(pyplay):
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"ping": {}}, {"command": "test -e ready"}]}
+    pyplay.write({"origin/local.yml": json.dumps([play])})
+    commit = "git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm first"
+    subprocess.run(["sh", "-c", commit], cwd=pyplay.root / "origin", check=True)
+    words = "pull", "-U", str(pyplay.root / "origin"), "-d", str(pyplay.root / "checkout")
+    advice = re.search(r"To go on from there: pyplay (.*)", pyplay(*words).err)[1]
+    pyplay.write({"checkout/ready": ""})
+    assert pyplay(*advice.split(), "--auto-approve").code == 0
+    pyplay.write({"checkout/local.yml": "[]"})
+    assert "--clean discards" in pyplay(*words).err
+    assert pyplay(*words, "--clean").code == 0

@@ -9,11 +9,12 @@ from __future__ import annotations
 import os
 from contextlib import closing, contextmanager
 from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.errors import InventoryError, OptionsError
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
@@ -131,7 +132,12 @@ def _make(project: Project, console: Console, early_locks: EarlyLocks | None = N
     playbooks = load(project)
     if early_locks is not None:
         early_locks.take(project)
-    return making.make_plan(project, console, playbooks)
+    made = making.make_plan(project, console, playbooks)
+    for source, is_read in () if made.hosts else project.inventory.parsed.items():
+        if not is_read and (project.request.inventory or Path(source).exists()):  # the default source may be absent
+            message = f"the plan has no hosts, and the inventory source {source} could not be read"
+            raise InventoryError.of("no-inventory", message, help="correct that source, or leave it out")
+    return made
 
 
 def apply(request: ApplyRequest, caller: Caller) -> int:

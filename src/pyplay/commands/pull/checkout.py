@@ -65,10 +65,11 @@ class Repository:
 
 
 class _UpdateReporter(Reporter):
-    changed = False
+    changed = has_edits = False
 
     def host_ended(self, event: HostEnd) -> None:
         self.changed = event.result.changed
+        self.has_edits = event.result.failed and "(force=no)" in str(event.result.result.get("msg"))
 
 
 def check_out(repository: Repository, directory: str, caller: Caller, verbosity: int) -> tuple[int, bool]:
@@ -91,4 +92,7 @@ def check_out(repository: Repository, directory: str, caller: Caller, verbosity:
     with console.logging_errors():
         if repository.module == "hg":
             project.search.find("hg")  # raises if its collection is missing, and says how to install it
-        return adhoc.run(project, console, plain_mode), watch.changed
+        code = adhoc.run(project, console, plain_mode)
+    if watch.has_edits:
+        console.remark("With pull, --clean discards the local modifications. --force runs the playbook with them.")
+    return code, watch.changed

@@ -211,6 +211,8 @@ class Shell(cmd.Cmd):
         """Leave."""
         self._has_left = True
 
+    do_quit = do_exit  # or it would run as a command on the hosts
+
     def do_EOF(self, _arguments: str) -> None:  # noqa: N802  # the name that the base class calls
         """Leave at the end of the input."""
         self._say("")

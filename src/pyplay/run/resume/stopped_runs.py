@@ -23,19 +23,20 @@ _KEPT = (
 
 
 def find(run: str | None) -> Path:
-    """Return the file whose id starts with `run`. Raises AuthorError.
+    """Return the file whose id starts or ends with `run`. Raises AuthorError.
 
     The default is that of the working directory's last run that did not finish.
     """
     names = checkpoint_files.unexpired()
     is_last = run in (None, "last")
     part = checkpoint_files.project_part()
-    found = (
-        [name for name in names if part in name][-1:] if is_last else [n for n in names if run and n.startswith(run)]
-    )
+    if is_last:
+        found = [name for name in names if part in name][-1:]
+    else:
+        found = [name for name in names if run and (name.startswith(run) or name.partition(".")[0].endswith(run))]
     if len(found) > 1:
         ids = ", ".join(name.partition(".")[0] for name in found[-10:])
-        raise AuthorError.of("no-checkpoint", f"several runs start with '{run}'", help=f"name one of {ids}")
+        raise AuthorError.of("no-checkpoint", f"several runs match '{run}'", help=f"name one of {ids}")
     last = last_unfinished(str(Path.cwd())) if is_last else None
     if found and (last is None or last.id <= found[0].partition(".")[0]):
         return Path(checkpoint_files.directory(), found[0])

@@ -65,8 +65,8 @@ def conclude_stopped(journal: ProgressJournal, console: Console, *, has_succeede
         return
     try:
         conclusion.write(log, stops)
-        # Only a terminal gets the id, so that equal runs write equal text to pipes.
-        command = "pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() else "")
+        # Equal runs write equal text to pipes, so those get no id. But a pull has run in another directory.
+        command = "pyplay resume" + (f" {project.run_id}" if sys.stderr.isatty() or project.caller.is_pull else "")
         advice = [f"To go on from there: {command}", *conclusion.old_values(command)]
     except Exception as error:  # noqa: BLE001  # results may hold anything, and the run must keep its own outcome
         advice = [f"This run cannot be resumed, because its checkpoint was not saved: {error}"]
