@@ -154,7 +154,7 @@ def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Ca
             file = directory / "results.json"
             results = None
             if file.exists():
-                text = re.sub(r"_payload_\w+", "_payload", file.read_text())  # random, in 2.16's tracebacks
+                text = re.sub(r"(_payload_|/sub/x|/nope/ansible\.)\w+", r"\1", file.read_text())  # random, in 2.16
                 file.write_text(text.replace("AnsibleUnsafeText", "AnsibleUnicode"))  # pyplay sends all text as data
                 results = load(file, words(directory, host), case)
             ends.append({"results": results, "work": tree(directory / "work", str(directory))})
