@@ -154,6 +154,8 @@ tasks:
   - debug: {msg: "U:{{ passed_by.failed is defined }} {{ empty | sort | join(' ') }}"}
   - {ping: null, changed_when: false, register: judged}
   - debug: {msg: "U:{{ judged.changed_when_result is defined }}"}
+  - {command: "false", failed_when: false, register: judged}
+  - debug: {msg: "U:{{ judged.failed_when_suppressed_exception is defined }} {{ judged.exception is defined }}"}
   - debug: {var: d.b}
   - debug: {var: missing}
   - {command: "echo '[1, 2]'", register: echoed}

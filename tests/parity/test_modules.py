@@ -145,16 +145,18 @@ def handed_over_cases() -> list[object]:
 def test_a_module_that_is_handed_over_does_what_it_does_in_a_direct_run(case: Case, core: str, tmp_path: Path) -> None:
     """A case that is too new for the release ends early, and must do so on both sides."""
     program, alone, ends = f"{core}/ansible-playbook", ["unshare", "--net"] if case.own_network else [], []
-    handed_over = ["env", "PYPLAY_COMPAT=2.16"] * (core == OLD) + [sys.executable, "-m", "pyplay"]
-    handed_over += ["-e", f"pyplay_ansible={program}"]
+    compat = ["env", "PYPLAY_COMPAT=2.16"] * (core == OLD)  # on both sides, since the facts show it
+    handed_over = [sys.executable, "-m", "pyplay", "-e", f"pyplay_ansible={program}"]
     with plain_web() if case.web else contextlib.nullcontext("") as web:
         for side, command, host in (("pyplay", handed_over, HOSTS[1]), ("core", [program], HOSTS[0])):
             directory = tmp_path / side / "case"
-            run([*alone, *command], case, directory, host, web, is_handed_over=True)
+            run([*alone, *compat, *command], case, directory, host, web, is_handed_over=True)
             file = directory / "results.json"
             results = None
             if file.exists():
-                text = re.sub(r"(_payload_|/sub/x|/nope/ansible\.)\w+", r"\1", file.read_text())  # random, in 2.16
+                text = re.sub(
+                    r"(_payload_|/sub/x|/\.\./x|/nope/ansible\.)\w+", r"\1", file.read_text()
+                )  # random, in 2.16
                 file.write_text(text.replace("AnsibleUnsafeText", "AnsibleUnicode"))  # pyplay sends all text as data
                 results = load(file, words(directory, host), case)
             ends.append({"results": results, "work": tree(directory / "work", str(directory))})

@@ -124,6 +124,8 @@ def use_old_keys(result: Result, *, looped: bool) -> None:
             del each["failed"]
         if isinstance(each.get("changed_when_result"), bool):
             del each["changed_when_result"]
+        if (traceback := each.pop("failed_when_suppressed_exception", NO_TRACEBACK)) != NO_TRACEBACK:
+            each["exception"] = traceback
         if "ansible_job_id" in each:
             each.update({key: int(each[key]) for key in ("started", "finished") if isinstance(each.get(key), bool)})
     if items:
