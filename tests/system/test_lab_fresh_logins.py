@@ -235,6 +235,45 @@ def test_an_undo_that_ends_the_login_says_so(lab, site):
     assert "cannot be taken back" in said
 
 
+REVOKING = [{"copy": {"dest": "/etc/ssh/revoked", "content": ""}}, sshd("RevokedKeys /etc/ssh/revoked")]
+UNDO = ("undo", "last", "--auto-approve")
+
+
+@pytest.mark.parametrize("connection", ["ssh", "openssh"])
+@pytest.mark.parametrize("command", [UNDO, (*UNDO, "--run-handlers"), (*APPLY, "--prune")], ids=" ".join)
+def test_the_handlers_of_removals_run_although_sshd_refuses_logins_until_then(site, command, connection):
+    site.write(REVOKING)
+    site.run(*APPLY, "-c", connection)
+    site.write([])
+    said = site.run(*command, "-c", connection)
+    assert f"Ran the handler Restart sshd on {HOST}" in said
+    assert LOCKED_OUT not in said
+    assert site.gets_in()
+    assert [row["pending_handlers"] for row in site.status()] == [[]]
+
+
+@pytest.mark.parametrize("playbook", [None, "- broken: ["])
+def test_an_undo_leaves_handlers_pending_while_the_login_works(lab, site, playbook):
+    site.write([sshd("MaxAuthTries 5")])
+    site.run(*APPLY)
+    if playbook:
+        lab.write("site.yml", playbook)
+    said = site.run(*UNDO)
+    assert f"Handlers are still pending on {HOST}" in said
+    assert "Ran the handler" not in said
+
+
+@pytest.mark.parametrize("options", [(), ("--run-handlers",)])
+def test_the_undo_of_a_bootstrap_opens_the_login_of_root_again(lab, site, options):
+    lab.exec(HOST, "useradd -m new")
+    site.write(CLOSE_ROOT[1:])
+    site.run(*APPLY)
+    site.inventory = lab.inventory("new", hosts=HOST)
+    assert f"the undo {LOCKED_OUT}" in site.run(*UNDO, *options)
+    site.inventory = lab.inventory("root", hosts=HOST)
+    assert site.gets_in()
+
+
 def test_on_a_terminal_the_user_decides(lab, site):
     site.write([DENY])
     words = lab.command_line("apply", "site.yml", "-i", site.inventory)

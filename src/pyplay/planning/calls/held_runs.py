@@ -15,7 +15,7 @@ from pyplay.scheduler.render import Renderer
 from pyplay.tasks.contract.messages import HeldRound
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Iterator, Sequence
+    from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import ResultView
     from pyplay.language.playbook.model import Play, Task
@@ -100,6 +100,12 @@ class HeldRun:
                 yield tracked
 
         return run_plays(project, console, playbooks, self.workers, tracking=holding, **options)
+
+    def log_in(self, hosts: Mapping[Play, Iterable[str]], kept: Collection[str], mode: RunMode) -> None:
+        """Open the connections of `hosts` as their plays would, by a ping in `mode`. The `kept` are never renewed."""
+        self._pool.held = frozenset(kept)
+        for play, names in hosts.items():
+            list(self.answers(self.round_for(host, play, mode) for host in names))
 
     def round_for(self, host: str, play: Play | None, mode: RunMode) -> HeldRound:
         """Return the round in which `mode` takes the place of a task of `play` on `host`. None is the first play."""

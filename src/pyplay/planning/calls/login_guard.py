@@ -18,6 +18,7 @@ from pyplay.report.shown import join_names, one_line
 from pyplay.run.history.findings import LOGIN, Finding
 from pyplay.run.runs import run_playbooks, start_workers
 from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
@@ -33,7 +34,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.login_check import LoginOutcome
+    from pyplay.tasks.login_check import LoginOutcome, Verdict
     from pyplay.tasks.run_mode import RunMode
 
 ASK, UNDO, WARN, IGNORE = "ask", "undo", "warn", "ignore"
@@ -73,6 +74,7 @@ class LoginGuard(ExitStack):
         self.has_stopped = False
         self.failed: set[str] = set()
         self._runs: list[HeldRun] = []
+        self._ahead: list[HeldRun] = []  # started, but still without plays
         self._unchecked: dict[str, _Change] = {}  # by machine
         self._refusing: set[str] = set()  # the machines whose last check has failed
         self._untested: dict[str, str] = {}  # the reason, by machine
@@ -94,12 +96,10 @@ class LoginGuard(ExitStack):
         """
         if self.choice == IGNORE:
             return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
-        from pyplay.planning.calls.held_runs import HeldRun  # noqa: PLC0415  # after the zygote has been forked
-
-        run = next((run for run in self._runs if self.held and run.project.loader is project.loader), None)
-        if run is None:
-            workers = self.enter_context(closing(start_workers(project, console, playbooks, zygote, mode=mode)))
-            self._runs.append(run := HeldRun(project, workers))
+        ready = (run for run in (self._runs if self.held else self._ahead) if run.project.loader is project.loader)
+        run = next(ready, None) or self._start(project, console, playbooks, zygote, mode)
+        if run not in self._runs:
+            self._runs.append(run)
 
         @contextmanager
         def guarding(context: RunContext) -> Generator[RunContext]:
@@ -108,6 +108,43 @@ class LoginGuard(ExitStack):
                 yield tracked if self.held else replace(tracked, observer=observer, may_leave=self._may_leave)
 
         return run.run(project, console, playbooks, guarding, **options)
+
+    def _start(
+        self,
+        project: Project,
+        console: Console,
+        playbooks: Sequence[LoadedPlaybook],
+        zygote: Zygote | None,
+        mode: RunMode | Callable[[], RunMode],
+    ) -> HeldRun:
+        from pyplay.planning.calls.held_runs import HeldRun  # noqa: PLC0415  # after the zygote has been forked
+
+        workers = self.enter_context(closing(start_workers(project, console, playbooks, zygote, mode=mode)))
+        return HeldRun(project, workers)
+
+    @property
+    def opens_connections(self) -> bool:
+        """Whether the guard may log in on its own account."""
+        return self.choice != IGNORE and not self.held
+
+    def start_ahead(
+        self, project: Project, console: Console, mode: Callable[[], RunMode], tracking: Tracking
+    ) -> HeldRun:
+        """Start the workers that will run the plays of `project` until the next `check`. Raises AuthorError."""
+        run = self._start(project, console, [("", list(project.loader.plays.values()))], None, mode)
+        if run.run(project, console, (), tracking) == INTERRUPTED:
+            raise KeyboardInterrupt
+        self._ahead.append(run)
+        return run
+
+    def refusing(self, machines: Collection[str]) -> Collection[str]:
+        """Check those of `machines` that are due, and return those that refuse. Only the next `check` reports them."""
+        from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
+
+        by_verdict = self._outcomes({name: change for name, change in self._unchecked.items() if name in machines})
+        for machine in by_verdict[Verdict.WORKS]:
+            del self._unchecked[machine]
+        return by_verdict[Verdict.REFUSED]
 
     def changed(self, machine: str, host: str, name: str, play: Play | None = None, *, is_sure: bool = True) -> None:
         """Note that the latest run has made the change `name` on `machine` for a task of `host`, or may have."""
@@ -133,6 +170,7 @@ class LoginGuard(ExitStack):
         """Check all machines that are due, and let go of them unless one is `locked_out`. Return whether to go on."""
         self._check(list(self._unchecked))
         self._name_untested()
+        self._ahead.clear()
         if not self.locked_out:
             self._runs.clear()
             self.close()
@@ -182,10 +220,8 @@ class LoginGuard(ExitStack):
                     self._console.history().reverted(changes[machine].host, "Log in afresh", "", (), failure)
             return
 
-    def _refusals(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:
-        """Log in to the machines of `changes`, report what fails, and return the outcomes of those that refuse."""
-        if not changes:
-            return {}
+    def _outcomes(self, changes: Mapping[str, _Change]) -> dict[Verdict, dict[str, LoginOutcome]]:
+        """Log in to the machines of `changes`, and return their outcomes by verdict."""
         from pyplay.tasks.login_check import LoginCheckMode, LoginOutcome, Verdict  # noqa: PLC0415  # it loads the workers' code
 
         def mode_for(change: _Change, machines: Sequence[str]) -> RunMode:
@@ -199,6 +235,15 @@ class LoginGuard(ExitStack):
             for machine in machines:
                 outcome = result[machine] if isinstance(result.get(machine), LoginOutcome) else lost
                 by_verdict[outcome.verdict][machine] = outcome._replace(reason=self._shown(outcome.reason))
+        return by_verdict
+
+    def _refusals(self, changes: Mapping[str, _Change]) -> dict[str, LoginOutcome]:
+        """Log in to the machines of `changes`, report what fails, and return the outcomes of those that refuse."""
+        if not changes:
+            return {}
+        from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
+
+        by_verdict = self._outcomes(changes)
         working, refusing, gone = (by_verdict[each] for each in (Verdict.WORKS, Verdict.REFUSED, Verdict.GONE))
         self._untested |= {machine: outcome.reason for machine, outcome in by_verdict[Verdict.UNTESTED].items()}
         self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)

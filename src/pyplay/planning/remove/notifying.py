@@ -9,12 +9,13 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from copy import copy
 from functools import cache, partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.shapes import is_map
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
@@ -50,6 +51,7 @@ if TYPE_CHECKING:
     from pyplay.planning.remove.remover import Remover
     from pyplay.run.project import Project
     from pyplay.run.resume.pending_handlers import ByHost
+    from pyplay.run.runs import Tracking
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.handlers import Handlers
@@ -146,7 +148,8 @@ class RemovalHandlers(Observer):
     ) -> None:
         self._remover, self._recording, self._answers = remover, recording, answers
         self._history = remover.console.history() if remover.console.history else None
-        self._playbook_of = {play.id: name for name, plays in playbooks for play in plays}
+        self._project, self._playbooks, self._is_deferring = remover.project, playbooks, not playbooks
+        self._mode = partial(plain_mode, recording.recorder.ledger_view if recording else None)
         self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
         self._undone: Collection[Claim] = ()
         self._is_giving_up = False  # whether the result that comes next is that of a handler which is given up
@@ -166,9 +169,15 @@ class RemovalHandlers(Observer):
         self._stored.adopt(self._earlier)
         return sorted(self._earlier)
 
-    def around(self, removals: Sequence[Removal]) -> int:
-        """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError."""
+    def around(self, removals: Sequence[Removal], find_project: Callable[[], Project] | None = None) -> int:
+        """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError.
+
+        Handlers that were to stay pending still run on a host that then refuses the login, since no later command could
+        run them. `find_project` returns the project that has them.
+        """
         remover, planned = self._remover, _pending_for(removals, self._earlier)
+        with suppress(AuthorError):  # the handlers report that, if they are to run
+            self._log_in_ahead(removals, find_project)
         moved_on = self._moved_on(removals)
         debts = {
             (host, debt) for host, debt in self._debts_of(removals, moved_on) if debt not in self._stored.debts(host)
@@ -179,7 +188,7 @@ class RemovalHandlers(Observer):
         for host, debt in debts:
             self._stored.owe(host, debt)
         self._stored.save(planned)  # first, so that a crash cannot lose them
-        late = _read_by_handlers(removals) if self._playbook_of else set["Key"]()
+        late = set["Key"]() if self._is_deferring else _read_by_handlers(removals)
         remover.carry_out([removal for removal in removals if removal.key not in late])
         changed_machines = {removal.machine for removal in remover.done}
         waiting = [removal for removal in removals if removal.key in late]
@@ -191,6 +200,25 @@ class RemovalHandlers(Observer):
         code = self._run_handlers(notifying, due)
         remover.carry_out([each for each in waiting if not (code and each.claim.host in remover.waiting_hosts)])
         return code
+
+    def _log_in_ahead(self, removals: Sequence[Removal], find_project: Callable[[], Project] | None) -> None:
+        """Open the handlers' connections. Until its restart, sshd may refuse logins for a file that is gone."""
+        guard, known = self._remover.guard, self._project.inventory.hosts
+        claims = [each.claim for each in removals if each.handlers and each.machine == each.claim.host in known]
+        if not (claims and guard and guard.opens_connections):
+            return
+        if self._is_deferring and find_project:
+            self._project = find_project()
+            self._playbooks = self._project.load_plays()
+        if plays := [play for _, plays in self._playbooks for play in plays]:
+            by_play = defaultdict["Play", set[str]](set)
+            for claim in claims:
+                own = (play for play in plays if claim.address.startswith(play.address + SEPARATOR))
+                by_play[next(own, plays[0])].add(claim.host)
+            hosts = sorted({*self._earlier, *(removal.claim.host for removal in removals)})
+            follow_recorded_way(self._project, self._remover.ledger, hosts)
+            run = guard.start_ahead(self._project, self._quiet_console(), self._mode, self._tracking(hosts))
+            run.log_in(by_play, {each.machine for each in removals if each.may_lock_out}, plain_mode())
 
     def end_unloaded(self) -> None:
         """End the debts for the changes that an undo has reverted before anything has loaded them."""
@@ -243,8 +271,13 @@ class RemovalHandlers(Observer):
 
     def _run_handlers(self, removals: Sequence[Removal], due: ByHost) -> int:
         """Run the handlers that are `due`, and return the exit code. An undo goes on after one that it gives up."""
-        code = 0
-        while due and self._playbook_of:
+        code, guard = 0, self._remover.guard
+        urgent: Collection[str] = due if self._playbooks else ()
+        if urgent and guard and self._is_deferring and (urgent := guard.refusing(due)):
+            self._remover.print_line(f"A new login fails on {', '.join(sorted(urgent))}, so the handlers run now.")
+        deferred = {host: handlers for host, handlers in due.items() if host not in urgent}
+        due = {host: due[host] for host in urgent}
+        while due:
             self._failures = []
             pending = PendingNotifications(self, due, self._stored.save, on_run=self._has_run, warn=self._warn)
             code = self._flush(removals, pending, sorted(due))
@@ -252,9 +285,10 @@ class RemovalHandlers(Observer):
             if self._recording or not self._failures or not all(self._failures):
                 break
             code = 0
+        due = {**deferred, **due}
         self._remover.waiting_hosts = hosts = sorted(due)
         if hosts:
-            apply = "the next apply" if code or not self._playbook_of else "the next apply, if its playbook has them,"
+            apply = "the next apply" if code or self._is_deferring else "the next apply, if its playbook has them,"
             names = ", ".join(sorted({self._stored.label(key) for host in hosts for key in due[host]}))
             self._remover.print_line(f"Handlers are still pending on {', '.join(hosts)}; {apply} runs them: {names}.")
         return code
@@ -269,40 +303,47 @@ class RemovalHandlers(Observer):
 
     def _flush(self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str]) -> int:
         """Run the plays that have the handlers of `removals`, and return the exit code."""
-        project, recorder = self._remover.project, self._recording and self._recording.recorder
+        project, recorder = self._project, self._recording and self._recording.recorder
         guard = self._remover.guard
         addresses = {play for removal in removals for _, play, _ in removal.handlers}
         plays = [play for play in project.loader.plays.values() if self._earlier or addresses & {play.address, ""}]
         follow_recorded_way(project, self._remover.ledger, {*hosts, *(removal.claim.host for removal in removals)})
-        console = Console(
-            project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
-        )
         try:
             code = (guard.run_playbooks if guard else run_playbooks)(
                 project,
-                console,
+                self._quiet_console(),
                 [("", plays)],
-                mode=partial(plain_mode, recorder.ledger_view) if recorder else plain_mode,
+                mode=self._mode,
                 observer=pending,
                 observing=recorder.observing if recorder else nullcontext,
-                tracking=self._after_apply if recorder else partial(self._without_apply, hosts),
+                tracking=self._tracking(hosts),
             )
             pending.end_includes(() if code else hosts)
         finally:
             pending.write()
         return code
 
+    def _quiet_console(self) -> Console:
+        project = self._project
+        return Console(
+            project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
+        )
+
+    def _tracking(self, hosts: Sequence[str]) -> Tracking:
+        return self._after_apply if self._recording else partial(self._without_apply, hosts)
+
     def batch_made(self, batch: object) -> None:
         """Learn the batch's playbook, and the names of its handlers."""
         batch = cast("Batch", batch)
-        self._stored.playbook = playbook_name(self._remover.project, self._playbook_of[batch.play.id])
+        path = next(name for name, plays in self._playbooks for play in plays if play.id == batch.play.id)
+        self._stored.playbook = playbook_name(self._project, path)
         self._stored.labels.update(handler_labels(batch))
 
     def _without_apply(self, hosts: Sequence[str], context: RunContext) -> AbstractContextManager[RunContext]:
         """Return `context`, changed so that the plays only find the variables of their handlers, and flush those."""
         from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
 
-        project, changed = self._remover.project, self._registered_names()
+        project, changed = self._project, self._registered_names()
         notifying = (task for task in project.loader.tasks.values() if task.notify)
         for name in {task.register for task in notifying if isinstance(task.register, str)}:
             for host in hosts:
@@ -312,7 +353,7 @@ class RemovalHandlers(Observer):
 
     def _after_apply(self, context: RunContext) -> AbstractContextManager[RunContext]:
         """Return `context`, changed so that the plays only flush their handlers, with the variables of the apply."""
-        store = self._remover.project.store
+        store = self._project.store
         for host in (*context.inventory.hosts, CONTROLLER):
             for layer in ("facts", "set_facts", "include_vars"):
                 if values := store.layer(layer, host):
@@ -325,7 +366,7 @@ class RemovalHandlers(Observer):
 
     def _registered_names(self) -> set[tuple[str, str]]:
         """Return the host and the `register` variable of each task that has a resource among the removals."""
-        tasks = self._remover.project.loader.tasks.values()
+        tasks = self._project.loader.tasks.values()
         names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
         claims = (*self._undone, *(claim for removal in self._remover.done for claim in removal.claims))
         return {(claim.host, name) for claim in claims if (name := names.get(stable_address(claim.address)))}
