@@ -5,7 +5,7 @@ The identity is the *real* path: absolute, and with the symlinks in its director
 
 import os
 
-from pyplay.remote.module_utils import file_attributes, files, modes
+from pyplay.remote.module_utils import file_attributes, files, modes, xattrs
 from pyplay.remote.module_utils.resources.real_paths import tree, type_of
 from pyplay.remote.module_utils.resources.survey import Survey, with_values
 from pyplay.remote.module_utils.resources.target import Target
@@ -82,6 +82,10 @@ def want_attributes(target, args):
             target.wanted[option] = value
     before, mode = target.before or {}, args.get("mode")
     kind = target.wanted.get("type") or before.get("type")
+    after = dict(before, **dict(target.derived, **target.wanted))
+    is_given_away = any(after.get(name) != before.get(name) for name in ("owner", "group"))
+    if is_given_away and before.get("type") == "file" and xattrs.CAPABILITY in xattrs.read_xattrs(target.identity):
+        target.loss = "its capabilities"  # chown ends them, and the new owner may have edited the program since
     if mode is None or kind == "link":
         return
     directory = kind == "directory"
@@ -89,8 +93,8 @@ def want_attributes(target, args):
     if mode_from_zero == modes.parse_mode(mode, 0o7777, directory):  # the result does not depend on the old mode
         target.wanted["mode"] = modes.format_mode(mode_from_zero)
     elif "mode" in before:
-        old_mode, after = int(before["mode"], 8), dict(before, **dict(target.derived, **target.wanted))
-        if not directory and any(after.get(name) != before.get(name) for name in ("owner", "group")):
+        old_mode = int(before["mode"], 8)
+        if not directory and is_given_away:
             old_mode = file_attributes.mode_after_chown(old_mode)
         target.derived["mode"] = modes.format_mode(modes.parse_mode(mode, old_mode, directory))
     else:

@@ -3,6 +3,8 @@
 import binascii
 import zlib
 
+from pyplay.remote.module_utils import json_text
+
 MAX_BYTES = 1 << 20
 """Content that is larger than this is not saved for undoing."""
 
@@ -25,3 +27,9 @@ def decode(data: object) -> str:
 def encode(text: str) -> bytes:
     """Reverse `decode`."""
     return text.encode("utf-8", "surrogateescape")
+
+
+def pack_xattrs(values: dict) -> dict:
+    """Return the undo data for the extended attributes `values`, such as an ACL."""
+    packed = {name: pack(value) for name, value in values.items()}
+    return {"xattrs": pack(encode(json_text.write(packed, str)))} if packed else {}

@@ -184,6 +184,7 @@ def _replace(target, item):
         ):
             return _restore_attributes(target, item["applied"] or former, former)
         _check_is_as_applied(target, item)
+        former = former if item.get("force") else _with_later_attributes(target, item["applied"], former)
     elif item["applied"] is not None or target.parent is None:
         raise Changed
     if target.context.check:
@@ -192,6 +193,15 @@ def _replace(target, item):
     else:
         _write(target, former, data, item["kept"])
     return DONE
+
+
+def _with_later_attributes(target: OpenPath, applied: dict, former: dict) -> dict:
+    """Return `former` with the owner, group and mode that somebody has given the file since. Raises LeftInPlace."""
+    now = _observe(target)
+    if not now["type"] == former["type"] == "file":
+        return former
+    later = {name: now[name] for name in _ATTRIBUTES if applied.get(name) not in (None, now[name])}
+    return {**former, **later, **_attributes_to_restore(now, dict(now, **applied), former)}
 
 
 def _write(target, former, data, kept):
@@ -218,16 +228,22 @@ def _write(target, former, data, kept):
             _chown(link, wanted, target.path)
 
 
-def _restore_attributes(target, applied, former):
-    """Restore the owner, group and mode that pyplay changed. Raises LeftInPlace if they were changed again since."""
-    now = _observe(target)
+def _attributes_to_restore(now: dict, applied: dict, former: dict) -> dict:
+    """Return the former owner, group and mode that pyplay changed. Raises LeftInPlace if they were changed again."""
     to_restore = {
         name: former[name] for name in _ATTRIBUTES if former.get(name) not in (None, applied.get(name), now[name])
     }
+    if to_restore and any(now[name] != applied.get(name) for name in ["owner", *to_restore]):
+        raise Changed
+    return to_restore
+
+
+def _restore_attributes(target, applied, former):
+    """Restore the owner, group and mode that pyplay changed. Raises LeftInPlace if they were changed again since."""
+    now = _observe(target)
+    to_restore = _attributes_to_restore(now, applied, former)
     if not to_restore:
         return GONE
-    if any(now[name] != applied.get(name) for name in ["owner", *to_restore]):
-        raise Changed
     mode = int(to_restore.get("mode", now["mode"]), 8)
     if now["type"] == "file" and mode & 0o6000 and target.file_stat.st_uid not in (0, os.geteuid()):
         raise LeftInPlace("set-id bits are not restored on a file that another user could write")

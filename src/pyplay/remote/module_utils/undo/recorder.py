@@ -10,10 +10,10 @@ A *part* is a resource inside a text file, such as a line or a cron job (`resour
 import os
 import stat
 
-from pyplay.remote.module_utils import files, json_text, labels
+from pyplay.remote.module_utils import files, json_text, labels, xattrs
 from pyplay.remote.module_utils.resources.target import is_change
 from pyplay.remote.module_utils.undo import crontab, edits
-from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
+from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack, pack_xattrs
 
 
 def _read(path):
@@ -55,6 +55,7 @@ class UndoRecorder:
         self.empty = [target.identity for target in targets if target.wanted is None and _is_empty_directory(target)]
         labelled = [target for target in targets if target.kind == "path"] if labels.selinux_enabled() else []
         self.labels = {target.identity: labels.read_context(target.identity) for target in labelled}
+        self.xattrs = {path: xattrs.read_xattrs(path) for path in self.contents}
         self.extra_state = {(target.kind, target.identity): survey.state_to_save(target) for target in own}
 
     def _read_parts_file(self):
@@ -110,6 +111,8 @@ class UndoRecorder:
             undo_data["directory"] = "empty"
         if entry["before"] and entry["after"] and entry["id"] + "/" in entry.get("writes", ()):
             undo_data["recursive"] = True
+        if (entry["after"] or {}).get("type") != "file":  # a new file has kept them
+            undo_data.update(pack_xattrs(self.xattrs.get(entry["id"], {})))
         label = self.labels.get(entry["id"])
         new_label = label and labels.read_context(entry["id"])
         if label != new_label:

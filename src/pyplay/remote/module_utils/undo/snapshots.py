@@ -1,11 +1,10 @@
 """Save a path before `take_back` removes or restores it, so that this can be undone like the change of a task."""
 
 import os
-from contextlib import suppress
 from typing import Any
 
-from pyplay.remote.module_utils import files, json_text, labels
-from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack, unpack
+from pyplay.remote.module_utils import files, json_text, labels, xattrs
+from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, pack, pack_xattrs, unpack
 
 _TOO_LARGE = "its content, which has more than %d MiB" % (MAX_BYTES >> 20)
 
@@ -29,7 +28,8 @@ class Snapshot:
         if after is None or written is not self.text:
             loss = self._save_content(kept)
         if after is None and self.before["type"] != "link":
-            kept.update(_xattrs_of(self.target.handle.name), mtime=str(self.target.file_stat.st_mtime_ns))
+            kept.update(pack_xattrs(xattrs.read_xattrs(self.target.handle.name)))
+            kept["mtime"] = str(self.target.file_stat.st_mtime_ns)
         fields: Any = labels.selinux_enabled() and labels.read_context(self.target.handle.name)
         if fields:
             label = ":".join(fields)
@@ -53,15 +53,6 @@ class Snapshot:
             data = files.read_bytes(name) if self.text is None else self.text
             kept["content"], self.before["content"] = pack(data), files.digest_of(data)
         return "its hard link; it comes back as a copy" if file_stat.st_nlink > 1 else ""
-
-
-def _xattrs_of(path: str) -> dict:
-    """Return the undo data for the extended attributes of `path`, such as its ACL."""
-    with suppress(AttributeError, OSError):  # only Linux has these calls
-        values = {name: pack(os.getxattr(path, name)) for name in os.listxattr(path) if name != "security.selinux"}
-        if values:
-            return {"xattrs": pack(encode(json_text.write(values, str)))}
-    return {}
 
 
 def restore_metadata(file: Any, kept: dict) -> None:
