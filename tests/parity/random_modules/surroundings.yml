@@ -158,3 +158,9 @@ documented:  # as in documented.yml, for cases with surroundings only
   - {row: "`acl` when setfacl fails", case: '^acl: .*remount,bind,ro', lines: 'status: failed for changed .*Read-only'}
   - {row: "`lineinfile` with `create` and `backrefs`", case: '^lineinfile: (?=.*"backrefs")(?=.*"create").*"target"', lines: '^(check|first) status: changed for ok \(.. for ..\)|host: \[.*size=0.\] for \[\]$'}
   - {row: "a user who is not root replaces a file", case: '^(copy|template): .*"mode": "[^"]*X.*"nobody"\} ends with', lines: '\.mode: .0644. for .0755.$|host: \[.\./t: f 644 [^'']*.\] for \[.\./t: f 755 '}
+  - {row: "an unprivileged `become_user` copies", case: '^(copy|template): .*chmod 2777.*"nobody"\} ends with .*Failed to copy.*not permitted', lines: 'status: \w+ for failed|host: '}
+  - {row: "`copy` of a remote `dir/` to a missing", case: '^copy: (?=.*"force": (false|"no"))(?=.*"dest": "[^,]*/").*/tree/".*"target".*file already exists', lines: '^check\.msg|^first status: \w+ for ok|\.size: |host: .* for \[\]$'}
+  - {row: "a user who is not root sets an `owner`", case: '^get_url: .*"nobody"\} ends with .*ch(own|grp) failed.*304', lines: '^again status: failed for ok'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*xattr t', lines: 'host: \[(''\./t: (user|trusted)\.[\w=]+''(, )?)+\] for \[(''\./t\.old[^'']*''(, )?)+\]$'}
+  - {row: "details of rare", case: '^get_url: .*"checksum".*"target".* and fails$', lines: '\.checksum_dest: .* for None'}
+  - {row: "details of rare", case: '"mode": "2\d+".*"nobody"\} ends with', lines: '^again\.diff\S*: not there for \{.mode.: '}

@@ -12,6 +12,7 @@ forms:
         - "@cert-authority a.example ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dn"
   - always: {state: [absent]}
 documented:
+  - {row: "`known_hosts` removes a `@cert-authority`", case: '^known_hosts: (?=.*"key": "@).*"absent".* after [^@]*$', lines: 'status: ok for changed|^again\.(diff\.before|size): |host: '}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^known_hosts: .*Failed to write to file', lines: 'status: (ok|changed) for failed|host: '}
   - {row: "`known_hosts` after a last line", case: '^known_hosts: .*printf ''b\.example', lines: 'diff\.after|size|host: |^again status'}
   - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent', lines: '\.diff\.after: |host: \[\] for \[(''\./t\.old[^'']*''(, )?)+\]$'}
