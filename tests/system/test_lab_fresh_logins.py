@@ -199,6 +199,35 @@ def test_a_wrong_password_is_sent_once(lab, site, later):
     assert lab.exec(HOST, "journalctl -t sudo | grep -c 'authentication failure'") == "1\n"
 
 
+@pytest.mark.parametrize("setting", ["DenyUsers deploy", "NoSuchOption yes"])
+def test_a_restart_that_is_a_task_is_repeated(lab, site, setting):
+    write = {"copy": sshd(setting)["copy"], "register": "conf"}
+    lab.write("restart.yml", json.dumps([{"shell": "echo x >>/etc/count"}, HANDLERS[0] | {"when": "conf is changed"}]))
+    site.write([write, {"include_tasks": "restart.yml"}])
+    said = site.run(*APPLY, *UNDOING, code=2)
+    assert f"Repeated the task 'Restart sshd' on {HOST}." in said
+    assert MENDED in said
+    assert lab.exec(HOST, "cat /etc/count").split() == ["x"]
+
+
+def test_drift_reads_as_the_new_user_what_a_bootstrap_has_made_as_root(lab, site):
+    site.write(AS_ROOT | {"tasks": CLOSE_ROOT, "become": False})
+    site.run(*APPLY)
+    site.inventory = lab.inventory("new", hosts=HOST)
+    assert "No drift" in site.run("drift")
+    lab.exec(HOST, "echo >>/etc/sudoers.d/new")
+    assert "/etc/sudoers.d/new" in site.run("drift", code=2)
+
+
+def test_an_undo_says_that_the_host_of_a_secret_resource_is_unreachable(lab, site):
+    site.write([{"lineinfile": {"path": "/etc/motd", "line": "canary"}, "no_log": True}])
+    site.run(*APPLY)
+    lab.exec(HOST, "systemctl stop ssh")
+    said = site.run(*UNDO, code=2)
+    assert "the host is unreachable" in said
+    assert "canary" not in said
+
+
 def test_what_an_undo_cannot_mend_is_said(site):
     site.write([{"name": "Expire", "command": "chage -E 1 deploy"}])
     said = site.run(*APPLY, *UNDOING, code=2)

@@ -156,7 +156,8 @@ def _has_undecryptable(removals: Sequence[Removal]) -> bool:
 
 
 def _name_of(removal: Removal) -> str:
-    return f"the task '{removal.claim.shown_name}'" if removal.is_action else describe(removal.entry)
+    place = removal.claim.place and f" ({removal.claim.place})"
+    return f"the task '{removal.claim.shown_name}'{place}" if removal.is_action else describe(removal.entry)
 
 
 def settle_applies(project: Project, ledger: Ledger, stack: str, *, waits: bool) -> None:

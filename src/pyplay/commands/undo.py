@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.commands.restarts import repeat_restarts
 from pyplay.commands.reverting import (
     conclude,
     confirm,
@@ -159,13 +160,14 @@ class Undoing:
         hosts = {claim.host for claim in self._claims}
         with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=self._pending):
             handlers_code = self._handlers.around(self._removals, self._project_with_playbooks)
-            remover.report_left(not_undone(self._shown))
+            shown = repeat_restarts(remover, self._playbooks, self._shown)
+            remover.report_left(not_undone(shown))
             if self._run.loaded is not None:
                 self._handlers.end_unloaded()
             self._handlers.report_debts(hosts)
         for line in self._cut_off_lines():
             remover.print_line(line)
-        code = conclude(remover, self._shown, "undo", ran_handlers=bool(self._playbooks and self._pending))
+        code = conclude(remover, shown, "undo", ran_handlers=bool(self._playbooks and self._pending))
         unsettled_code = report_unsettled(remover, stack, self._run.name)
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
         if not (remover.code or unsettled_code or not_undone(self._removals)) and all(map(remover.covers, claims)):

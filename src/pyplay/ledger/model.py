@@ -130,7 +130,7 @@ class Claim:
         receipt: Unused. The ledgers and plans of releases up to 0.5 have it.
         notify: The handlers and topics that the task notifies when it changes something.
         sources: Identifies the inventory sources with which the claim was last made. Empty if they are not recorded.
-        place: For a resource whose name is secret, the task's file and line, and the number of its loop item.
+        place: For a secret name or an action under `no_log`, the task's file and line, and its loop item's number.
     """
 
     stack: str
@@ -239,9 +239,11 @@ class LedgerEntry:
 
         The digest in the name of a line is encrypted as a precaution. It is no secret if the line itself may be shown.
         """
+        place = next((claim.place for claim in self.last_claims if claim.place), "")
+        if place and self.key.kind == ACTION:
+            return f"{self.key.identity} at {place}"
         if not self.is_hidden or (self.is_named and IDENTITY not in self.secret and self.may_show_text):
             return self.key.identity
-        place = next((claim.place for claim in self.last_claims if claim.place), "")
         file = "" if IDENTITY in self.secret else f"{self.key.id.file}#"
         return f"{file}(hidden; see {place})" if place else self.shown.identity
 

@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.hosts.visits import Visit
     from pyplay.tasks.remote import TaskRemote
 
-_RESTART_SECONDS = 8  # for a restarting sshd
+_RESTART_SECONDS = 12  # for a restarting sshd. If it keeps failing, systemd refuses the undo's restart for 10 seconds
 _PROBE_SECONDS = 10
 _MAX_LINE = 200
 _OWN_LOGIN = frozenset({"ansible_user", "ansible_ssh_user", "ansible_port", "ansible_ssh_port"})

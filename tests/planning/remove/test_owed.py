@@ -172,3 +172,18 @@ def test_undone_lines_are_no_drift_of_their_file(pyplay):
     pyplay.write({"site.yml": PLAY + line.replace("LINE", "a") + line.replace("LINE", "b")})
     assert [pyplay(*command).code for command in (APPLY, UNDO)] == [0, 0]
     assert (drift := pyplay("drift", "-i", "web1,")).code == 0, drift.out
+
+
+def test_an_undo_tells_commands_under_no_log_apart_by_their_place(pyplay):
+    pyplay.write(
+        {
+            "site.yml": PLAY
+            + "    - {shell: echo canary >>file, no_log: true}\n" * 2
+            + "    - copy: {dest: conf, content: x}\n"
+        }
+    )
+    assert pyplay(*APPLY).code == 0
+    said = pyplay(*UNDO).out
+    assert "action shell at site.yml:6, kept" in said
+    assert "the task 'shell' (site.yml:5), the task 'shell' (site.yml:6)." in said
+    assert "canary" not in said

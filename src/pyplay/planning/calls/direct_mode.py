@@ -13,7 +13,7 @@ import asyncio
 from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
+from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, NoAnswer, RunnerError
 from pyplay.base.source.shapes import JsonObject, Result, is_list
 from pyplay.base.source.text import Computed
 from pyplay.language.playbook.model import Task
@@ -162,6 +162,7 @@ class DirectAccess:
         self.keeps_login = False  # set once a new login or sudo may be refused
         self.is_held = False
         self._login: dict[str, str] = {}  # for what a route leaves open
+        self._is_root_closed = False
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -193,6 +194,28 @@ class DirectAccess:
         if dumps(route) not in self._identified:
             self._identified[dumps(route)] = await self._identity_of(self._machine, route)
         return self._identified[dumps(route)]
+
+    async def identify_to_read(self, route: JsonObject) -> Mapping[str, Any]:
+        """Like `identify`. If the route logs in as root and that is refused, the inventory's user becomes root.
+
+        A bootstrap closes the login that it has used. Its removals take no such detour, since they would cut it off.
+        """
+        try:
+            return await self.identify(route)
+        except HostUnreachable as error:
+            if isinstance(error, NoAnswer) or self._is_root_closed or route.get("ansible_user") != "root":
+                raise
+            connection, _become = await self.probing({}).route()
+            if connection.user in (None, "", "root"):
+                raise
+        self._is_root_closed = True
+        return await self.identify(route)
+
+    def _as_taken(self, route: JsonObject) -> JsonObject:
+        if not self._is_root_closed or route.get("ansible_user") != "root":
+            return {**self._login, **route}
+        kept = {name: value for name, value in route.items() if name not in ("ansible_user", "ansible_ssh_user")}
+        return {"ansible_become_user": "root", **kept, "ansible_become": True}
 
     async def _identity_of(self, machine: str, route: JsonObject) -> Mapping[str, Any]:
         remote = self._remote(self._task, route, check_mode=True, target=machine)
@@ -228,7 +251,7 @@ class DirectAccess:
             task=task,
             play=play,
             templar=self._context.variables.templar(self._host, play, self._task),
-            overlay=as_options({**self._login, **route}),
+            overlay=as_options(self._as_taken(route)),
             check_mode=check_mode,
             diff=False,
             private=True,  # recorded arguments may be secret, and must not reach the host's syslog

@@ -14,6 +14,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import TaskKind
+from pyplay.planning.model.traits import restarts
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.history.findings import LOGIN, Finding
 from pyplay.run.runs import run_playbooks, start_workers
@@ -61,6 +64,7 @@ class LoginGuard(ExitStack):
         locked_out: The machines whose changes the command is to take back, unless they are `held` for that already.
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
+        restarts: By host and address, the tasks that have restarted a service or tried to, with the service's machine.
     """
 
     def __init__(self, project: Project, console: Console, operation: str, *, auto_approve: bool) -> None:
@@ -73,6 +77,7 @@ class LoginGuard(ExitStack):
         self.held: Mapping[str, _Change] = {}
         self.has_stopped = False
         self.failed: set[str] = set()
+        self.restarts: dict[tuple[str, str], str] = {}
         self._runs: list[HeldRun] = []
         self._ahead: list[HeldRun] = []  # started, but still without plays
         self._unchecked: dict[str, _Change] = {}  # by machine
@@ -142,7 +147,7 @@ class LoginGuard(ExitStack):
         from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
 
         by_verdict = self._outcomes({name: change for name, change in self._unchecked.items() if name in machines})
-        for machine in by_verdict[Verdict.WORKS]:
+        for machine in by_verdict[Verdict.WORKS].keys() - self._refusing:  # `check` says that those are mended
             del self._unchecked[machine]
         return by_verdict[Verdict.REFUSED]
 
@@ -335,6 +340,8 @@ class _ChangeObserver(ForwardingObserver):
                 self._guard.changed(
                     changed, result.host, name, self._plays[task.play_id], is_sure=has_changed or result.in_doubt
                 )
+            if task.kind is TaskKind.TASK and restarts(task.args):
+                self._guard.restarts[result.host, stable_address(task.address)] = machine
         if (result.failed or result.unreachable) and not result.ignored:
             self._guard.failed.add(machine)
         if result.result.get("shutdown") is True:

@@ -211,7 +211,7 @@ class StateReader:
         """Add the state of the resources of `claims`, which all have the same route, to `answer`."""
         route = next(iter(claims.values())).route
         # The host's name may lead to another machine by now, which must not be sent what this one has reported.
-        identity = await connect.identify(route)
+        identity = await connect.identify_to_read(route)
         record = self.ledger.document(MACHINE, self.machine).body
         answer.is_replaced |= not is_proven(record, identity)
         answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(record, identity, key, claims[key])}

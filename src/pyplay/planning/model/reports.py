@@ -102,9 +102,9 @@ def action_report(stack: str, host: str, step: Step) -> Report:
         after={"reported": step.lasting, "restarts": restarts(args)},
         needs=tuple(ResourceId("path", path) for path in dict.fromkeys(paths)),
     )
-    claim = _claim(
-        stack, host, replace(step, key="", route={}), Call(module=step.action, args={}), {"secret": step.secret}
-    )
+    task = replace(step, key="", route={})
+    fields = {"secret": step.secret, "place": task_place(task) if step.private else ""}
+    claim = _claim(stack, host, task, Call(module=step.action, args={}), fields)
     return Report(key=key_of(host, step, resource), claim=claim, resource=resource)
 
 

@@ -217,7 +217,7 @@ class RemovalHandlers(Observer):
                 by_play[next(own, plays[0])].add(claim.host)
             hosts = sorted({*self._earlier, *(removal.claim.host for removal in removals)})
             follow_recorded_way(self._project, self._remover.ledger, hosts)
-            run = guard.start_ahead(self._project, self._quiet_console(), self._mode, self._tracking(hosts))
+            run = guard.start_ahead(self._project, quiet_console(self._project), self._mode, self._tracking(hosts))
             run.log_in(by_play, {each.machine for each in removals if each.may_lock_out}, plain_mode())
 
     def end_unloaded(self) -> None:
@@ -311,7 +311,7 @@ class RemovalHandlers(Observer):
         try:
             code = (guard.run_playbooks if guard else run_playbooks)(
                 project,
-                self._quiet_console(),
+                quiet_console(project),
                 [("", plays)],
                 mode=self._mode,
                 observer=pending,
@@ -322,12 +322,6 @@ class RemovalHandlers(Observer):
         finally:
             pending.write()
         return code
-
-    def _quiet_console(self) -> Console:
-        project = self._project
-        return Console(
-            project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
-        )
 
     def _tracking(self, hosts: Sequence[str]) -> Tracking:
         return self._after_apply if self._recording else partial(self._without_apply, hosts)
@@ -394,6 +388,13 @@ class RemovalHandlers(Observer):
             self._remover.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
         elif not result.includes:
             self._remover.print_line(f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}.")
+
+
+def quiet_console(project: Project) -> Console:
+    """Return a console for one more run of the plays of `project`, which shows only warnings."""
+    return Console(
+        project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
+    )
 
 
 def _no_task(_task: Task) -> bool:

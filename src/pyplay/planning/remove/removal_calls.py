@@ -140,7 +140,7 @@ class RemovalCall:
                 try:
                     answers = await self._remove_with_actions(connect, removals, items)
                 except HostUnreachable as error:
-                    return [*outcomes, failure({"msg": error})]
+                    return [*outcomes, replace(failure({"msg": error}), reason="the host is unreachable")]
                 except (AuthorError, BadEntryError, BecomeError, RunnerError) as error:
                     answers = [failure({"msg": error})] * len(removals)
                 outcomes += answers

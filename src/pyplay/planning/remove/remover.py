@@ -274,7 +274,7 @@ class Remover:
                 self.code = max(self.code, FAILED)
                 self._stopped.add(removal.machine)
                 reason = "" if removal.is_secret else removal.reason  # a plan of format 5 has it as the host gave it
-                self._history.add_failure(removal, reason or "it cannot be reverted")
+                self._history.add_failure(removal, reason or "its revert has failed")
         groups = by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
         for group in groups.values():
             if not any(removal.changes for removal in group):  # this machine needs no call

@@ -1,0 +1,65 @@
+"""In the undo of a lockout, repeat the tasks that have restarted a service, as if they were handlers."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.language.inventory.patterns import HostNames
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.planning.lifecycle.modes import plain_mode
+from pyplay.planning.remove.notifying import quiet_console
+from pyplay.scheduler.context import Observer
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+    from contextlib import AbstractContextManager
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.planning.model.removals import Removal
+    from pyplay.planning.remove.remover import Remover
+    from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.run import LoadedPlaybook
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+def repeat_restarts(remover: Remover, playbooks: Sequence[LoadedPlaybook], shown: Sequence[Removal]) -> list[Removal]:
+    """Repeat the restarts on the held machines that still refuse the login. Return `shown` without those tasks."""
+    guard, project = remover.guard, remover.project
+    if not (guard and guard.held and guard.restarts):
+        return list(shown)
+    refusing = guard.refusing(set(guard.restarts.values()))
+    repetition = _Repetition(remover, {task for task, machine in guard.restarts.items() if machine in refusing})
+    if refusing:
+        unnamed, console = [("", plays) for _, plays in playbooks], quiet_console(project)  # so without retry files
+        guard.run_playbooks(project, console, unnamed, mode=plain_mode, observer=repetition, tracking=repetition.only)
+    return [each for each in shown if not (each.is_action and _task_of(each) in repetition.done)]
+
+
+def _task_of(removal: Removal) -> tuple[str, str]:
+    return removal.claim.host, stable_address(removal.claim.address)
+
+
+class _Repetition(Observer):
+    """The run that repeats the tasks that are `due`, by host and address. They still see the variables of the apply."""
+
+    def __init__(self, remover: Remover, due: Collection[tuple[str, str]]) -> None:
+        self._remover, self._due = remover, due
+        self.done: set[tuple[str, str]] = set()
+
+    def only(self, context: RunContext) -> AbstractContextManager[RunContext]:
+        options = replace(context.options, limit=HostNames(",".join(sorted({host for host, _ in self._due}))))
+        return nullcontext(replace(context, options=options, targeted=self._leads_to_restart))
+
+    def _leads_to_restart(self, task: Task) -> bool:
+        own = stable_address(task.address)
+        return any((address + SEPARATOR).startswith(own + SEPARATOR) for _, address in self._due)
+
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        del iterator
+        key = result.host, stable_address(task.address)
+        if key in self._due and result.changed and not result.failed:
+            self.done.add(key)
+            self._remover.print_line(f"Repeated the task '{task.titled(result.name or task.action)}' on {result.host}.")
