@@ -16,6 +16,8 @@ options:
   path: [$D/t, $D/n/t]
 observe: find /home/pk/.ssh -printf '%p %m %u:%g\n'; grep -n '' /home/pk/.ssh/authorized_keys
 documented:
+  - {row: "`authorized_key` removes a key", case: '^authorized_key: .*"absent"', lines: 'host: \[./home/pk/\.ssh 755 pk:root.\] for \[./home/pk/\.ssh 700 pk:pk.\]$'}
+  - {row: "`authorized_key` after a last line", case: '^authorized_key: .*"absent".*broken line', lines: 'diff\.after: .broken line\\n. for .broken line.$'}
   - {row: "`authorized_key` with a `path`", case: '^authorized_key: .*(Failed to create directory|Too many levels)', lines: 'status: \w+ for failed|host: '}
   - {row: "`authorized_key` after a last line", case: '^authorized_key: .*broken line', lines: ' for .*broken line[a-z]|^again (status: ok for changed|host: .*broken line.* for )'}
 plain:
