@@ -170,7 +170,30 @@ def test_tags_select_and_list_the_tasks_in_the_block(pyplay, run):
         """
     assert re.findall(r"(\w+)\tTAGS", run(tasks, "--list-tasks").out) == ["all", "One", "Two"]
     assert (run(tasks, "--tags", "other").code, logs(pyplay)) == (0, ["", ""])
-    assert (run(tasks, "--tags", "one", "--skip-tags", "always").code, logs(pyplay)) == (2, ["one", "one"])
+    done = run(tasks, "--tags", "one", "--skip-tags", "always")
+    assert (done.code, logs(pyplay)) == (2, ["one", "one"])
+    assert "matches no task" not in done.err
+
+
+@pytest.mark.parametrize("strategy", STRATEGIES)
+@pytest.mark.parametrize("lists", [("yz", "xyz"), ("xyz", "zyx"), ("xyx", "yxxy")])
+def test_each_host_keeps_the_order_of_its_items(pyplay, run, lists, strategy):
+    loop = f"{{{{ {list(lists)}[inventory_hostname == 'b'] | list }}}}"
+    run(f'- {{loop: "{loop}", block: [shell: "{{{{ note }}}} {{{{ item }}}}"]}}', play=f"strategy: {strategy}")
+    assert logs(pyplay) == [" ".join(items) for items in lists]
+
+
+def test_a_handler_that_would_never_hear_its_topic_is_refused(run):
+    done = run("- debug:", play="handlers: [{retries: 1, block: [{debug: , listen: web}]}]")
+    assert done.code == 4
+    assert "'listen' cannot work" in done.err
+
+
+def test_a_retried_block_keeps_no_orphan_of_another_include(pyplay, run):
+    pyplay.write({"made.yml": f"- copy: {{dest: '{pyplay.root}/made', content: x}}"})
+    for include in ("- include_tasks: made.yml\n", ""):
+        assert run(include + "- {retries: 1, block: [ping: ]}", "--limit", "a", "--prune", command=APPLY).code == 0
+        assert (pyplay.root / "made").exists() == bool(include)
 
 
 def test_an_attempt_cannot_switch_the_next_one_off(pyplay, run):
@@ -190,7 +213,14 @@ def test_step_asks_only_about_written_tasks(pyplay):
     assert (done.code, (done.out + done.err).count("Perform task")) == (2, 3)
 
 
-@pytest.mark.parametrize("rest", ["no_log: true, block: [debug: ]", "block: [debug: , {debug: , no_log: true}]"])
+@pytest.mark.parametrize(
+    "rest",
+    [
+        "no_log: true, block: [debug: ]",
+        "block: [debug: , {debug: , no_log: true}]",
+        "loop_control: {label: '{{ item.typo }}'}, block: [{debug: , no_log: true}]",
+    ],
+)
 def test_no_log_hides_the_items(run, rest):
     done = run(f"- {{loop: [canary, canary2], when: item != 'canary2', {rest}}}")
     assert done.code == 0
@@ -206,6 +236,7 @@ def test_no_log_hides_the_items(run, rest):
         ("delay: 1, block: [debug: ]", 0, "'delay' has no effect on this block"),
         ("loop: [1], delay: 1, block: [debug: ]", 0, "'delay' has no effect on this block"),
         ("retries: 1, ignore_errors: true, block: [debug: ]", 0, "'retries' has no effect"),
+        ("include_tasks: x.yml, retries: 1", 4, "a block around the include"),
         ("include_tasks: {file: x.yml, apply: {retries: 1}}", 4, "retries"),
     ],
 )
@@ -235,7 +266,7 @@ def test_resume_begins_a_block_again_whose_attempts_are_used_up(pyplay, run):
         """,
         "--limit", "a",
     )  # fmt: skip
-    resumed = pyplay("resume", "--yes")
+    resumed = pyplay("resume")
     assert (done.code, resumed.code) == (2, 0)
     assert "failed at 'Try" in done.err
     assert "killed" not in resumed.err

@@ -85,13 +85,14 @@ class Includes:
     def expand(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]], *, keep: bool = False) -> None:
         """Load the files or roles that `calls` name, and queue their tasks for the calling hosts.
 
-        They are ordered by host and then by loop item. A missing file fails the hosts that requested it. An invalid
-        file raises PlaybookError. If `keep` is set, the loaded blocks are cached for hosts that reach the task later.
+        They are ordered by host and then by loop item, as in ansible-core, but a block keeps each host's own order.
+        A missing file fails the hosts that requested it. An invalid file raises PlaybookError. If `keep` is set, the
+        loaded blocks are cached for hosts that reach the task later.
         """
         admitted = {host: made for host, made in calls.items() if self._admit(task, host, len(made))}
         if task.repeat is not None and self._batch.context.loader.pauses(task):
             admitted = {host: [*made[:1], *map(_after_pause, made[1:])] for host, made in admitted.items()}
-        groups = self._group_calls(task, admitted)
+        groups, by_host = self._group_calls(task, admitted)
         self._load(task, groups)
         if keep:
             self._loaded_groups.update(
@@ -99,7 +100,7 @@ class Includes:
             )
         routes: dict[str, list[int]] = {}
         combined = Block()
-        for group in groups.values():
+        for group in groups.values() if task.repeat is None else _in_own_orders(by_host):
             if group.block is None:
                 continue
             self._report(task, group)
@@ -125,8 +126,11 @@ class Includes:
         self._batch.unlist(host)
         return False
 
-    def _group_calls(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]]) -> dict[Hashable, _IncludeGroup]:
-        """Group equal calls of different hosts, so that each file or role is loaded only once."""
+    def _group_calls(
+        self, task: Task, calls: Mapping[str, Sequence[IncludeCall]]
+    ) -> tuple[dict[Hashable, _IncludeGroup], dict[str, list[_IncludeGroup]]]:
+        """Group equal calls of different hosts, so that each is loaded only once. Also return each host's groups."""
+        by_host: dict[str, list[_IncludeGroup]] = {host: [] for host in calls}
         groups: dict[Hashable, _IncludeGroup] = {}
         keys: Counter[str] = Counter()
         for host, host_calls in calls.items():
@@ -143,7 +147,8 @@ class Includes:
                     if loaded is not None:
                         group.block, group.path = loaded.block, loaded.path
                 group.hosts.append(host)
-        return groups
+                by_host[host].append(group)
+        return groups, by_host
 
     def _new_group(self, task: Task, host: str, call: IncludeCall, label: Any, keys: Counter[str]) -> _IncludeGroup:
         """Return a new group for `call`. `host` is the first host that made the call.
@@ -266,6 +271,20 @@ class Includes:
         context.reporter.included(group.path, group.hosts, CENSORED_ITEM if private else group.label, task.id)
         for host in group.hosts:
             context.stats.ok(host)
+
+
+def _in_own_orders(by_host: Mapping[str, Sequence[_IncludeGroup]]) -> list[_IncludeGroup]:
+    """Return groups in an order that agrees with that of each host. Where hosts disagree, a group is split."""
+    backwards: list[_IncludeGroup] = []
+    for host, groups in by_host.items():
+        place = 0
+        for group in reversed(groups):
+            shared = (number for number in range(place, len(backwards)) if backwards[number].call is group.call)
+            if host == group.hosts[0] or (found := next(shared, None)) is None:
+                backwards.insert(found := place, replace(group, hosts=[]))
+            backwards[found].hosts.append(host)
+            place = found + 1
+    return backwards[::-1]
 
 
 def _after_pause(call: IncludeCall) -> IncludeCall:

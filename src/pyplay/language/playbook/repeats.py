@@ -106,9 +106,14 @@ class Repeats:
         self._parser.contexts[task.id] = context
         self._sources[task.id] = _Source(task, _without(raw, (*keys, *own, "when")), context, control)
         task.body = self._written(task, context)
-        has_label = control is not None and control.label is not None
-        if loops and not has_label and any(inner.no_log for inner, _ in AsWritten().walk([task.body])):
-            task.no_log = True  # the items may hold what that task hides
+        for written, _ in AsWritten().walk([task.body]):
+            if loops and written.no_log:
+                task.no_log = True  # the items may hold what that task hides
+            if written.listen:
+                self._workspace.error(
+                    "no-effect", "'listen' cannot work in a block that loops or retries", written.origin,
+                    hint="give the block a name, and notify that",
+                )  # fmt: skip
         return task
 
     def _written(self, task: Task, context: Context) -> Block:

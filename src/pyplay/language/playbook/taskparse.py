@@ -335,9 +335,10 @@ class TaskParser:
                     if self.workspace.settings.invalid_task_attribute_failed
                     else self.workspace.warn
                 )
+                hint = f"put it under 'apply', or use '{use.name.replace('include', 'import')}'"
                 report(
                     "keyword-on-include", f"'{key}' has no meaning on '{use.name}' itself", raw.key_origins.get(key),
-                    length=len(key), hint=f"put it under 'apply', or use '{use.name.replace('include', 'import')}'",
+                    length=len(key), hint="put it on a block around the include" if key in keywords.REPEATING else hint,
                 )  # fmt: skip
         args: dict[str, Any] = dict(use.args)
         apply = self._parse_apply(args.pop("apply", None), context)

@@ -87,6 +87,8 @@ class IncludeReader:
 
     def _load(self, include: Task) -> list[Task] | None:
         """Return the tasks that `include` would load, or None if its name is a template or it cannot be loaded."""
+        if include.repeat is not None and include.body is None:  # a pause or a further attempt brings no other tasks
+            return []
         args = include.args
         name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
         options = {"tasks_from": args["tasks_from"]} if "tasks_from" in args else {}

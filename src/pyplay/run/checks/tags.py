@@ -9,6 +9,7 @@ from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.reserved import RESERVED_TAGS
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.playbook.tags import ALWAYS, NEVER, matches, split_tags
+from pyplay.language.playbook.walk import AsWritten
 from pyplay.run.checks.options import is_unknown
 
 if TYPE_CHECKING:
@@ -25,6 +26,7 @@ def unused_tags(tasks: Collection[Task], only: Sequence[str], skip: Sequence[str
 
     A templated tag may become any tag, and so may the tags in a dynamic include that is entered.
     """
+    tasks = [task for task, _ in AsWritten().walk(list(tasks))]
     written = [tag for task in tasks for tag in task.tags]
     if any(is_unknown(tag) or not isinstance(tag, (str, int)) for tag in written):
         return

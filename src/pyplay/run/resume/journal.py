@@ -378,7 +378,7 @@ class ProgressJournal(ForwardingObserver):
         for entry in reversed(self.entries[host]):
             if entry.task.repeat is Repeat.BLOCK and attempt.address.startswith(entry.task.address + SEPARATOR):
                 return
-            entry.is_recovering = True
+            entry.is_void = True
             self.log.entry_changed(host, entry)
 
     def _clear_handler(self, host: str, handler: Task) -> None:

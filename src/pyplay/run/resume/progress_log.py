@@ -138,8 +138,8 @@ class ProgressLog(ProgressListener, Reporter):
                 self._numbers[entry] = len(self._numbers)
                 flags = [entry.is_guarded, entry.is_recovering, entry.is_failing]
                 yield ["sent", str(host), entry.task.id, entry.batch, flags]
-            elif entry.is_recovering:
-                yield ["recovering", self._numbers[entry]]
+            if entry.is_void:
+                yield ["void", self._numbers[entry]]
             number = self._numbers[entry]
             has_ended = entry.outcome is not None or self._has_stopped
             if entry.loop is not self._loops.pop(entry, None) or (has_ended and entry.doubt):

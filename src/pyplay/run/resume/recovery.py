@@ -101,8 +101,8 @@ class _Recovery:
         self._sent.append(SentTask(cast("Task", self._tasks[task][0]), batch, flags))
         self._entries.setdefault(host, []).append(self._sent[-1])
 
-    def on_recovering(self, entry: int) -> None:
-        self._sent[entry].is_recovering = True
+    def on_void(self, entry: int) -> None:
+        self._sent[entry].is_void = True
 
     def on_loop(self, entry: int, loop: LoopProgress | None) -> None:
         self._sent[entry].loop = loop

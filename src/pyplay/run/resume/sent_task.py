@@ -24,12 +24,12 @@ class SentTask:
     Attributes:
         batch: The number of the host's batch within the run.
         is_guarded: Whether a `rescue` would handle a failure of the task.
-        is_recovering: Whether the task is part of a `rescue`, of an `always` after a failure, or of attempts that
-            have all failed.
+        is_recovering: Whether the task is part of a `rescue`, or of an `always` after a failure.
         is_failing: Whether it is part of such an `always`, after which the failure goes on.
         outcome: None until the task has ended. Then its result, or only (changed, skipped, notify) if later tasks
             depend on nothing else.
         ended: When the task ended, or else when it was sent.
+        is_void: Whether it is part of a block's attempts, which have all failed.
         has_failed: Whether the task failed or its host was unreachable, and that was not ignored.
         loop: How far its loop has come. Once the task has succeeded, only an include keeps it.
         answered: The positions of the items that have ended in this run.
@@ -38,13 +38,14 @@ class SentTask:
     """
 
     __slots__ = (
-        "answered", "batch", "doubt", "ended", "has_failed", "is_failing", "is_guarded", "is_recovering", "loop",
-        "outcome", "task", "uncommitted",
+        "answered", "batch", "doubt", "ended", "has_failed", "is_failing", "is_guarded", "is_recovering", "is_void",
+        "loop", "outcome", "task", "uncommitted",
     )  # fmt: skip
 
     def __init__(self, task: Task, batch: int, flags: tuple[bool, bool, bool]) -> None:
         self.task, self.batch, self.has_failed, self.ended = task, batch, False, time.time()
         self.is_guarded, self.is_recovering, self.is_failing = flags
+        self.is_void = False
         self.outcome: TaskResult | tuple[bool, bool, tuple[str, ...]] | None = None
         self.loop: LoopProgress | None = None
         self.answered: set[int] | None = None
