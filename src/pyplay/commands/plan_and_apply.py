@@ -133,7 +133,7 @@ def _make(project: Project, console: Console, early_locks: EarlyLocks | None = N
     if early_locks is not None:
         early_locks.take(project)
     made = making.make_plan(project, console, playbooks)
-    for source, is_read in () if made.hosts else project.inventory.parsed.items():
+    for source, is_read in () if made.hosts or project.inventory.hosts else project.inventory.parsed.items():
         if not is_read and (project.request.inventory or Path(source).exists()):  # the default source may be absent
             message = f"the plan has no hosts, and the inventory source {source} could not be read"
             raise InventoryError.of("no-inventory", message, help="correct that source, or leave it out")
