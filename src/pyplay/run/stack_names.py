@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
@@ -43,7 +44,8 @@ def playbooks_of_stack(project: Project, stack: str, owners: Sequence[str] = ())
 
 def _in_project(name: str, path: str) -> Playbook:
     """Return the name of the playbook at `path` in a project, whose `name` is its directory or its git remote."""
-    return playbook_identity(f"{name}/{path}") if os.path.lexists(f"{name}/{path}") else (name, path)
+    is_here = os.path.lexists(f"{name}/{path}") and project_name(Path(name)) == name  # a remote may be a directory, too
+    return playbook_identity(f"{name}/{path}") if is_here else (name, path)
 
 
 def playbooks_of_command(project: Project, stack: str) -> list[Playbook]:

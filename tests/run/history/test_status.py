@@ -483,3 +483,17 @@ def test_a_host_that_drift_cannot_reach_is_unreachable_until_it_can(pyplay, rows
     assert states(rows(*RUN)) == {"a": "unreachable"}
     pyplay("drift", "-i", "hosts")
     assert states(rows(*RUN)) == {"a": "ok"}
+
+
+def test_drift_outside_a_clone_of_a_local_checkout_is_in_the_row_of_its_playbook(pyplay):
+    task = {"copy": {"dest": f"{pyplay.root}/file", "content": "a"}}
+    playbook = json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}])
+    for checkout, origin in (("first", "git@example.com:ops.git"), ("clone", pyplay.root / "first")):
+        config = f'[remote "origin"]\nurl = {origin}\n'
+        pyplay.write({f"{checkout}/site.yml": playbook, f"{checkout}/.git/config": config})
+    pyplay.write({"hosts": "web ansible_connection=local"})
+    pyplay.environ |= {"ANSIBLE_INVENTORY": "hosts", "PYPLAY_LEDGER_URL": f"{pyplay.root}/ledger.db"}
+    assert pyplay("apply", "clone/site.yml", "--auto-approve").code == 0
+    pyplay.write({"file": "b"})
+    assert "1 drifted" in pyplay("drift").out
+    assert [row["state"] for row in json.loads(pyplay("status", "--json").out)["rows"]] == ["drift"]
