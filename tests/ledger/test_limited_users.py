@@ -50,7 +50,7 @@ def test_recovery_asks_no_other_user_about_an_intent_of_root(ledger: Ledger) -> 
 
     intents.add(ledger, [OF_ROOT, by("app", report("app", REAL, FORGED))], "run")
     ledger.arguments = lambda _: None  # pyright: ignore[reportAttributeAccessIssue]  # these reports have none
-    asyncio.run(StateReader(ledger, "web1", ["web1"], of_intents=True)(cast("Any", Connect(identify=identify))))
+    asyncio.run(StateReader(ledger, "web1", ["web1"], of_intents=True)(cast("Any", Connect(identify_to_read=identify))))
     assert routes == [{}]
 
 

@@ -17,7 +17,7 @@ def test_the_bad_revision_stops_at_the_canary_and_is_rolled_back(tmp_path):
     assert (done.returncode, "warning" in done.stderr) == (0, False), done.stdout + done.stderr
     assert "out of sync: 3 applications" in done.stdout
     assert "rolled back: shop-demo1; kept from the new revision: shop-demo2, shop-demo3" in done.stdout
-    history = [line.split() for line in done.stdout.partition("rollout history")[2].splitlines() if "commit" in line]
+    history = [line.split() for line in done.stdout.partition("playset history")[2].splitlines() if "commit" in line]
     assert [(words[1][-1], " ".join(words[5:])) for words in history] == [
         ("1", "Healthy"), ("2", "Healthy"), ("3", "Healthy"),
         ("1", "Degraded: demo1: the port is not a number"), ("1", "Healthy, rollback"),

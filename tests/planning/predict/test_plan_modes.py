@@ -107,7 +107,7 @@ def test_refresh_only_is_drift(applied):
 
 
 @pytest.mark.parametrize(
-    "words", [("--refresh-only", "--out", "x"), ("--destroy", "--tags", "x"), ("--refresh-only", "--destroy")]
+    "words", [("--refresh-only", "--output", "x"), ("--destroy", "--tags", "x"), ("--refresh-only", "--destroy")]
 )
 def test_an_option_that_would_be_ignored_is_refused(pyplay, words):
     done = pyplay("plan", *words, "site.yml")
