@@ -266,10 +266,21 @@ def test_an_undo_that_ends_the_login_says_so(lab, site):
 
 REVOKING = [{"copy": {"dest": "/etc/ssh/revoked", "content": ""}}, sshd("RevokedKeys /etc/ssh/revoked")]
 UNDO = ("undo", "last", "--auto-approve")
+DESTROY = ("destroy", "site.yml", "--auto-approve")
 
 
 @pytest.mark.parametrize("connection", ["ssh", "openssh"])
-@pytest.mark.parametrize("command", [UNDO, (*UNDO, "--run-handlers"), (*APPLY, "--prune")], ids=" ".join)
+@pytest.mark.parametrize(
+    "command",
+    [
+        UNDO,
+        (*UNDO, "--run-handlers"),
+        (*APPLY, "--prune"),
+        DESTROY,
+        (*DESTROY, *(f"--only={HOST}:path:{task['copy']['dest']}" for task in REVOKING)),
+    ],
+    ids=" ".join,
+)
 def test_the_handlers_of_removals_run_although_sshd_refuses_logins_until_then(site, command, connection):
     site.write(REVOKING)
     site.run(*APPLY, "-c", connection)
@@ -279,6 +290,16 @@ def test_the_handlers_of_removals_run_although_sshd_refuses_logins_until_then(si
     assert LOCKED_OUT not in said
     assert site.gets_in()
     assert [row["pending_handlers"] for row in site.status()] == [[]]
+
+
+@pytest.mark.parametrize("playbook", [None, "- broken: ["])
+def test_a_destroy_runs_no_handler_while_the_login_works(lab, site, playbook):
+    site.write([sshd("MaxAuthTries 5")])
+    site.run(*APPLY)
+    if playbook:
+        lab.write("site.yml", playbook)
+    assert "Ran the handler" not in site.run(*DESTROY)
+    assert [row["states"] for row in site.status()] == [["reverted"]]
 
 
 @pytest.mark.parametrize("playbook", [None, "- broken: ["])

@@ -21,6 +21,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import (
+    check_drift_again,
     conclude,
     confirm,
     end_command,
@@ -33,6 +34,7 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.errors import LedgerError, StaleError
 from pyplay.ledger.runs import read_runs
 from pyplay.ledger.store.trimming import trim
+from pyplay.planning.calls.login_guard import WARN
 from pyplay.planning.model.basis import stale_reasons
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Basis, Plan
@@ -170,15 +172,23 @@ def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str
     if not removals:
         return 0
     handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
+    request = remover.project.request
     with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as remover.guard:
         with remover.as_run(stack, "destroy", removals):
-            handlers.around(removals)
+            if remover.guard.choice != WARN:  # a lockout can be taken back, but the work of handlers cannot
+                handlers_code = handlers.around(removals)
+            elif request.only:
+                handlers_code = handlers.around(removals, lambda: request.playbooks)
+            else:
+                handlers_code = handlers.around_destroy(removals)
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")
-        if not code and not remover.project.request.only:
+        if not code and not request.only:
             handlers.drop_all(hosts)
         handlers.report_debts(hosts)
-    return code
+    if not code:
+        check_drift_again(remover, stack, hosts)
+    return code or handlers_code
 
 
 def _explain_absent_resource(removal: Removal) -> Removal:

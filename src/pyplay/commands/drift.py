@@ -114,6 +114,17 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)
 
 
+def drift_left(project: Project, ledger: Ledger, stack: str, hosts: Collection[str]) -> dict[str, Any]:
+    """Return the drift of `stack` on `hosts`, as `find_drift` does. A host without entries has none."""
+    scopes, _ = _scopes_by_machine(ledger, stack, hosts, project.inventory.hosts)
+    readers = {name: StateReader(ledger, name, own, stack, hosts, max_diff_size=None) for name, own in scopes.items()}
+    machines = {
+        machine: _machine_report(ledger, scopes[machine], answer, accepts=False)
+        for machine, answer in call_hosts(project, ledger, readers).items()
+    }
+    return _document(machines, [], accepted=False)
+
+
 def _scopes_by_machine(
     ledger: Ledger,
     stack: str | None,

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 import os
 from contextlib import closing
-from copy import deepcopy
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.commands.restarts import repeat_restarts
 from pyplay.commands.reverting import (
+    check_drift_again,
     conclude,
     confirm,
     end_command,
@@ -49,7 +49,6 @@ from pyplay.planning.remove.remover import Remover
 from pyplay.planning.remove.undoing import RunUndo, not_undone
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
-from pyplay.run.project import Project
 from pyplay.run.request import RunRequest
 from pyplay.run.resume.pending_handlers import task_key
 
@@ -146,20 +145,17 @@ class Undoing:
         orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
         return confirm(self._remover, orphans, "undo", ask=ask, runs_handlers=bool(self._playbooks and self._pending))
 
-    def _project_with_playbooks(self) -> Project:
-        """Return the project as --run-handlers would open it. It shows no warnings. Raises AuthorError."""
+    def _find_playbooks(self) -> Sequence[str]:
+        """Return the playbooks that --run-handlers would open. Raises AuthorError."""
         own = self._remover.project
-        playbooks = own.request.playbooks or _playbooks_of(self._run.name, own.request, own.caller)
-        project = Project(replace(own.request, playbooks=playbooks), own.caller, earlier=own)
-        project.inventory = deepcopy(own.inventory)
-        return project
+        return own.request.playbooks or _playbooks_of(self._run.name, own.request, own.caller)
 
     def carry_out(self) -> int:
         """Revert the changes, run or store their handlers, and return the exit code."""
         remover, stack, changes = self._remover, self._stack, self._changes
         hosts = {claim.host for claim in self._claims}
         with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=self._pending):
-            handlers_code = self._handlers.around(self._removals, self._project_with_playbooks)
+            handlers_code = self._handlers.around(self._removals, self._find_playbooks)
             shown = repeat_restarts(remover, self._playbooks, self._shown)
             remover.report_left(not_undone(shown))
             if self._run.loaded is not None:
@@ -172,6 +168,8 @@ class Undoing:
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
         if not (remover.code or unsettled_code or not_undone(self._removals)) and all(map(remover.covers, claims)):
             record_undone(remover.ledger, stack, self._run.name)
+        if not code:
+            check_drift_again(remover, stack, hosts)
         return code or unsettled_code or handlers_code
 
 

@@ -15,16 +15,15 @@ from pyplay.run.history.findings import EXPECTS, RETIRED, Finding
 from pyplay.run.history.identity import inventory_name
 from pyplay.run.history.selections import selections
 from pyplay.run.history.sharing import reading_shared
-from pyplay.run.history.status import fleet_status, has_workspace, unknown_playbooks
+from pyplay.run.history.status import StatusFilter, fleet_status, has_workspace, unknown_playbooks
 from pyplay.run.remembering.command import remember_findings
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
     from pyplay.run.console import Console
     from pyplay.run.history.row_states import Document
-    from pyplay.run.history.status import StatusFilter
     from pyplay.run.project import Project
 
 
@@ -47,6 +46,13 @@ def status_of(project: Project, wanted: StatusFilter) -> Document:
     for gap, hint in gaps.items():
         project.warn(Diagnostic("status", f"the status is incomplete: {gap}", severity=Severity.WARNING, help=hint))
     return {"complete": is_up_to_date and not gaps, "inventory": _inventory_label(project), **status}
+
+
+def drifted_hosts(project: Project, names: Iterable[str]) -> set[str]:
+    """Return those of the hosts `names` whose status has drift. Raises AuthorError."""
+    hosts = {name: project.identities.of(name) for name in names}
+    with reading_shared(state_directory(os.environ), project.settings, project.warn) as (database, _):
+        return {row["host"] for row in fleet_status(database, hosts, StatusFilter(states=["drift"]))["rows"]}
 
 
 def _admits_localhost(project: Project) -> bool:

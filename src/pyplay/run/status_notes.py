@@ -79,11 +79,16 @@ def of_moves(project: Project, moves: Iterable[Move]) -> Iterator[Finding]:
 
 
 def of_drift(
-    project: Project, document: Mapping[str, Any], hosts: Sequence[str], owners: Mapping[str, Sequence[str]]
+    project: Project,
+    document: Mapping[str, Any],
+    hosts: Sequence[str],
+    owners: Mapping[str, Sequence[str]],
+    stacks: Sequence[str] = (),
 ) -> Iterator[Finding]:
     """Yield the drift of each host and playbook.
 
     `document` is what `drift --json` prints for `hosts`, and `owners` has the projects of each stack.
+    `stacks` were checked; by default, those that the document names.
     """
     reports = document["hosts"]
     drifted, tasks = Counter[tuple[str, str]](), defaultdict[tuple[str, str], dict[str, str]](dict)
@@ -96,7 +101,7 @@ def of_drift(
                     IN_LOOP if task["in_loop"] else ""
                 )
     checked = {*reports, *(hosts if document["complete"] else ())}
-    for stack in sorted({stack for report in reports.values() for stack in report["stacks"]}):
+    for stack in stacks or sorted({stack for report in reports.values() for stack in report["stacks"]}):
         playbooks = playbooks_of_stack(project, stack, owners.get(stack, ()))
         for host in checked.union(host for name, host in drifted if name == stack):
             status = reports[host]["status"] if host in reports else "probed"

@@ -330,6 +330,27 @@ def test_drift_plans_and_undos_stay_with_their_playbook(pyplay, rows) -> None:
     assert rows()[1]["states"] == ["ok"]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("deleted", "command", "expected"),
+    [
+        ("two", ("undo", "last"), ["reverted"]),
+        ("one", ("undo", "last"), ["drift", "reverted"]),
+        ("one", ("destroy", "site.yml"), ["reverted"]),
+    ],
+)
+def test_removals_end_just_the_drift_of_their_resources(pyplay, rows, deleted, command, expected) -> None:
+    site, task = Site(pyplay), {"copy": {"dest": "{{ playbook_dir }}/{{ item }}", "content": "right"}}
+    for names in ["one"], ["one", "two"]:
+        site.write(play(task | {"loop": names}, hosts="a"))
+        pyplay("apply", "--auto-approve", *RUN)
+    (pyplay.root / deleted).unlink()
+    assert pyplay("drift", "-i", "hosts").code == 2
+    assert pyplay(*command, "-i", "hosts", "--auto-approve").code == 0
+    assert [row["states"] for row in rows() if row["playbook"]] == [expected]
+
+
 def test_a_file_is_found_in_a_copied_tree(pyplay, runs) -> None:
     pyplay.write({"tree/one": "", "tree/sub/two": ""})
     pyplay.play("- copy: {src: tree/, dest: '{{ playbook_dir }}/out'}")

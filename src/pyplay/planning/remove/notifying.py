@@ -2,7 +2,8 @@
 
 The task may be deleted by then, so the ledger stores the names that it notified. A prune looks those up in the host's
 plays, and then runs the plays once more without their tasks, which only flushes the handlers. An undo does the same,
-or leaves them pending. So does `destroy --only`. A whole destroy only names them.
+or leaves them pending. So does `destroy --only`. A whole destroy only names them. But any of these runs the handlers
+of a host that refuses the login without them.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ from __future__ import annotations
 import posixpath
 from collections import defaultdict
 from contextlib import nullcontext, suppress
-from copy import copy
+from copy import copy, deepcopy
 from functools import cache, partial
 from typing import TYPE_CHECKING, cast
 
@@ -35,6 +36,7 @@ from pyplay.planning.render.removals_text import owed_lines
 from pyplay.report.names import ReporterChoice
 from pyplay.run.console import Console
 from pyplay.run.history.owed import Debt, Owing
+from pyplay.run.project import Project
 from pyplay.run.resume.pending_handlers import handler_key, task_key, with_removed
 from pyplay.run.runs import run_playbooks
 from pyplay.run.stack_names import playbook_name
@@ -49,7 +51,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.planning.remove.remover import Remover
-    from pyplay.run.project import Project
     from pyplay.run.resume.pending_handlers import ByHost
     from pyplay.run.runs import Tracking
     from pyplay.scheduler.batch import Batch
@@ -58,6 +59,8 @@ if TYPE_CHECKING:
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.contract.messages import TaskResult
+
+    FindPlaybooks = Callable[[], Sequence[str]]
 
 
 def _is_emptied(removal: Removal, claim: Claim) -> bool:
@@ -169,15 +172,15 @@ class RemovalHandlers(Observer):
         self._stored.adopt(self._earlier)
         return sorted(self._earlier)
 
-    def around(self, removals: Sequence[Removal], find_project: Callable[[], Project] | None = None) -> int:
+    def around(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None = None) -> int:
         """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError.
 
         Handlers that were to stay pending still run on a host that then refuses the login, since no later command could
-        run them. `find_project` returns the project that has them.
+        run them. `find_playbooks` returns the playbooks that have them.
         """
         remover, planned = self._remover, _pending_for(removals, self._earlier)
         with suppress(AuthorError):  # the handlers report that, if they are to run
-            self._log_in_ahead(removals, find_project)
+            self._log_in_ahead(removals, find_playbooks)
         moved_on = self._moved_on(removals)
         debts = {
             (host, debt) for host, debt in self._debts_of(removals, moved_on) if debt not in self._stored.debts(host)
@@ -201,14 +204,33 @@ class RemovalHandlers(Observer):
         remover.carry_out([each for each in waiting if not (code and each.claim.host in remover.waiting_hosts)])
         return code
 
-    def _log_in_ahead(self, removals: Sequence[Removal], find_project: Callable[[], Project] | None) -> None:
+    def around_destroy(self, removals: Sequence[Removal]) -> int:
+        """Like `around`, for a whole destroy, which leaves no handler pending.
+
+        Handlers run only on the hosts that refuse a login which the destroy has not said that it may end.
+        """
+        remover, announced = self._remover, {each.machine for each in removals if each.may_lock_out}
+
+        def notifying(removals: Iterable[Removal]) -> list[Removal]:
+            return with_all_handlers(each for each in removals if each.machine not in announced)
+
+        with suppress(AuthorError):  # the playbook may be gone
+            self._log_in_ahead(notifying(removals), lambda: remover.project.request.playbooks)
+        code = self.around(removals)
+        due = _pending_for(done := notifying(remover.done), {})
+        refusing = remover.guard.refusing(due) if remover.guard and self._playbooks else ()
+        return self._run_handlers(done, {host: due[host] for host in refusing}) if refusing else code
+
+    def _log_in_ahead(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None) -> None:
         """Open the handlers' connections. Until its restart, sshd may refuse logins for a file that is gone."""
         guard, known = self._remover.guard, self._project.inventory.hosts
         claims = [each.claim for each in removals if each.handlers and each.machine == each.claim.host in known]
         if not (claims and guard and guard.opens_connections):
             return
-        if self._is_deferring and find_project:
-            self._project = find_project()
+        if self._is_deferring and find_playbooks:
+            own = self._remover.project
+            self._project = Project(replace(own.request, playbooks=find_playbooks()), own.caller, earlier=own)
+            self._project.inventory = deepcopy(own.inventory)
             self._playbooks = self._project.load_plays()
         if plays := [play for _, plays in self._playbooks for play in plays]:
             by_play = defaultdict["Play", set[str]](set)
