@@ -2,6 +2,8 @@
 
 import json
 import os
+import tempfile
+from pathlib import Path
 
 import pytest
 
@@ -55,3 +57,46 @@ def test_capabilities_that_a_new_owner_has_ended_are_named(pyplay, file):
     undone = pyplay(*UNDO)
     assert "its capabilities" in undone.out
     assert (undone.code, file.stat().st_uid) == (2, 0)
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file away")
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("owner", "change", "is_lost"),
+    [(0, {"owner": "daemon"}, True), (1, {"mode": "0755"}, True), (0, {"mode": "0755"}, False)],
+)
+def test_the_plan_marks_the_set_id_bits_that_an_undo_will_not_restore(pyplay, file, owner, change, is_lost):
+    os.chown(file, owner, 0)
+    file.chmod(0o4755)
+    assert ("cannot be undone" in apply(pyplay, {"file": {"path": str(file), **change}})) == is_lost
+    assert (pyplay(*UNDO).code, file.stat().st_mode & 0o7777) == ((2, 0o755) if is_lost else (0, 0o4755))
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can become another user")
+@pytest.mark.parametrize("owner", [0, 1])
+@pytest.mark.parametrize(
+    ("module", "options"),
+    [
+        ("lineinfile", {"line": "new"}),
+        ("lineinfile", {"line": "new", "regexp": "^(old|new)"}),
+        ("lineinfile", {"line": "old", "state": "absent"}),
+        ("blockinfile", {"block": "new"}),
+        ("replace", {"regexp": "old", "replace": "new"}),
+        ("copy", {"content": "new"}),
+    ],
+)
+def test_the_owner_that_an_edit_without_root_loses_is_named(pyplay, module, options, owner):
+    daemon = {"become": True, "become_user": "daemon", "become_method": "su", "become_flags": "-s /bin/sh"}
+    inventory = "localhost ansible_connection=local ansible_python_interpreter=/usr/bin/python3"
+    pyplay.write({"hosts": inventory, "ansible.cfg": "[defaults]\ninventory = hosts"})
+    with tempfile.TemporaryDirectory() as directory:
+        file = Path(directory, "file")
+        file.write_text("first\nold\n")
+        file.chmod(0o666)
+        os.chown(file, owner, 1)
+        os.chown(directory, 1, 1)
+        applied = apply(pyplay, {module: {"dest": str(file), **options}, **daemon})
+        undone = pyplay(*UNDO)
+        assert (undone.code, file.read_text(), file.stat().st_uid) == (0 if owner else 2, "first\nold\n", 1), undone
+    for said in applied, undone.out:
+        assert ("cannot be undone: its owner root" in said) == (owner == 0)

@@ -239,7 +239,8 @@ class RunUndo:
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
         if removal.returns and removal.gone:
             return replace(removal, disposition=Disposition.RELEASE)
-        is_restored = removal.returns or (removal.former and (removal.changes or removal.gone))
+        had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
+        is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
         undo_data = undo_data_of(self._ledger, removal) if is_restored else dict[str, Any]()
         if loss := undo_data.get("loss"):
             removal = replace(removal, reason=f"cannot be undone: {loss}", gone=False)
@@ -380,8 +381,13 @@ def not_undone(removals: Sequence[Removal]) -> list[Removal]:
     """
     kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
     kept = [each for each in kept if not each.is_action or has_reported_change(each)]
-    partial = [each for each in removals if each.runs_on or (each.reason and each.disposition is Disposition.RESTORE)]
+    partial = [each for each in removals if each.runs_on or (each.reason and _restores(each))]
     return kept + partial if partial or any(each.returns or not _is_by_product(each) for each in kept) else []
+
+
+def _restores(removal: Removal) -> bool:
+    """Whether `removal` restores its resource, or the file of which that is a part."""
+    return removal.disposition is Disposition.RESTORE or (removal.changes and kind_of(removal.key.kind).is_part)
 
 
 def _is_by_product(removal: Removal) -> bool:

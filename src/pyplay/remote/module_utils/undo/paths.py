@@ -9,7 +9,7 @@ import stat
 from pyplay.remote.module_utils import accounts, file_attributes, files, labels, modes, replacing, temporaries
 from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
 from pyplay.remote.module_utils.resources.real_paths import type_of
-from pyplay.remote.module_utils.undo import units
+from pyplay.remote.module_utils.undo import ownership, units
 from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, Missing, OpenPath
 from pyplay.remote.module_utils.undo.packing import unpack
 from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_metadata
@@ -64,14 +64,11 @@ def _restore_all(target: OpenPath, item: dict) -> str:
 
 def _within_reach(former: dict, applied: dict) -> tuple:
     """Return `former` without an owner or group that only root could give back, and a text for each of those."""
-    if os.geteuid() == 0:
-        return former, []
-    own = {"owner": [files.user_name(os.geteuid())], "group": map(files.group_name, [os.getegid(), *os.getgroups()])}
-    lost = [name for name in ("owner", "group") if former.get(name) not in (None, applied.get(name), *own[name])]
+    lost = ownership.only_root_can_set({name: value for name, value in former.items() if value != applied.get(name)})
     reachable = {name: value for name, value in former.items() if name not in lost}
     if lost and "mode" in former:  # set-id bits would now grant another identity
-        reachable["mode"] = modes.format_mode(int(former["mode"], 8) & ~0o6000)
-    return reachable, ["its %s %s, which only root can set" % (name, former[name]) for name in lost]
+        reachable["mode"] = modes.format_mode(int(former["mode"], 8) & ~ownership.SET_ID)
+    return reachable, list(lost.values())
 
 
 def _restore(target: OpenPath, item: dict) -> str:
@@ -245,7 +242,7 @@ def _restore_attributes(target, applied, former):
     if not to_restore:
         return GONE
     mode = int(to_restore.get("mode", now["mode"]), 8)
-    if now["type"] == "file" and mode & 0o6000 and target.file_stat.st_uid not in (0, os.geteuid()):
+    if now["type"] == "file" and not ownership.may_get_mode(now["owner"], mode):
         raise LeftInPlace("set-id bits are not restored on a file that another user could write")
     if not target.context.check:
         _chown(

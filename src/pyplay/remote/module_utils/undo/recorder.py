@@ -11,8 +11,9 @@ import os
 import stat
 
 from pyplay.remote.module_utils import files, json_text, labels, xattrs
+from pyplay.remote.module_utils.resources.path import observe
 from pyplay.remote.module_utils.resources.target import is_change
-from pyplay.remote.module_utils.undo import crontab, edits
+from pyplay.remote.module_utils.undo import crontab, edits, ownership
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack, pack_xattrs
 
 
@@ -47,6 +48,8 @@ class UndoRecorder:
         own = [target for target in targets if target.kind == survey.kind]
         self.parts = {target.identity: target for target in own} if hasattr(survey, "select") else {}
         self.old_text = self._read_parts_file() if self.parts else None
+        paths = {part.writes[0] for part in self.parts.values() if part.identity.startswith(("/", "~"))}
+        self.files_of_parts = {path: observe(path, content=False) for path in paths if os.path.exists(path)}
         self.contents = {
             target.identity: _read(target.identity)
             for target in targets
@@ -90,14 +93,29 @@ class UndoRecorder:
             elif entry["id"] in self.parts:
                 undo_data.update(self._part_data(entry, alone=len(parts) == 1))
             target = targets[entry["kind"], entry["id"]]
-            if target.loss:
-                undo_data["loss"] = target.loss
+            loss = target.loss or self._lost_attributes(entry)
+            if loss:
+                undo_data["loss"] = loss
             elif names_nothing and entry["change"] == "update":
                 undo_data["loss"] = "no task names it"
             elif not (undo_data or self.survey.exact) and _shows_no_difference(entry, target):
                 undo_data["loss"] = "pyplay does not know what its task changes"
             if undo_data:
                 entry["kept"] = undo_data
+
+    def _lost_attributes(self, entry: dict) -> str:
+        """Return the attributes that the path `entry`, or the file of the part `entry`, loses for good."""
+        if entry["kind"] == "path" and entry["before"] and entry["after"]:
+            path, before, after = entry["id"], entry["before"], entry["after"]
+            is_rewritten = before.get("content") != after.get("content", before.get("content"))
+        elif entry["id"] in self.parts and self.files_of_parts:
+            path, before = next(iter(self.files_of_parts.items()))
+            after, is_rewritten = observe(path, content=False) or {}, True
+        else:
+            return ""
+        if is_rewritten and self.module.check_mode:
+            after = dict(after, **ownership.owners_after_rewrite(path, before))
+        return ownership.lost_attributes(before, after)
 
     def _path_data(self, entry):
         """Return the undo data of a path.
