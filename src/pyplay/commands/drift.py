@@ -23,9 +23,9 @@ from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.drift.state_reader import SECRET, MachineState, StateReader, deciding_claim
+from pyplay.planning.drift.trees import why_inconclusive
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.hosts import settle_intents
-from pyplay.planning.record.last_wanted import is_superseded
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
@@ -40,7 +40,6 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
-_SUPERSEDED = "no task asks for it, and a later run has written over its files"
 _RECORDED_AGAIN = "it has been recorded again in the meantime"
 
 
@@ -174,8 +173,8 @@ def _machine_report(
         comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
         names = drifted_attributes(entry, observed) if comparable else []
         has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not entry.accepted)
-        if has_drifted and is_superseded(ledger, entry):
-            report["not_probed"].append({**_describe_resource(entry), "reason": _SUPERSEDED, "missed": False})
+        if has_drifted and (doubt := why_inconclusive(ledger, entry, names)):
+            report["not_probed"].append({**_describe_resource(entry), "reason": doubt, "missed": False})
         elif has_drifted:
             reason = {} if names else {"reason": answer.unmet[entry.key]}
             diff = {"diff": answer.diffs.get(entry.key, {})}

@@ -232,7 +232,7 @@ class RunUndo:
 
     def completed(self, probed: Iterable[Removal]) -> list[Removal]:
         """Return the `probed` removals as they are shown and carried out."""
-        removals = list(map(self._as_shown, probed))
+        removals = _without_losses_in_checkouts(list(map(self._as_shown, probed)))
         return keeping_tasks_whole(self._keeping_last_copies(removals, not_undone(removals)))
 
     def _as_shown(self, removal: Removal) -> Removal:
@@ -307,6 +307,16 @@ class RunUndo:
         claims = () if previous.ended else claims
         secret = entry.secret or previous.secret
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+
+
+def _without_losses_in_checkouts(probed: Sequence[Removal]) -> list[Removal]:
+    """Return `probed` so that nothing counts as restored only in part if it then goes with its checkout."""
+    going = {each.key for each in probed if each.key.kind == "checkout" and each.disposition is Disposition.REMOVE}
+
+    def goes(removal: Removal) -> bool:
+        return any(Key(removal.key.scope, *need) in going for need in needs_of(removal.key.id, ()))
+
+    return [replace(each, reason="") if going and _restores(each) and goes(each) else each for each in probed]
 
 
 def keeping_tasks_whole(probed: Sequence[Removal]) -> list[Removal]:

@@ -86,6 +86,8 @@ class Copy(PathSurvey):
         target = path_target(self.paths, real, {"type": "directory"})
         target.reads += [tree(real), tree(source)]
         target.writes, target.unknown = [tree(real)], ["files"]
+        if target.before is None:
+            target.loss = "the files that it copies are not recorded, and stay"
         need_owners(target, self.args)
         return with_parents(self.paths, target)
 

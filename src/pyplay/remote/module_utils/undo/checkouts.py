@@ -6,7 +6,7 @@ An `item` describes one resource to undo. `take_back` lists its keys.
 import os
 import stat
 
-from pyplay.remote.module_utils import pinning
+from pyplay.remote.module_utils import files, pinning
 from pyplay.remote.module_utils.undo import hooks
 from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, OpenPath
 
@@ -69,7 +69,21 @@ def _dirty_git_files(checkout, applied):
         out += _run_vcs(
             checkout, "git", "submodule", "--quiet", "foreach", "--recursive", "git " + " ".join(status_command)
         )
-    return [line[3:] for line in out.split("\0") if line]
+    lines = (line for line in out.split("\0") if line)
+    return [line[3:] for line in lines if not (line[0] == " " and _will_be_as_committed(checkout, line[3:]))]
+
+
+def _will_be_as_committed(checkout: OpenPath, name: str) -> bool:
+    """In check mode, whether earlier removals would have made the tracked file `name` what git has of it."""
+    context, path = checkout.context, checkout.path + "/" + name
+    if path not in context.texts and path not in context.modes:
+        return False
+    with OpenPath(context, path) as file:
+        data = context.texts[path] if path in context.texts else file.original().data
+        mode = context.modes.get(path, file.file_stat.st_mode if file.file_stat else 0)
+    blob = files.digest_of(b"blob %d\0" % len(data) + data)
+    listed = _run_vcs(checkout, "git", "--literal-pathspecs", "ls-files", "--stage", "--", name)
+    return listed.split()[:2] == ["100755" if mode & stat.S_IXUSR else "100644", blob]
 
 
 def _dirty_svn_files(checkout):

@@ -50,6 +50,7 @@ class UndoContext:
 
     - `gone` holds the paths and packages that would have been removed.
     - `texts` holds the content of the files and crontabs that would have been rewritten.
+    - `modes` holds the modes that paths would have got back.
     - `reports` holds further keys for the answers, by the identity of their resources. See `report`.
     """
 
@@ -57,6 +58,7 @@ class UndoContext:
         self.module, self.check = module, module.check_mode
         self.gone = set(state.get("gone", ()))
         self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}
+        self.modes = dict(state.get("modes", {}))
         self.edited = None  # if the last removal edited a file: [path, digest before, digest after]
         self.shows_diff, self.diff = False, None  # whether the current removal reports its `diff`
         self.saves, self.reports = bool(module.args.get("saves")), {}
@@ -73,7 +75,8 @@ class UndoContext:
 
     def state(self):
         """Return the `state` to pass to the next call on this host."""
-        return {"gone": sorted(self.gone), "texts": {name: pack(data) for name, data in self.texts.items()}}
+        texts = {name: pack(data) for name, data in self.texts.items()}
+        return {"gone": sorted(self.gone), "texts": texts, "modes": self.modes}
 
     @staticmethod
     def mount_points():

@@ -24,6 +24,8 @@ def undo(context, item):
     restored only in part returns the reason.
     Raises LeftInPlace, OSError or ModuleFailed.
     """
+    if item["id"] in context.gone and item["applied"] and not item.get("returns"):  # as the top of a checkout
+        return GONE
     with OpenPath(context, item["id"]) as target:
         snapshot = Snapshot(target, _observe(target)) if context.check and target.file_stat is not None else None
         outcome = _remove(target, item) if item["former"] is None else _restore_all(target, item)
@@ -187,6 +189,7 @@ def _replace(target, item):
     if target.context.check:
         target.show(data or b"")
         target.context.texts[target.path] = data or b""
+        target.context.modes[target.path] = int(former.get("mode", "0"), 8)
     else:
         _write(target, former, data, item["kept"])
     return DONE
@@ -244,7 +247,9 @@ def _restore_attributes(target, applied, former):
     mode = int(to_restore.get("mode", now["mode"]), 8)
     if now["type"] == "file" and not ownership.may_get_mode(now["owner"], mode):
         raise LeftInPlace("set-id bits are not restored on a file that another user could write")
-    if not target.context.check:
+    if target.context.check:
+        target.context.modes[target.path] = mode
+    else:
         _chown(
             target.handle,
             file_attributes.WantedAttributes(to_restore.get("owner"), to_restore.get("group")),
