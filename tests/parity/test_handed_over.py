@@ -125,3 +125,14 @@ def test_a_winrm_listener_gets_the_same_first_request(tmp_path: Path) -> None:
     assert (ours.code, ours.recap, direct.code) == (4, direct.recap, 4)
     assert heard[0] == heard[1]
     assert heard[0].startswith(b"POST /a ")
+
+
+@needs_new
+def test_a_change_after_the_hand_over_is_no_drift(pyplay):
+    task = 'copy: {dest: "{{ playbook_dir }}/conf", content: "{{ word }}"}'
+    for variables in "word=old", f"word=new pyplay_ansible={NEW}/ansible-playbook":
+        site = f"- {{hosts: all, gather_facts: false, tasks: [{task}]}}"
+        pyplay.write({"site.yml": site, "hosts": f"localhost ansible_connection=local {variables}"})
+        assert pyplay("apply", "-i", "hosts", "site.yml", "--auto-approve").code == 0
+    drift = pyplay("drift", "-i", "hosts")
+    assert (drift.code, "not probed" in drift.out) == (0, True), drift.out

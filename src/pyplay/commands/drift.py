@@ -40,6 +40,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
+_HANDED_OVER = "it differs from its record, but the host is handed over now; only a plan can tell whether it is right"
 _RECORDED_AGAIN = "it has been recorded again in the meantime"
 
 
@@ -173,7 +174,7 @@ def _machine_report(
         comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
         names = drifted_attributes(entry, observed) if comparable else []
         has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not entry.accepted)
-        if has_drifted and (doubt := why_inconclusive(ledger, entry, names)):
+        if has_drifted and (doubt := _HANDED_OVER if answer.is_handed_over else why_inconclusive(ledger, entry, names)):
             report["not_probed"].append({**_describe_resource(entry), "reason": doubt, "missed": False})
         elif has_drifted:
             reason = {} if names else {"reason": answer.unmet[entry.key]}

@@ -66,6 +66,7 @@ class MachineState:
     Attributes:
         machine: The machine that was read.
         is_replaced: Whether the machine that answered has not proved to be the recorded one.
+        is_handed_over: Whether ansible-core now runs its tasks, so that the ledger does not learn of their changes.
         observed: The attributes of each resource that could be read, or None if it does not exist.
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
             that change by themselves, such as `state: latest`, are left out.
@@ -76,6 +77,7 @@ class MachineState:
 
     machine: str
     is_replaced: bool = False
+    is_handed_over: bool = False
     observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
@@ -117,7 +119,7 @@ class StateReader:
         If a resource cannot be read that way, or its attributes do not show all that a task manages, the recorded call
         is repeated in check mode.
         """
-        answer = MachineState(self.machine)
+        answer = MachineState(self.machine, is_handed_over=await connect.probing({}).is_for_core())
         by_route: defaultdict[str, dict[Key, Claim]] = defaultdict(dict)
         entries: dict[Key, LedgerEntry] = {}
         for entry, claim in self._subjects():

@@ -12,6 +12,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Ownership
 from pyplay.planning.git import git_of
@@ -102,9 +103,9 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
     probed = (step for step in steps if step.verdict in (Verdict.NONE, Verdict.ACTION))
     untracked = {step.action for step in probed if not (step.harmless or step.handler)}
     untracked -= {step.action for step in steps if any(step.resources)}
-    if untracked:
+    if names := sorted({action.removeprefix(HANDED_OVER_PREFIX) for action in untracked}):
         yield (
-            f"The ledger does not know what {', '.join(sorted(untracked))} has made, so none of that is pruned. "
+            f"The ledger does not know what {', '.join(names)} has made, so none of that is pruned. "
             "Remove it with a task, such as one with `state: absent`."
         )
 
