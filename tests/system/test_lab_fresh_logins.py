@@ -254,6 +254,14 @@ def test_a_removal_that_ends_the_login_is_taken_back(lab, site, command):
     assert site.gets_in()
 
 
+def test_a_destroy_does_not_offer_to_stop_sshd_and_warns_if_it_is_told_to(site):
+    site.write([{"service": {"name": "ssh", "state": "started"}}])
+    site.run(*APPLY)
+    assert "remove it with" not in site.run("destroy", "site.yml", "--check")
+    said = site.run("destroy", "site.yml", "--check", "--force", "--only", f"{HOST}:service:ssh.service")
+    assert "your login or its sudo may need it" in said
+
+
 def test_an_undo_that_ends_the_login_says_so(lab, site):
     lab.exec(HOST, "useradd -m new")
     site.write(CLOSE_ROOT[1:3])

@@ -109,10 +109,16 @@ class Undoing:
         request = remover.project.request
         removals = _undo_removals(remover, changes, scopes, with_data=request.with_data)
         remover.print_line(f"Run {run.name} of {stack}, by {run.who}.")
-        probed = changes.completed(probe(remover, remover.spare_shared(removals), diff=request.diff))
-        self._removals = with_actions(with_all_handlers(probed), undoing=True)
+        removals = remover.spare_shared(removals)
+        probed = changes.completed(probe(remover, removals, diff=request.diff))
+        gone = {each.key for each in probed if each.gone}
+        put_back = with_all_handlers(each for each in removals if each.changes and each.key in gone)
+        due = {each.key: each.handlers for each in put_back}
+        probed = [replace(each, handlers=due.get(each.key, each.handlers)) for each in with_all_handlers(probed)]
+        self._removals = with_actions(probed, undoing=True)
         self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.covers(claim)]
         self._handlers = RemovalHandlers(remover, stack, playbooks)
+        self._handlers.put_back = put_back
         self._handlers.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
         if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
             self._handlers.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}

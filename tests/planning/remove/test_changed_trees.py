@@ -32,7 +32,8 @@ def apply(pyplay):
 
     def apply(*tasks):
         pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
-        assert (done := pyplay("apply", "site.yml", "--auto-approve")).code == 0, done
+        done = pyplay("apply", "site.yml", "--auto-approve")
+        assert done.code == 0, done
         return done.out
 
     return apply

@@ -34,6 +34,18 @@ def test_a_restored_file_counts_as_changed_until_it_is_loaded(pyplay):
     assert (row(pyplay)["states"], row(pyplay)["owed"]) == (["ok"], [])
 
 
+@pytest.mark.long
+def test_a_file_that_was_put_back_by_hand_is_still_loaded(pyplay):
+    task = '    - {copy: {dest: "{{ playbook_dir }}/conf", content: "{{ port }}"}, notify: Restart}\n'
+    pyplay.write({"site.yml": PLAY + RULES + task + "  handlers:\n    - {name: Restart, shell: cat conf >>running}\n"})
+    assert [pyplay(*APPLY, "-e", f"port={port}").code for port in "12"] == [0, 0]
+    pyplay.write({"rules": "1", "conf": "1"})
+    assert "handler: Restart" in pyplay(*UNDO).out
+    assert (pyplay.root / "running").read_text() == "121"
+    assert pyplay(*APPLY, "-e", "port=1").code == 0
+    assert [(pyplay.root / name).read_text() for name in ("loaded", "running")] == ["121", "121"]
+
+
 def test_a_command_that_was_cut_off_is_named_until_it_has_run(pyplay):
     stop = "[ -e migrated ] || { touch migrated; kill -TERM $(cat pid); sleep 20; }"
     pyplay.write({"site.yml": PLAY + f"    - {{name: Migrate, shell: '{stop}'}}\n"})

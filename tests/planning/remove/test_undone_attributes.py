@@ -83,6 +83,7 @@ def test_the_plan_marks_the_set_id_bits_that_an_undo_will_not_restore(pyplay, fi
         ("blockinfile", {"block": "new"}),
         ("replace", {"regexp": "old", "replace": "new"}),
         ("copy", {"content": "new"}),
+        ("file", {"state": "absent"}),
     ],
 )
 def test_the_owner_that_an_edit_without_root_loses_is_named(pyplay, module, options, owner):

@@ -24,7 +24,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.needs import link_target, needs_of
+from pyplay.planning.remove.needs import is_ssh_server, link_target, needs_of
 
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import ResourceId
@@ -86,7 +86,7 @@ def _options_to_remove(removal: Removal) -> tuple[str, ...] | None:
     """Return the options with which `destroy --only` removes a resource that pyplay would leave by itself."""
     # `lineinfile` with a `mode` manages its file, too. That is no reason to advise deleting /etc/sudoers.
     is_edited_file = removal.key.kind == "path" and traits_of(removal.claim.action).edits_file
-    if is_edited_file or not can_be_forced(removal):
+    if is_edited_file or is_ssh_server(removal.key) or not can_be_forced(removal):
         return None
     if not removal.rule.data:
         return (FORCE,)

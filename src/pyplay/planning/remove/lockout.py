@@ -15,6 +15,7 @@ from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import groups_of
 from pyplay.planning.model.removals import Removal, RemovalAnswer, Status
+from pyplay.planning.remove.needs import is_ssh_server, new_service_state
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -43,7 +44,11 @@ async def with_lockouts(
     risky: dict[int, Removal] = {}
     for number, (removal, outcome) in enumerate(zip(removals, outcomes, strict=False)):
         account, route = _account_of(removal, outcome), removal.claim.route
-        if outcome.status is not Status.DONE or removal.returns or not (account or may_grant_sudo(removal)):
+        if outcome.status is not Status.DONE or removal.returns:
+            continue
+        if is_ssh_server(removal.key) and (removal.former is None or new_service_state(removal) == "stopped"):
+            risky[number] = removal
+        if not (account or may_grant_sudo(removal)):
             continue
         if dumps(route) not in logins:
             logins[dumps(route)] = await _login_of(connect, route)

@@ -57,6 +57,12 @@ def is_unit_file(key: Key) -> bool:
     return key.identity.rpartition("/")[0].endswith(("/systemd/system", "/etc/init.d"))
 
 
+def is_ssh_server(key: Key) -> bool:
+    """Whether the resource is the service or the package of sshd."""
+    names = {"service": ("ssh", "sshd"), "package": ("openssh", "openssh-server")}.get(key.kind, ())
+    return key.identity.partition(":")[0].partition(".")[0] in names
+
+
 def may_bring(resource: ResourceId, other: ResourceId) -> bool:
     """Whether `other` may come back with `resource`: a line with its file, or a service with a package or its unit."""
     name = posixpath.basename(resource.identity)

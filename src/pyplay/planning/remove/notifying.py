@@ -160,6 +160,8 @@ class RemovalHandlers(Observer):
         self.loaded = loaded_tasks(remover.ledger, stack)  # the tasks whose changes other tasks wait for
         self._unloaded = set[str]()  # those of them that had a change to load before the removals
         self._earlier: ByHost = {}
+        # The removals that somebody has made by hand. Nothing says that a service has noticed, so they notify, too.
+        self.put_back: Sequence[Removal] = ()
 
     def take_over(self, undone: Collection[Claim]) -> list[str]:
         """Also run the handlers that are pending for the tasks of the `undone` claims. Return their hosts."""
@@ -182,9 +184,8 @@ class RemovalHandlers(Observer):
         with suppress(AuthorError):  # the handlers report that, if they are to run
             self._log_in_ahead(removals, find_playbooks)
         moved_on = self._moved_on(removals)
-        debts = {
-            (host, debt) for host, debt in self._debts_of(removals, moved_on) if debt not in self._stored.debts(host)
-        }
+        owed = self._debts_of([*removals, *self.put_back], moved_on)
+        debts = {(host, debt) for host, debt in owed if debt not in self._stored.debts(host)}
         self._unloaded = tasks_to_load(
             {host: self._stored.debts(host) for host in {each.claim.host for each in removals}}
         )
@@ -195,7 +196,7 @@ class RemovalHandlers(Observer):
         remover.carry_out([removal for removal in removals if removal.key not in late])
         changed_machines = {removal.machine for removal in remover.done}
         waiting = [removal for removal in removals if removal.key in late]
-        notifying = [*remover.done, *(removal for removal in waiting if removal.machine in changed_machines)]
+        notifying = [*remover.done, *self.put_back, *(each for each in waiting if each.machine in changed_machines)]
         for host, debt in debts.difference(self._debts_of(notifying, moved_on)):  # those of failed removals are dropped
             self._stored.settle(host, debt, is_told=False)
         due = _pending_for(notifying, self._earlier)
@@ -244,7 +245,7 @@ class RemovalHandlers(Observer):
 
     def end_unloaded(self) -> None:
         """End the debts for the changes that an undo has reverted before anything has loaded them."""
-        for claim in (claim for removal in self._remover.done for claim in removal.claims):
+        for claim in (claim for removal in (*self._remover.done, *self.put_back) for claim in removal.claims):
             debt = load_debt(claim.address, claim.item, claim.shown_name)
             is_owed = any(each.key == debt.key for each in self._stored.debts(claim.host))
             if is_owed and task_key(claim.address) not in self.loaded:

@@ -40,7 +40,7 @@ from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.undo_data import undo_data_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import Claim
     from pyplay.ledger.store.sql import Ledger
@@ -232,7 +232,7 @@ class RunUndo:
 
     def completed(self, probed: Iterable[Removal]) -> list[Removal]:
         """Return the `probed` removals as they are shown and carried out."""
-        removals = _without_losses_in_checkouts(list(map(self._as_shown, probed)))
+        removals = list(_without_losses_in_checkouts(list(map(self._as_shown, probed))))
         return keeping_tasks_whole(self._keeping_last_copies(removals, not_undone(removals)))
 
     def _as_shown(self, removal: Removal) -> Removal:
@@ -309,14 +309,17 @@ class RunUndo:
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
 
 
-def _without_losses_in_checkouts(probed: Sequence[Removal]) -> list[Removal]:
-    """Return `probed` so that nothing counts as restored only in part if it then goes with its checkout."""
+def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `probed` so that nothing counts as kept, or as restored only in part, if it goes with its checkout."""
     going = {each.key for each in probed if each.key.kind == "checkout" and each.disposition is Disposition.REMOVE}
-
-    def goes(removal: Removal) -> bool:
-        return any(Key(removal.key.scope, *need) in going for need in needs_of(removal.key.id, ()))
-
-    return [replace(each, reason="") if going and _restores(each) and goes(each) else each for each in probed]
+    for removal in probed:
+        above = needs_of(removal.key.id, ()) if going and _restores(removal) else ()
+        if removal.gone and removal.key._replace(kind="checkout") in going:
+            yield replace(removal, disposition=Disposition.RELEASE)
+        elif any(Key(removal.key.scope, *need) in going for need in above):
+            yield replace(removal, reason="")
+        else:
+            yield removal
 
 
 def keeping_tasks_whole(probed: Sequence[Removal]) -> list[Removal]:

@@ -250,6 +250,7 @@ def _resource(
     exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         entry["loss"] = _loss(resource, has_ledger=has_ledger)
+        entry |= _if_set(irreversible=entry["loss"]["undoable"] and resource.kept.get("loss"))
     elif (exists_now or "loss" in resource.kept) and has_ledger and (reason := _why_irreversible(resource)):
         entry["irreversible"] = reason
     elif has_ledger and lacks_undo and resource.changes:

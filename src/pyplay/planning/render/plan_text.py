@@ -259,12 +259,12 @@ def _resource_name(resource: JsonObject) -> str:
 
 
 def _resource_details(resource: JsonObject, step: JsonObject) -> Iterator[Line]:
-    if loss := resource.get("loss"):
+    if reason := resource.get("irreversible"):
+        yield detail(f"cannot be undone: {reason}")
+    elif loss := resource.get("loss"):
         is_overwritten = resource["change"] != "remove"
         text = "its content cannot be saved; cannot be undone" if is_overwritten else _format_loss(loss)
         yield Line(INDENT + text, exact=True)
-    if reason := resource.get("irreversible"):
-        yield detail(f"cannot be undone: {reason}")
     for attribute in resource["attributes"]:
         if attribute["name"] != "content" or not (step["diff"] or "content" in step.get("arguments", ())):
             yield detail(_format_attribute(attribute))

@@ -105,7 +105,9 @@ class UndoRecorder:
 
     def _lost_attributes(self, entry: dict) -> str:
         """Return the attributes that the path `entry`, or the file of the part `entry`, loses for good."""
-        if entry["kind"] == "path" and entry["before"] and entry["after"]:
+        if entry["kind"] == "path" and entry["change"] == "remove":
+            return ", ".join(ownership.only_root_can_set(entry["before"]).values())
+        if entry["kind"] == "path" and entry["before"]:
             path, before, after = entry["id"], entry["before"], entry["after"]
             is_rewritten = before.get("content") != after.get("content", before.get("content"))
         elif entry["id"] in self.parts and self.files_of_parts:
