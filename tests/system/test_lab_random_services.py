@@ -139,13 +139,13 @@ def draw_packages(rng):
     return tasks
 
 
-@pytest.mark.parametrize("seed", [0, 80002, *fresh_seeds(10)])
+@pytest.mark.parametrize("seed", [0, 80002, 5130003, *fresh_seeds(10)])
 def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed):
-    def apply(tasks, *words):
+    def apply(tasks, *words, code=0):
         play = {"hosts": "all", "gather_facts": False, "tasks": tasks, "handlers": handlers}
         lab.write("site.yml", json.dumps([play]))
         done = lab.pyplay("apply", "site.yml", "--auto-approve", *words, *inventory)
-        assert done.code == 0, done.out + done.err
+        assert done.code == code, done.out + done.err
         return lab.exec(HOST, "dpkg -l | grep ^ii; cat /etc/demo.local; systemctl is-active demo; true")
 
     lab("reset", HOST)
@@ -154,8 +154,9 @@ def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed
         {"name": "Check", "command": "demo", "notify": "Restart"},
         {"name": "Restart", "service": {"name": "demo", "state": "restarted"}},
     ]
-    earlier = draw_packages(rng)
-    before, between = apply(earlier), apply(draw_packages(rng), "--prune")
+    earlier, later = draw_packages(rng), draw_packages(rng)
+    prunes_demo = len(later) < len(earlier)  # its handler then fails, and so does the prune
+    before, between = apply(earlier), apply(later, "--prune", code=2 if prunes_demo else 0)
     undone = lab.pyplay("undo", "last", "--auto-approve", "--run-handlers", *inventory)
     assert undone.code == (5 if between == before else 0), undone.out + undone.err
     assert (status := lab.pyplay("status", "site.yml", "--exit-code", *inventory)).code == 0, status.out + undone.out
