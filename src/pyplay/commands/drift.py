@@ -23,9 +23,10 @@ from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.drift.state_reader import SECRET, MachineState, StateReader, deciding_claim
-from pyplay.planning.drift.trees import why_inconclusive
+from pyplay.planning.drift.trees import later_task_behind
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.hosts import settle_intents
+from pyplay.planning.record.last_wanted import is_superseded
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
@@ -40,7 +41,6 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
-_HANDED_OVER = "it differs from its record, but the host is handed over now; only a plan can tell whether it is right"
 _RECORDED_AGAIN = "it has been recorded again in the meantime"
 
 
@@ -174,7 +174,7 @@ def _machine_report(
         comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
         names = drifted_attributes(entry, observed) if comparable else []
         has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not entry.accepted)
-        if has_drifted and (doubt := _HANDED_OVER if answer.is_handed_over else why_inconclusive(ledger, entry, names)):
+        if has_drifted and (doubt := _why_inconclusive(ledger, entry, names, answer)):
             report["not_probed"].append({**_describe_resource(entry), "reason": doubt, "missed": False})
         elif has_drifted:
             reason = {} if names else {"reason": answer.unmet[entry.key]}
@@ -196,6 +196,15 @@ def _machine_report(
     answer.observed.clear()  # saves memory: all answers are held until the last one arrives
     answer.versions.clear()
     return report
+
+
+def _why_inconclusive(ledger: Ledger, entry: LedgerEntry, names: Sequence[str], answer: MachineState) -> str:
+    """Return why `entry` may differ from its host in `names` although nobody else has changed it, or ""."""
+    if answer.is_handed_over:
+        return "it differs from its record, but the host is handed over now; only a plan can tell whether it is right"
+    if is_superseded(ledger, entry):
+        return "no task asks for it, and a later run has written over its files"
+    return later_task_behind(ledger, entry, names)
 
 
 def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:

@@ -64,6 +64,13 @@ def test_a_checkout_stays_with_an_edit_by_hand_in_the_same_file(pyplay, apply, c
     assert (pyplay(*UNDO).code, main.read_text()) == (2, "old\nby hand\n")
 
 
+def test_a_later_recursive_task_answers_for_the_mode_of_a_file(pyplay, apply):
+    apply(TREES["checkout"], {"copy": {"dest": f"{APP}/.env", "content": "a", "mode": "0644"}}, CHANGES["all modes"])
+    assert (drift := pyplay("drift")).code == 0, drift.out
+    (pyplay.root / "host/app/.env").chmod(0o666)
+    assert pyplay("drift").code == 2
+
+
 def test_the_plan_marks_a_tree_that_is_copied_on_the_host(pyplay, apply):
     assert "cannot be undone" in apply({"copy": {"src": "{{ playbook_dir }}/app/lib", "dest": APP, "remote_src": True}})
     assert pyplay(*UNDO).code == 2

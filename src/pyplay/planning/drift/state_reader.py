@@ -119,7 +119,7 @@ class StateReader:
         If a resource cannot be read that way, or its attributes do not show all that a task manages, the recorded call
         is repeated in check mode.
         """
-        answer = MachineState(self.machine, is_handed_over=await connect.probing({}).is_for_core())
+        answer = MachineState(self.machine)
         by_route: defaultdict[str, dict[Key, Claim]] = defaultdict(dict)
         entries: dict[Key, LedgerEntry] = {}
         for entry, claim in self._subjects():
@@ -215,6 +215,7 @@ class StateReader:
         # The host's name may lead to another machine by now, which must not be sent what this one has reported.
         identity = await connect.identify_to_read(route)
         record = self.ledger.document(MACHINE, self.machine).body
+        answer.is_handed_over |= await connect.probing(route).is_for_core()
         answer.is_replaced |= not is_proven(record, identity)
         answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(record, identity, key, claims[key])}
         claims = {key: claim for key, claim in claims.items() if key not in answer.unprobed}

@@ -1,27 +1,28 @@
-"""An archive or a checkout is compared with its source. A difference that pyplay has made itself is no drift."""
+"""Tasks that work on a whole tree overlap with others. A difference that the playbook has made itself is no drift."""
 
 from __future__ import annotations
 
 import json
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
+from pyplay.base.source.booleans import read_boolean
 from pyplay.ledger.model import Ownership
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.planning.record.last_wanted import is_superseded
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
 
 _ABOUT_FILES = {"archive": ["content"], "checkout": ["modified"]}
 
 
-def why_inconclusive(ledger: Ledger, entry: LedgerEntry, names: Sequence[str]) -> str:
-    """Return why the attributes `names` of `entry` may differ although nobody else has changed it, or ""."""
-    if is_superseded(ledger, entry):
-        return "no task asks for it, and a later run has written over its files"
+def later_task_behind(ledger: Ledger, entry: LedgerEntry, names: Sequence[str]) -> str:
+    """Return a phrase about the later task that has made the attributes `names` of `entry` differ, or ""."""
+    if names and entry.key.kind == "path" and (claim := _recursive_claim_above(ledger, entry, names)):
+        return f"the later task '{claim.shown_name}' sets its {' and '.join(names)}"
     if names != _ABOUT_FILES.get(entry.key.kind):
         return ""
     entries = ledger.entries(entry.key.scope).values()
@@ -31,6 +32,17 @@ def why_inconclusive(ledger: Ledger, entry: LedgerEntry, names: Sequence[str]) -
         if later and other.run >= entry.run and _has_changed(ledger, other, files, entry.key.kind):
             return f"the later task '{later[-1].shown_name}' changes its files"
     return ""
+
+
+def _recursive_claim_above(ledger: Ledger, path: LedgerEntry, names: Sequence[str]) -> Claim | None:
+    """Return a later claim that sets the attributes `names` all over a directory above `path`, and answers for them."""
+    above = [path.key._replace(identity=str(parent)) for parent in PurePosixPath(path.key.identity).parents]
+    last = max(claim.order for claim in path.claims)
+    for claim in (claim for entry in ledger.find(above).values() for claim in entry.claims if claim.order > last):
+        args = ledger.arguments(claim.arguments) or {}
+        if read_boolean(args.get("recurse")) and all(args.get(name) for name in names):
+            return claim
+    return None
 
 
 def _files_of(tree: LedgerEntry, entries: Collection[LedgerEntry]) -> set[str]:
