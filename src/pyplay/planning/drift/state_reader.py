@@ -140,6 +140,7 @@ class StateReader:
                 await self._observe(connect, claims, prober, answer)
                 if self.of_intents:
                     continue
+                answer.is_handed_over = await connect.probing({}).is_for_core()
                 for key in claims:
                     # If one task removes lines that another adds again, their presence is no drift.
                     if is_put_back(entries[key], answer.observed.get(key), entries, self.ledger.arguments):
@@ -215,7 +216,6 @@ class StateReader:
         # The host's name may lead to another machine by now, which must not be sent what this one has reported.
         identity = await connect.identify_to_read(route)
         record = self.ledger.document(MACHINE, self.machine).body
-        answer.is_handed_over |= await connect.probing(route).is_for_core()
         answer.is_replaced |= not is_proven(record, identity)
         answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(record, identity, key, claims[key])}
         claims = {key: claim for key, claim in claims.items() if key not in answer.unprobed}
