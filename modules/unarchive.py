@@ -786,15 +786,14 @@ def names_for_attributes(members):
 def update_destination(module, archive, members, destination):
     """Unpack the members that differ and set attributes; return whether anything changed, and a partial result."""
     real_members = [member for member in members if member.name not in ("", ".", "./")]
+    if module.terms is not None:  # a plan or apply examines this call
+        names = {os.path.normpath(member.name) for member in real_members}
+        module.notes.update(directory=destination.tree.path, members=names)
     different = [member for member in real_members if differs(member, destination, module.args)]
     if archive.keeps_directory_links:
         different = [member for member in different if not destination.has_directory_link(member)]
-    if module.terms is not None:  # a plan or apply examines this call, and needs to know which members differ
-        module.notes.update(
-            directory=destination.tree.path,
-            members={os.path.normpath(member.name) for member in real_members},
-            different={os.path.normpath(member.name): destination.lstat(member.name) for member in different},
-        )
+    if module.terms is not None:
+        module.notes["different"] = {os.path.normpath(each.name): destination.lstat(each.name) for each in different}
     different += [top for top in members if top.name in (".", "./") and differs(top, destination, module.args)]
     result = {}
     if module.diff and different:

@@ -23,7 +23,6 @@ from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.drift.state_reader import SECRET, MachineState, StateReader, deciding_claim
-from pyplay.planning.drift.trees import later_task_behind
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.hosts import settle_intents
 from pyplay.planning.record.last_wanted import is_superseded
@@ -42,6 +41,7 @@ if TYPE_CHECKING:
 
 FORMAT_VERSION = 1
 _RECORDED_AGAIN = "it has been recorded again in the meantime"
+_SUPERSEDED = "no task asks for it, and a later run has written over its files"
 
 
 def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
@@ -174,8 +174,8 @@ def _machine_report(
         comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
         names = drifted_attributes(entry, observed) if comparable else []
         has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not entry.accepted)
-        if has_drifted and (doubt := _why_inconclusive(ledger, entry, names, answer)):
-            report["not_probed"].append({**_describe_resource(entry), "reason": doubt, "missed": False})
+        if has_drifted and is_superseded(ledger, entry):
+            report["not_probed"].append({**_describe_resource(entry), "reason": _SUPERSEDED, "missed": False})
         elif has_drifted:
             reason = {} if names else {"reason": answer.unmet[entry.key]}
             diff = {"diff": answer.diffs.get(entry.key, {})}
@@ -196,15 +196,6 @@ def _machine_report(
     answer.observed.clear()  # saves memory: all answers are held until the last one arrives
     answer.versions.clear()
     return report
-
-
-def _why_inconclusive(ledger: Ledger, entry: LedgerEntry, names: Sequence[str], answer: MachineState) -> str:
-    """Return why `entry` may differ from its host in `names` although nobody else has changed it, or ""."""
-    if answer.is_handed_over:
-        return "it differs from its record, but the host is handed over now; only a plan can tell whether it is right"
-    if is_superseded(ledger, entry):
-        return "no task asks for it, and a later run has written over its files"
-    return later_task_behind(ledger, entry, names)
 
 
 def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:

@@ -74,6 +74,7 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
         tainted=report.tainted or (entry.tainted and not resource.changes),
         pending=False,
         accepted=False,
+        override="" if resource.changes else entry.override,
         secret=_secret_names(entry, resource),
         run=run if resource.changes else entry.run,
     )

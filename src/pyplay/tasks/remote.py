@@ -257,11 +257,6 @@ class TaskRemote:
         """The worker's connections."""
         return self._access
 
-    async def is_for_core(self) -> bool:
-        """Whether the target's tasks are handed over to ansible-core."""
-        context = self._context
-        return await context.evaluator.run(context.hand_over.is_required, self._resolver.option_reader().sources)
-
     def _core(self) -> CoreRemote:
         from pyplay.tasks.ansible_core.remote import CoreRemote  # noqa: PLC0415  # few tasks are handed over
 

@@ -1,6 +1,7 @@
 """A later task changes the files of a checkout or an archive. That is no drift, and an undo takes both back."""
 
 import json
+import shutil
 import subprocess
 
 import pytest
@@ -22,17 +23,44 @@ CHANGES = {
     "content": {"copy": {"dest": f"{APP}/main", "content": "new"}},
     "removal": {"file": {"path": f"{APP}/main", "state": "absent"}},
 }
+SVN = {"subversion": {"repo": "file://{{ playbook_dir }}/svn", "dest": APP, "force": True}}
+COPY = {"copy": {"src": "{{ playbook_dir }}/app/", "dest": APP, "remote_src": True}}
+ENV = {"copy": {"dest": f"{APP}/.env", "content": "a", "mode": "0644"}}
+NO_LIB = {"file": {"path": f"{APP}/lib", "state": "absent"}}
+LINK = {"file": {"path": f"{APP}/lib", "src": "{{ playbook_dir }}/app/lib", "state": "link"}}
+PATCH = {"patch": {"src": "main.diff", "dest": f"{APP}/main"}}
+SED = {"command": {"cmd": "sed -i s/old/newer/ main", "chdir": APP}}
+OVERRIDES = {  # the tasks, and an edit by hand
+    "checkout, other file": ([TREES["checkout"], CHANGES["line"]], "echo x >> lib/util"),
+    "checkout, same file": ([TREES["checkout"], CHANGES["line"]], "echo x >> main"),
+    "checkout, command": ([TREES["checkout"], SED], "chmod +x main"),
+    "checkout, link": ([TREES["checkout"], NO_LIB, LINK], "rm main"),
+    "archive, other file": ([TREES["archive"], CHANGES["line"]], "echo x >> lib/util"),
+    "archive, mode": ([TREES["archive"], CHANGES["line"]], "chmod 666 main"),
+    "archive, all modes": ([TREES["archive"], CHANGES["all modes"]], "echo x >> main"),
+    "recurse, file": ([CHANGES["all modes"], ENV], "install -m 666 .env other"),
+    "recurse, checkout": ([CHANGES["all modes"], TREES["checkout"]], "chmod 666 main"),
+    "file, recurse": ([TREES["checkout"], ENV, CHANGES["all modes"]], "chmod 660 .env"),
+    "subversion": ([SVN, CHANGES["line"]], "echo x >> lib/util"),
+    "file, patch": ([{"copy": {"src": "app/main", "dest": f"{APP}/"}}, PATCH], "echo x >> main"),
+    "copied tree": ([COPY, CHANGES["line"]], "echo x >> lib/util"),
+}
 
 
 @pytest.fixture
 def apply(pyplay):
-    pyplay.write({"app/main": "old\n", "app/lib/util": "old\n"})
+    pyplay.write({"app/main": "old\n", "app/lib/util": "old\n", "main.diff": "1c1\n< old\n---\n> new\n"})
     commit = "git init -q; git add .; git -c user.name=a -c user.email=a@example.org commit -qm first"
     subprocess.run(["sh", "-ec", f"mkdir host; tar cf app.tar app; cd app; {commit}"], cwd=pyplay.root, check=True)
 
-    def apply(*tasks):
+    def apply(*tasks, options=()):
+        if SVN in tasks:
+            if not shutil.which("svn"):
+                pytest.skip("needs Subversion")
+            fill = 'svnadmin create svn; svn import -qm first app "file://$PWD/svn"'
+            subprocess.run(["sh", "-ec", fill], cwd=pyplay.root, check=True)
         pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
-        done = pyplay("apply", "site.yml", "--auto-approve")
+        done = pyplay("apply", "site.yml", "--auto-approve", *options)
         assert done.code == 0, done
         return done.out
 
@@ -64,11 +92,71 @@ def test_a_checkout_stays_with_an_edit_by_hand_in_the_same_file(pyplay, apply, c
     assert (pyplay(*UNDO).code, main.read_text()) == (2, "old\nby hand\n")
 
 
-def test_a_later_recursive_task_answers_for_the_mode_of_a_file(pyplay, apply):
-    apply(TREES["checkout"], {"copy": {"dest": f"{APP}/.env", "content": "a", "mode": "0644"}}, CHANGES["all modes"])
+@pytest.mark.parametrize("name", OVERRIDES)
+def test_drift_is_what_has_changed_since_the_end_of_the_apply(pyplay, apply, name):
+    tasks, edit = OVERRIDES[name]
+    apply(*tasks)
+    drift = pyplay("drift")
+    assert (drift.code, "not probed" in drift.out) == (0, False), drift.out
+    subprocess.run(["sh", "-ec", edit], cwd=pyplay.root / "host/app", check=True)
+    assert (drift := pyplay("drift")).code == 2, drift.out
+
+
+@pytest.mark.parametrize("tree", TREES)
+def test_an_override_may_come_with_a_later_apply_and_ignores_new_files(pyplay, apply, tree):
+    apply(TREES[tree])
+    apply(TREES[tree], CHANGES["line"], CHANGES["all modes"])
+    (pyplay.root / "host/app/lib/log").touch(0o600)
     assert (drift := pyplay("drift")).code == 0, drift.out
-    (pyplay.root / "host/app/.env").chmod(0o666)
-    assert pyplay("drift").code == 2
+
+
+def test_a_checkout_without_force_has_no_drift_until_it_is_edited(pyplay, apply):
+    apply({"git": TREES["checkout"]["git"] | {"force": False}}, CHANGES["line"])
+    assert (drift := pyplay("drift")).code == 0, drift.out
+    pyplay.write({"host/app/lib/util": "by hand"})
+    drift = pyplay("drift")
+    assert (drift.code, "local modifications" in drift.out) == (1, True), drift.out
+
+
+@pytest.mark.parametrize("option", ["--no-refresh", "--tags=line"])
+def test_an_apply_that_does_not_look_at_the_tree_hides_no_edit(pyplay, apply, option):
+    apply(TREES["checkout"])
+    pyplay.write({"host/app/lib/util": "by hand"})
+    apply(TREES["checkout"], CHANGES["line"] | {"tags": "line"}, options=[option])
+    is_repaired = (pyplay.root / "host/app/lib/util").read_text() == "old\n"
+    assert pyplay("drift").code == (0 if is_repaired else 2)
+
+
+def test_an_apply_that_skips_one_task_of_a_file_hides_no_edit(pyplay, apply):
+    tasks = [TREES["checkout"], ENV | {"tags": "text"}, {"file": {"path": f"{APP}/.env", "mode": "0644"}}]
+    apply(*tasks)
+    pyplay.write({"host/app/.env": "by hand"})
+    apply(*tasks, CHANGES["all modes"], options=["--skip-tags=text"])
+    assert (drift := pyplay("drift")).code == 2, drift.out
+
+
+@pytest.mark.parametrize("tree", TREES)
+@pytest.mark.parametrize("removed", ["a directory", "a directory for a link", "all"])
+def test_what_the_run_has_removed_of_its_own_tree_need_not_come_back(pyplay, apply, tree, removed):
+    install = {"copy": {"src": f"{APP}/main", "dest": f"{APP}.bin", "remote_src": True}}
+    tasks = {
+        "a directory": [NO_LIB],
+        "a directory for a link": [NO_LIB, LINK],
+        "all": [CHANGES["line"], CHANGES["modes below"], install, {"file": {"path": APP, "state": "absent"}}],
+    }
+    apply(TREES[tree], *tasks[removed])
+    assert (drift := pyplay("drift")).code == 0, drift.out
+    assert (undone := pyplay(*UNDO)).code == 0, undone.out
+    assert [*(pyplay.root / "host").iterdir()] == []
+
+
+@pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 2)])
+def test_a_working_copy_of_subversion_goes_if_only_tasks_have_changed_it(pyplay, apply, by_hand, code):
+    apply(SVN, CHANGES["line"], NO_LIB)
+    main = pyplay.root / "host/app/main"
+    main.write_text(main.read_text() + by_hand)
+    undone = pyplay(*UNDO)
+    assert (undone.code, main.exists()) == (code, bool(by_hand)), undone.out
 
 
 def test_the_plan_marks_a_tree_that_is_copied_on_the_host(pyplay, apply):

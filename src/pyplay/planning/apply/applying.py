@@ -103,13 +103,7 @@ def apply_plan(
         mode = ApplyMode(plan, options, project.loader.tasks.values(), ledger_view)
         progress.begin(recording)
         if recording is not None:  # the apply has a ledger
-            # An *intent* announces a change in the ledger. After a crash, an open one also stands for its task's
-            # handlers, so those must be saved before it is closed.
-            recording.recorder.before_closing = progress.write
-            recording.recorder.ledger_view.loads = loads_among(plan.debts)
-            recording.recorder.is_partial = bool(restricting_option(project))
-            # If a loop stops early, the recorder must know which items have not started, since they may have intents.
-            recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
+            _prepare_recorder(recording, project, plan, progress)
 
         try:
             try:
@@ -159,7 +153,19 @@ def apply_plan(
             recording.recorder.taint_watchers(applier.reached_watchers)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
+        if recording is not None and code != INTERRUPTED:
+            recording.overrides.record(project, recording.ledger, guard.may_log_in)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
+
+
+def _prepare_recorder(recording: ApplyRecording, project: Project, plan: Plan, progress: ApplyProgress) -> None:
+    # An *intent* announces a change in the ledger. After a crash, an open one also stands for its task's
+    # handlers, so those must be saved before it is closed.
+    recording.recorder.before_closing = progress.write
+    recording.recorder.ledger_view.loads = loads_among(plan.debts)
+    recording.recorder.is_partial = bool(restricting_option(project))
+    # If a loop stops early, the recorder must know which items have not started, since they may have intents.
+    recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
 
 
 def _run_removals(

@@ -28,6 +28,7 @@ from pyplay.planning.record.debts import tasks_to_load
 from pyplay.planning.record.hosts import hosts_of, settle_intents
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
+from pyplay.planning.record.overrides import Overrides
 from pyplay.planning.record.recorded_runs import Recording, join_stack
 from pyplay.report.shown import printable
 
@@ -65,6 +66,8 @@ class ApplyRecording(Recording):
     def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, basis: Basis | None) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.locks, self._fingerprint = locks, ""
+        self.overrides = Overrides(refreshes=not project.request.no_refresh)
+        self.recorder.on_notes = self.overrides.add
 
     def claim_plan(self, fingerprint: str) -> None:
         """Mark the saved plan as applied by this run. Raises LedgerError if another run has marked it meanwhile."""

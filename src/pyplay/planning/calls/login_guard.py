@@ -132,6 +132,11 @@ class LoginGuard(ExitStack):
         """Whether the guard may log in on its own account."""
         return self.choice != IGNORE and not self.held
 
+    def may_log_in(self, machine: str) -> bool:
+        """Whether one more login to `machine` is allowed, and can be expected to work."""
+        has_trouble = self.has_stopped or machine in self.failed or machine in self._refusing
+        return self.opens_connections and not has_trouble
+
     def start_ahead(
         self, project: Project, console: Console, mode: Callable[[], RunMode], tracking: Tracking
     ) -> HeldRun:

@@ -43,6 +43,8 @@ OBSERVE = "_ansible_observe"
 """The pseudo-argument that lists the resources to read. See `observing_call`."""
 EACH = "_each"
 """The result key that answers `Terms.each`: for each call its entries, or None unless it would change nothing."""
+FOOTPRINT = "_footprint"
+"""The result key that answers `Terms.footprint`."""
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
 """Takes the resources that a host has reported and the call's result. Returns the valid resources, or raises."""
 

@@ -28,14 +28,14 @@ from pyplay.ledger import intents
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
-from pyplay.ledger.drift import NO_DIFF, contents_by_stack, drifted_attributes, is_put_back
+from pyplay.ledger.drift import EXISTS, NO_DIFF, contents_by_stack, drifted_attributes, is_put_back
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.machines import is_proven, may_use
 from pyplay.ledger.model import SENT_FILES, Key
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.examine import Terms, examine, place_of
-from pyplay.planning.calls.protocol import IDS, observing_call
+from pyplay.planning.calls.protocol import FOOTPRINT, IDS, observing_call
 from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
 
 if TYPE_CHECKING:
@@ -66,21 +66,21 @@ class MachineState:
     Attributes:
         machine: The machine that was read.
         is_replaced: Whether the machine that answered has not proved to be the recorded one.
-        is_handed_over: Whether ansible-core now runs its tasks, so that the ledger does not learn of their changes.
         observed: The attributes of each resource that could be read, or None if it does not exist.
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
             that change by themselves, such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.
+        differences: For each overridden resource that differs from its entry, a digest of the difference.
         versions: The version of each ledger entry when it was read.
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
     """
 
     machine: str
     is_replaced: bool = False
-    is_handed_over: bool = False
     observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
+    differences: dict[Key, str] = field(default_factory=dict["Key", str])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
     diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
 
@@ -102,7 +102,8 @@ class StateReader:
 
     If `of_intents` is set, it reads the resources of the open intents instead. An open intent is a change that was
     announced but not confirmed. If `hosts` is given, only the resources on those hosts or claimed by them are read.
-    With `max_diff_size`, which is that setting, edited files are read, too.
+    With `max_diff_size`, which is that setting, edited files are read, too. An apply reads only the resources that it
+    may have `overridden` (see `planning.record.overrides`).
     """
 
     ledger: Ledger
@@ -112,6 +113,7 @@ class StateReader:
     hosts: Collection[str] | None = None
     of_intents: bool = False
     max_diff_size: int | None = None
+    overridden: Collection[Key] = ()
 
     async def __call__(self, connect: DirectAccess) -> MachineState:
         """Read the resources with one call per become user.
@@ -136,11 +138,11 @@ class StateReader:
                 answer.unprobed[entry.key] = SECRET
         for claims in by_route.values():
             try:
-                prober = Prober(self.ledger, connect)
+                overridden = [entries[key] for key in claims if self.overridden or entries[key].override]
+                prober = Prober(self.ledger, connect, overridden)
                 await self._observe(connect, claims, prober, answer)
                 if self.of_intents:
                     continue
-                answer.is_handed_over = await connect.probing({}).is_for_core()
                 for key in claims:
                     # If one task removes lines that another adds again, their presence is no drift.
                     if is_put_back(entries[key], answer.observed.get(key), entries, self.ledger.arguments):
@@ -149,6 +151,8 @@ class StateReader:
                     await self._repeat_calls(entries[key], prober, answer)
                     if entries[key].attributes is None and claims[key].present:  # it went with its directory
                         answer.unmet.pop(key, None)
+                for entry in overridden:
+                    await self._compare_override(entry, claims[entry.key], prober, answer)
             except BecomeError as error:
                 if not error.no_such_user:
                     raise
@@ -156,6 +160,25 @@ class StateReader:
         if self.max_diff_size is not None and not answer.is_replaced:
             await self._add_diffs(connect, entries, answer)
         return answer
+
+    async def _compare_override(
+        self, entry: LedgerEntry, deciding: Claim, prober: Prober, answer: MachineState
+    ) -> None:
+        """Add to `answer` how `entry` differs from its host. If its apply has left it just so, it is unchanged."""
+        key = entry.key
+        if answer.unprobed.get(key) == _OTHER_MACHINE:
+            return
+        calls = [(claim, self.ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
+        footprints = [await prober.footprint(claim) for claim, _ in calls_to_repeat(entry, calls, deciding)]
+        found = own_attributes(answer.observed.get(key, entry.attributes))
+        names = () if kind_of(key.kind).is_tree else drifted_attributes(entry, found)  # its footprint says more
+        values = found if EXISTS in names and found else {name: (found or {}).get(name) for name in names}
+        if values or any(footprints):
+            answer.differences[key] = self.ledger.codec.digest([values, sorted(footprints)], secret=True)
+            if answer.differences[key] == entry.override:
+                answer.observed[key] = entry.attributes
+                answer.unmet.pop(key, None)
+                answer.unprobed.pop(key, None)
 
     async def _add_diffs(self, connect: DirectAccess, entries: Mapping[Key, LedgerEntry], answer: MachineState) -> None:
         """Add to `answer` how the files among `entries` have been edited."""
@@ -192,7 +215,7 @@ class StateReader:
                 yield entry, claim
 
     def _recorded_in(self, scope: str) -> Iterator[tuple[LedgerEntry, Claim]]:
-        for entry in filter(self._concerns_hosts, self.ledger.entries(scope).values()):
+        for entry in filter(self._is_selected, self.ledger.entries(scope).values()):
             if claim := deciding_claim(entry, self.stack) or self._requirements_claim(entry):
                 yield entry, claim
 
@@ -204,7 +227,9 @@ class StateReader:
                 return claim
         return None
 
-    def _concerns_hosts(self, entry: LedgerEntry) -> bool:
+    def _is_selected(self, entry: LedgerEntry) -> bool:
+        if self.overridden:
+            return entry.key in self.overridden
         hosts = self.hosts
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
@@ -333,8 +358,9 @@ class Prober:
     while a file below it has another owner. Only the module can tell, so its call is repeated. That is a *probe*.
     """
 
-    def __init__(self, ledger: Ledger, connect: DirectAccess) -> None:
+    def __init__(self, ledger: Ledger, connect: DirectAccess, overridden: Sequence[LedgerEntry]) -> None:
         self._ledger, self._connect = ledger, connect
+        self._footprints = {(claim.module, claim.arguments): "" for entry in overridden for claim in entry.claims}
         self._probes: dict[tuple[str, str], Probe] = {}  # by module and digest of the arguments
 
     async def probe(self, claim: Claim) -> Probe:
@@ -347,6 +373,11 @@ class Prober:
             self._probes[call] = await self._repeat(claim)
         return self._probes[call]
 
+    async def footprint(self, claim: Claim) -> str:
+        """Return a digest of the files that a call for an overridden entry would change or fail at, or ""."""
+        await self.probe(claim)
+        return self._footprints[claim.module, claim.arguments]
+
     async def _repeat(self, claim: Claim) -> Probe:
         args = self._ledger.arguments(claim.arguments)
         if args is None:
@@ -355,10 +386,12 @@ class Prober:
         if not all(path and inputs.is_file(path) for path in files.values()):
             return ONLY_A_PLAN
         remote, args = self._connect.again(claim.route, args, check_mode=True)
+        terms = Terms(footprint=(claim.module, claim.arguments) in self._footprints)
         try:
-            finding = await examine(remote, claim.module, args, Terms(), blobs=files or None)
+            finding = await examine(remote, claim.module, args, terms, blobs=files or None)
         except AuthorError:
             return f"module {claim.module} not found; specify its directory with -M"
+        self._footprints[claim.module, claim.arguments] = str(finding.result.get(FOOTPRINT, ""))
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
             if str(finding.result.get("msg")).startswith("Local modifications exist"):
                 return f"it has local modifications, so {claim.module} fails"

@@ -58,9 +58,9 @@ def is_unit_file(key: Key) -> bool:
 
 
 def is_ssh_server(key: Key) -> bool:
-    """Whether the resource is the service or the package of sshd."""
-    names = {"service": ("ssh", "sshd"), "package": ("openssh", "openssh-server")}.get(key.kind, ())
-    return key.identity.partition(":")[0].partition(".")[0] in names
+    """Whether the resource is the service or the package of an SSH server."""
+    names = {"service": ("ssh", "sshd", "dropbear"), "package": ("openssh", "openssh-server", "dropbear")}
+    return key.identity.partition(":")[0].partition(".")[0] in names.get(key.kind, ())
 
 
 def may_bring(resource: ResourceId, other: ResourceId) -> bool:

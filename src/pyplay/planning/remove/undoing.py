@@ -27,6 +27,7 @@ from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
+from pyplay.planning.remove.clones import crediting_clones
 from pyplay.planning.remove.dispositions import (
     Rules,
     describe,
@@ -58,7 +59,7 @@ class RunUndo:
         self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
         self._built_on: dict[Key, LedgerEntry] = {}  # what the run has created, with a later action that names it
         self._before_command: set[Key] = set()  # what has changed before a command that has reported a change
-        for record in changes:
+        for record in crediting_clones(ledger, changes):
             key = record.entry.key
             in_scope = self.scopes[key.scope]
             if key.kind == ACTION:

@@ -101,6 +101,11 @@ class Git(Checkout):
         if self.args["track_submodules"] or (targets and not commit):
             result[UNSURE] = True
 
+    def footprint(self, targets: list) -> list:
+        """Return the version, and the changes of the tracked files."""
+        changes = self.code["Repository"](self.module).run_or_fail("diff-index", "--patch", "--submodule=diff", "HEAD")
+        return [targets[-1].before, changes]
+
     def pin(self, values):
         """Make the module check out the approved commit. This does nothing for a bare repository, which fetches all."""
         for attributes in () if self.args["bare"] else values.values():
@@ -134,6 +139,12 @@ class Subversion(Checkout):
             and target.before["repo"] != without_login(self.args["repo"]).rstrip("/")
         ):
             result[UNSURE] = True
+
+    def footprint(self, targets: list) -> list:
+        """Return the version, and the changes of the versioned files."""
+        svn = self.code["Svn"](self.module)
+        commands = (["status", "--quiet"], ["diff", "--git", "--internal-diff"])
+        return [targets[-1].before] + [svn.call([*command, svn.dest])[1] for command in commands]
 
     def pin(self, values):
         """Ask for the approved revision."""

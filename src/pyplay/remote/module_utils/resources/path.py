@@ -155,6 +155,10 @@ class File(PathSurvey):
         need_path(target, os.path.dirname(real))
         return [target]
 
+    def footprint(self, _targets: list) -> list:
+        """Return the files whose attributes the call would set, with their present values."""
+        return sorted(self.module.notes.get("different", ()))
+
     def _link(self, real):
         """Return the symlink. If the task sets attributes through the link, also return the file that it points to."""
         args, paths = self.args, self.paths

@@ -96,6 +96,14 @@ class Survey:
     def revise_for_failure(self, targets):
         """Like `revise`, but for a real run that failed, and may have done a part of its work."""
 
+    def footprint(self, targets: list) -> list:
+        """After a dry run, return what changes whenever one of the files does that the call manages."""
+        paths = {path for target in targets for path in target.writes}
+        for top in [path for path in paths if path.endswith("/")]:
+            for directory, subdirectories, names in os.walk(top):
+                paths.update(os.path.join(directory, name) for name in subdirectories + names)
+        return [(path, getattr(files.lstat(path.rstrip("/")), "st_ctime_ns", None)) for path in sorted(paths)]
+
     def pin(self, values):
         """Make the module use the approved `values` of moving attributes, given as {identity: {attribute: value}}."""
 

@@ -69,7 +69,7 @@ def _dirty_git_files(checkout, applied):
         out += _run_vcs(
             checkout, "git", "submodule", "--quiet", "foreach", "--recursive", "git " + " ".join(status_command)
         )
-    lines = (line for line in out.split("\0") if line)
+    lines = (line for line in out.split("\0") if line and line[:2] != " D")  # a deleted file holds no work
     return [line[3:] for line in lines if not (line[0] == " " and _will_be_as_committed(checkout, line[3:]))]
 
 
@@ -87,4 +87,13 @@ def _will_be_as_committed(checkout: OpenPath, name: str) -> bool:
 
 
 def _dirty_svn_files(checkout):
-    return [line[8:] for line in _run_vcs(checkout, "svn", "status", "--no-ignore").splitlines() if line]
+    lines = _run_vcs(checkout, "svn", "status", "--no-ignore").splitlines()
+    return [line[8:] for line in lines if line and not _svn_will_be_clean(checkout, line[:7].rstrip(), line[8:])]
+
+
+def _svn_will_be_clean(checkout: OpenPath, status: str, name: str) -> bool:
+    """Whether a file with this `status` holds no work: it is deleted, or earlier removals would have reverted it."""
+    data = checkout.context.texts.get(checkout.path + "/" + name)
+    if status != "M" or data is None:
+        return status == "!"
+    return "<checksum>%s<" % files.digest_of(data) in _run_vcs(checkout, "svn", "info", "--xml", "--", name + "@")

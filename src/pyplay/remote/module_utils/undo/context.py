@@ -49,6 +49,7 @@ class UndoContext:
     These attributes are filled only in check mode:
 
     - `gone` holds the paths and packages that would have been removed.
+    - `purged` holds the paths of the packages that this call would have removed with all their files.
     - `texts` holds the content of the files and crontabs that would have been rewritten.
     - `modes` holds the modes that paths would have got back.
     - `reports` holds further keys for the answers, by the identity of their resources. See `report`.
@@ -57,6 +58,7 @@ class UndoContext:
     def __init__(self, module, state):
         self.module, self.check = module, module.check_mode
         self.gone = set(state.get("gone", ()))
+        self.purged = set()
         self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}
         self.modes = dict(state.get("modes", {}))
         self.edited = None  # if the last removal edited a file: [path, digest before, digest after]

@@ -45,13 +45,13 @@ def undo(context, items):
     if to_remove:
         outcomes.update(manager.remove(to_remove))
         if context.check:
-            _report(manager, to_remove)
+            _report(manager, to_remove, outcomes)
     context.gone.update(to_remove if context.check else ())
     return [outcomes.get(item["id"], GONE) for item in items]
 
 
-def _report(manager: object, to_remove: dict) -> None:
-    """Report what is lost with each package, and the services that go with it."""
+def _report(manager: object, to_remove: dict, outcomes: dict) -> None:
+    """Report what is lost with each package, and the services and files that go with it."""
     context = manager.context
     unavailable = () if context.saves else manager.unavailable(list(to_remove))  # an undo tries anyway
     for name, item in to_remove.items():
@@ -59,7 +59,9 @@ def _report(manager: object, to_remove: dict) -> None:
         loss = "version %s, which no repository has" % version if name in unavailable else manager.purged(item)
         context.report(item, {"version": version}, None, {}, loss)
         if not context.saves:
-            context.reports[name]["units"] = units.defined_by(manager.files(name))
+            paths = manager.files(name)
+            context.reports[name]["units"] = units.defined_by(paths)
+            context.purged.update(paths if outcomes[name] == DONE else ())
 
 
 def _objections(manager, to_remove):

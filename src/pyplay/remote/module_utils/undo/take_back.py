@@ -83,6 +83,12 @@ def _to_answer(outcome):
     return {"status": outcome} if outcome in (DONE, GONE) else {"status": DONE, "reason": outcome}
 
 
+def _goes_with_packages(context: UndoContext, path: str) -> bool:
+    """In check mode, whether `path` belongs to packages that go, and nothing would be left below it."""
+    below = (os.path.join(top, name) for top, directories, names in os.walk(path) for name in directories + names)
+    return path in context.purged and all(each in context.purged or each in context.gone for each in below)
+
+
 def run(module):
     """Return an answer for each item that was reached, and the `state` for the next call."""
     context, items, answers = UndoContext(module, module.args["state"] or {}), module.args["items"], []
@@ -100,6 +106,9 @@ def run(module):
         has_stopped = any(isinstance(outcome, Exception) for outcome in outcomes) and not batch[0].get("returns")
         if (has_stopped and not context.check) or (context.saves and size >= _MAX_SIZE):
             break
+    for item, answer in zip(items, answers):
+        if answer["status"] == DONE and "reason" in answer and _goes_with_packages(context, item["id"]):
+            del answer["reason"]  # what cannot be restored of it is no loss
     done = [item["id"] for item, answer in zip(items, answers) if answer["status"] == DONE]
     if not context.check and any(name.startswith(_UNITS) for name in done) and os.path.isdir("/run/systemd/system"):
         module.run_command(["systemctl", "daemon-reload"])
