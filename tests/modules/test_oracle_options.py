@@ -61,7 +61,7 @@ def differences(mine: dict[str, Any], theirs: dict[str, Any], where: str = "") -
         if set(map(str, have.get("choices", ()))) - KEPT_CHOICES.get(name, set()) != set(
             map(str, option.get("choices") or ())
         ):
-            found.append(f"{where}{name}: choices {have.get('choices')} for {option.get('choices')}")
+            found.append(f"{where}{name}: choices {have.get('choices')}")
         if not set(option.get("aliases") or ()) <= set(have.get("aliases", ())):
             found.append(f"{where}{name}: aliases {have.get('aliases')} for {option['aliases']}")
         if plain(have.get("type", "str"), have.get("default")) != plain(kind, option.get("default")):
@@ -72,13 +72,15 @@ def differences(mine: dict[str, Any], theirs: dict[str, Any], where: str = "") -
     return found
 
 
-# free_form is not an option but the task's text; executable, strip_empty_ends and auto_install_module_deps are taken
-# undocumented; git runs without dest where it does not clone, though dest is documented as required
+# free_form is not an option but the task's text; argv, executable, strip_empty_ends and auto_install_module_deps are
+# taken undocumented; git runs without dest where it does not clone, though dest is documented as required;
+# package_facts checks its managers itself, since it takes them in any case
 EXPECTED: dict[str, list[str]] = {
     "command": ["free_form is missing", "executable is not documented"],
     "dnf": ["auto_install_module_deps is not documented"],
     "git": ["dest: required None"],
-    "shell": ["free_form is missing", "strip_empty_ends is not documented"],
+    "package_facts": ["manager: choices None"],
+    "shell": ["free_form is missing", "argv is not documented", "strip_empty_ends is not documented"],
     "fetch": ["src: type path for str"],
     "user": ["ssh_key_bits: default 0 for None"],
     # ansible-core 2.22 has removed these

@@ -56,6 +56,18 @@ def test_apt_removes_packages_and_keeps_a_held_one(lab) -> None:
     assert lab.exec("h3", "jq -n 1; command -v tree; grep -c '^Remove: tree' /var/log/apt/history.log") == "1\n1\n"
 
 
+@pytest.mark.parametrize(("by_hand", "code"), [("true", 0), ("touch /usr/share/doc/hello/mine", 2)])
+def test_an_undo_is_whole_if_a_changed_tree_goes_with_its_package(lab, by_hand, code) -> None:
+    lab("reset", "h3")
+    tasks = "[apt: {name: hello}, file: {path: /usr/share/doc/hello, owner: plain, recurse: true}]"
+    lab.write("site.yml", f"- {{hosts: all, become: true, gather_facts: false, tasks: {tasks}}}")
+    options = "-i", lab.inventory(hosts="h3"), "--auto-approve"
+    assert lab.pyplay("apply", "site.yml", *options).code == 0
+    lab.exec("h3", by_hand, check=True)
+    undone = lab.pyplay("undo", "last", *options)
+    assert (undone.code, bool(lab.exec("h3", "find /usr/share/doc -name hello"))) == (code, bool(code)), undone.out
+
+
 def test_a_resource_wanted_under_another_name_of_the_machine_stays(lab) -> None:
     def pyplay(hosts: str, *words: str) -> str:
         twin = {"name": "twin", **{name: f"{{{{ {name} }}}}" for name in REACHING}}
