@@ -19,9 +19,9 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.commands.drift import check_drift_again
 from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import (
-    check_drift_again,
     conclude,
     confirm,
     end_command,

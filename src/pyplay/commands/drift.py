@@ -7,10 +7,11 @@ to the ledger.
 from __future__ import annotations
 
 from collections import defaultdict
-from contextlib import closing
+from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.claims import own_attributes
@@ -31,12 +32,15 @@ from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
+from pyplay.run.fleet import drifted_hosts
+from pyplay.run.status_notes import of_drift
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Mapping, Sequence
 
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.remove.remover import Remover
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
@@ -114,15 +118,19 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)
 
 
-def drift_left(project: Project, ledger: Ledger, stack: str, hosts: Collection[str]) -> dict[str, Any]:
-    """Return the drift of `stack` on `hosts`, as `find_drift` does. A host without entries has none."""
-    scopes, _ = _scopes_by_machine(ledger, stack, hosts, project.inventory.hosts)
-    readers = {name: StateReader(ledger, name, own, stack, hosts, max_diff_size=None) for name, own in scopes.items()}
-    machines = {
-        machine: _machine_report(ledger, scopes[machine], answer, accepts=False)
-        for machine, answer in call_hosts(project, ledger, readers).items()
-    }
-    return _document(machines, [], accepted=False)
+def check_drift_again(remover: Remover, stack: str, reverted: Iterable[str]) -> None:
+    """Tell the status what is left of the drift that it has for the `reverted` hosts."""
+    project, ledger, history = remover.project, remover.ledger, remover.console.history
+    with suppress(AuthorError):  # the status then keeps the drift
+        if history is None or not (hosts := sorted(drifted_hosts(project, reverted))):
+            return
+        scopes, _ = _scopes_by_machine(ledger, stack, hosts, project.inventory.hosts)
+        readers = {name: StateReader(ledger, name, own, stack, hosts) for name, own in scopes.items()}
+        answers = call_hosts(project, ledger, readers)
+        machines = {name: _machine_report(ledger, scopes[name], answers[name], accepts=False) for name in answers}
+        document = _document(machines, [], accepted=False)
+        for finding in of_drift(project, document, hosts, owners_of_stacks(project), [stack]):
+            history().add_finding(finding)
 
 
 def _scopes_by_machine(

@@ -7,13 +7,11 @@ get approval, and carry them out. The locks are held throughout, so no apply com
 from __future__ import annotations
 
 from collections import defaultdict
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.commands.drift import drift_left, owners_of_stacks
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
@@ -34,10 +32,8 @@ from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names
-from pyplay.run.fleet import drifted_hosts
 from pyplay.run.opening import open_quietly
 from pyplay.run.remembering.command import Remembering
-from pyplay.run.status_notes import of_drift
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Sequence
@@ -152,16 +148,6 @@ def conclude(remover: Remover, removals: Sequence[Removal], operation: str, *, r
         remover.print_line(f"Done: {remover.totals}." + (f" Failed or not reached: {missed}." if missed else ""))
     is_incomplete = left or _has_undecryptable(removals)
     return remover.code or (FAILED if is_incomplete else 0)
-
-
-def check_drift_again(remover: Remover, stack: str, hosts: Iterable[str]) -> None:
-    """Tell the status what is left of the drift that it has for `hosts`, now that resources have been reverted."""
-    project, history = remover.project, remover.console.history
-    with suppress(AuthorError):  # the status then keeps the drift
-        if history is not None and (drifted := sorted(drifted_hosts(project, hosts))):
-            document = drift_left(project, remover.ledger, stack, drifted)
-            for finding in of_drift(project, document, drifted, owners_of_stacks(project), [stack]):
-                history().add_finding(finding)
 
 
 def _has_undecryptable(removals: Sequence[Removal]) -> bool:

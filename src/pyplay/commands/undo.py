@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.commands.drift import check_drift_again
 from pyplay.commands.restarts import repeat_restarts
 from pyplay.commands.reverting import (
-    check_drift_again,
     conclude,
     confirm,
     end_command,
