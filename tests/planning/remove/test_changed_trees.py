@@ -162,3 +162,8 @@ def test_a_working_copy_of_subversion_goes_if_only_tasks_have_changed_it(pyplay,
 def test_the_plan_marks_a_tree_that_is_copied_on_the_host(pyplay, apply):
     assert "cannot be undone" in apply({"copy": {"src": "{{ playbook_dir }}/app/lib", "dest": APP, "remote_src": True}})
     assert pyplay(*UNDO).code == 2
+
+
+def test_the_inner_members_of_an_archive_count_as_shown_by_the_plan(apply):
+    out = apply(TREES["archive"])
+    assert ("Applied: 5 created" in out, "not shown" in out) == (True, False), out

@@ -415,12 +415,14 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
         return
     changed = [each for each in done.resources if each.changes]
     shown = _shown_as_changing(announced, {each.id for each in changed if each.change is Change.REMOVE})
-    written = (PurePosixPath(path) for each in changed if each.id in shown for path in each.writes)
-    parents = {str(each) for path in written for each in (path, *path.parents)} if len(changed) > len(shown) else ()
+    written = [path for each in changed if each.id in shown for path in each.writes]
+    paths, trees = map(PurePosixPath, written), tuple(path for path in written if path.endswith("/"))
+    parents = {str(each) for path in paths for each in (path, *path.parents)} if len(changed) > len(shown) else ()
     for resource in changed:
         may_have_new_id = resource.endpoint and shown  # the id of a new cloud resource is known only now
-        is_parent = resource.implied and resource.id.identity in parents  # it is made for what the plan has shown
-        if resource.id not in shown and not may_have_new_id and not is_parent:
+        # The parents of what the plan has shown come with it, and so do the members of an archive.
+        comes_along = resource.implied and (resource.id.identity in parents or resource.id.identity.startswith(trees))
+        if resource.id not in shown and not may_have_new_id and not comes_along:
             identity = HIDDEN if done.private else resource.id.identity
             yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
     if not changed and not shown and not any(map(_is_announced, planned)):
