@@ -207,10 +207,11 @@ class Applier(Observer):
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Note what a result says about its host, and count its steps."""
-        del iterator
         if not result.in_doubt:  # it is known whether the task has run
             self._unanswered.pop((result.host, task.address), None)
         self.unplanned.result_received(task, result)
+        if not self._is_strict and self._fails_unforeseen(task, result):
+            self.unplanned.block_failed(result.host, task, iterator.state(result.host))
         if not _only_reads(task):
             self._has_acted |= _may_have_acted(task, result)
             self._first_check.result_received(task, result)
@@ -224,6 +225,13 @@ class Applier(Observer):
                 self.reached_watchers.update(key_of(result.host, step, resource) for resource in step.managed)
         self._note_unshown_changes(task, result)
         self._count_steps(task, result)
+
+    def _fails_unforeseen(self, task: Task, result: TaskResult) -> bool:
+        """Whether `result` takes its host out of a block, although the plan went on there."""
+        if not result.failed or result.ignored or result.halts or result.retried:
+            return False
+        failures = (step for step in self._approvals.host(result.host).steps if step.verdict is Verdict.FAILURE)
+        return all(stable_address(step.address) != stable_address(task.address) for step in failures)
 
     def _count_steps(self, task: Task, result: TaskResult) -> None:
         """Count the changes and actions of `result` for the summary, and the steps that ran for `not_applied`."""

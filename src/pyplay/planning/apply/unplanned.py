@@ -3,7 +3,8 @@
 An example is the content of an include whose file name was unknown during planning. The plan marks the step of that
 include as *open-ended*. Another is a task whose template or file of variables a command has rewritten (see
 `assumed_sources`). A third is a task that differs from the plan through the playbook's own work (see `applied_item`).
-A fourth is a task that runs again, because its block is retried.
+A fourth is a task that runs again, because its block is retried. A fifth is a task that depends on what a failure has
+cut off, such as the clean-up in a `rescue`.
 
 These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
 run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
@@ -16,7 +17,7 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from contextvars import ContextVar
-from itertools import chain
+from itertools import chain, dropwhile
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -26,9 +27,11 @@ from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.vars_files import choices, places
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.variables.read_watch import watched
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.snapshot.assumed_sources import is_other_result, was_rewritten
+from pyplay.scheduler.state import HostState, Phase
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, OpenEndedRound
 
 if TYPE_CHECKING:
@@ -114,6 +117,22 @@ class UnplannedTasks:
             for host in affected_hosts:
                 self._prefixes[host].add(_prefix(task.address))
 
+    def block_failed(self, host: str, task: Task, state: HostState) -> None:
+        """Record the variables that the plan has from `task`, which has failed, and from the tasks that are cut off.
+
+        Those of an include are not known, so it lets the sections that handle the failure run unguarded instead.
+        """
+        cut_off, handling, frames = [task], list["Task"](), dropwhile(lambda each: not each.block.guarded, state.frames)
+        for frame in reversed([*frames]):
+            cut_off += tasks_of(frame.items[frame.place :])
+            handling += tasks_of((*frame.block.rescue, *frame.block.always))
+            if frame.phase is Phase.TASKS and frame.block.rescue:
+                break
+        names = {name for each in cut_off for name in (*_registered_by(each), *_variables_of_skipped(each))}
+        if handling and names:
+            self._add_variables([host], names - {ANY_VARIABLE})
+            self._prefixes[host].update(_prefix(each.address) for each in handling if ANY_VARIABLE in names)
+
     def release(self, host: str) -> None:
         """Let all the remaining tasks of `host` run unguarded."""
         self._add_variables([host], [ANY_VARIABLE])
@@ -150,6 +169,12 @@ def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
     exposes_role_variables = result.includes and read_boolean(task.args.get("public", False)) is not False
     if exposes_role_variables or result.add_hosts or result.add_groups:
         yield ANY_VARIABLE
+
+
+def _registered_by(task: Task) -> Collection[str]:
+    if is_map(task.register):
+        return task.register
+    return [task.register] if task.register else []
 
 
 def _variables_of_skipped(task: Task) -> Iterator[str]:
