@@ -36,6 +36,7 @@ OVERRIDES = {  # the tasks, and an edit by hand
     "checkout, command": ([TREES["checkout"], SED], "chmod +x main"),
     "checkout, link": ([TREES["checkout"], NO_LIB, LINK], "rm main"),
     "archive, other file": ([TREES["archive"], CHANGES["line"]], "echo x >> lib/util"),
+    "archive, same time": ([TREES["archive"], CHANGES["line"]], "cp -p main t; sed -i s/o/O/ main; touch -r t main"),
     "archive, mode": ([TREES["archive"], CHANGES["line"]], "chmod 666 main"),
     "archive, all modes": ([TREES["archive"], CHANGES["all modes"]], "echo x >> main"),
     "recurse, file": ([CHANGES["all modes"], ENV], "install -m 666 .env other"),
@@ -167,3 +168,50 @@ def test_the_plan_marks_a_tree_that_is_copied_on_the_host(pyplay, apply):
 def test_the_inner_members_of_an_archive_count_as_shown_by_the_plan(apply):
     out = apply(TREES["archive"])
     assert ("Applied: 5 created" in out, "not shown" in out) == (True, False), out
+
+
+@pytest.mark.parametrize("change", ["line", "content", "removal", "mode"])
+@pytest.mark.parametrize("tree", [*TREES, "copy"])
+def test_the_undo_of_a_second_release_does_not_bring_out_its_defaults(pyplay, apply, tree, change):
+    def main():
+        path = pyplay.root / "host/app/main"
+        return path.exists() and (path.read_text(), path.stat().st_mode)
+
+    tasks = TREES.get(tree, COPY), CHANGES[change]
+    apply(*tasks)
+    configured = main()
+    commit = "git -c user.name=a -c user.email=a@example.org commit -qam second"
+    script = f"echo newer >app/lib/util; tar cf app.tar --exclude=.git app; cd app; {commit}"
+    subprocess.run(["sh", "-ec", script], cwd=pyplay.root, check=True)
+    apply(*tasks)
+    undone = pyplay(*UNDO)
+    assert (undone.code, main(), "force=no" in undone.out) == (2, configured, False), undone.out
+    assert (drift := pyplay("drift")).code == 0, drift.out
+
+
+@pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 6)])
+def test_a_saved_plan_discards_only_the_modifications_that_it_has_seen(pyplay, apply, by_hand, code):
+    apply(TREES["checkout"], CHANGES["line"])
+    planned = pyplay("plan", "site.yml", "-o", "saved.plan")
+    assert "drift" not in planned.out
+    pyplay.write({"host/app/lib/util": "old\n" + by_hand})
+    done = pyplay("apply", "saved.plan")
+    assert (done.code, (pyplay.root / "host/app/lib/util").read_text()) == (code, "old\n" + by_hand), done.out
+    assert ("local modifications" in done.out) == bool(by_hand), done.out
+
+
+@pytest.mark.parametrize("second", ["first", "second"])
+def test_an_undo_does_not_open_a_file_that_a_recursive_task_had_opened_for_a_moment(pyplay, apply, second):
+    for text in "first", second:
+        private = {"copy": {"dest": f"{APP}/key", "content": text, "mode": "0600"}}
+        apply({"file": {"path": APP, "mode": "0755", "recurse": True}}, private)
+    undone, key = pyplay(*UNDO), pyplay.root / "host/app/key"
+    assert (key.read_text(), oct(key.stat().st_mode)[-3:]) == ("first", "600"), undone.out
+
+
+def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_checkout(pyplay, apply):
+    apply(TREES["checkout"], CHANGES["line"], ENV)
+    pyplay.write({"host/app/.env": "by hand"})
+    apply(TREES["checkout"], CHANGES["line"], ENV)
+    undone = pyplay(*UNDO)
+    assert (pyplay.root / "host/app/.env").read_text() == "by hand", undone.out

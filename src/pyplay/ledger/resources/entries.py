@@ -48,6 +48,7 @@ def entry_of(resource: Resource) -> dict[str, Any]:
         "before": None if resource.before is None else dict(resource.before),
         "after": None if resource.after is None else dict(resource.after),
         "moving": resource.moving,
+        **({"discards": resource.discards} if resource.discards else {}),
     }
 
 
@@ -88,6 +89,7 @@ def _resource(entry: Any) -> Resource:
         kept=validate_undo_data(entry.get("kept")) | altered_attributes(before, after),
         contents=validate_contents(entry["contents"]) if "contents" in entry else None,
         members=_members(entry["members"]) if "members" in entry else "",
+        discards=str(entry.get("discards", ""))[:40],
         **lists,
     )
 

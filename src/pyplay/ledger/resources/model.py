@@ -95,6 +95,7 @@ class Resource:
         contents: For a directory that a plan removes, what it holds (see `contents.py`).
         members: For an archive in a plan, the first 12 digits of the `text_digest` of each of its paths, with spaces
             between them. Empty if its paths are not known.
+        discards: For a checkout, a digest of the local modifications that the call discards.
     """
 
     id: ResourceId
@@ -119,6 +120,7 @@ class Resource:
     kept: JsonObject = field(default_factory=dict[str, Any])
     contents: JsonObject | None = None
     members: str = ""
+    discards: str = field(default="", compare=False)
 
     @property
     def changes(self) -> bool:

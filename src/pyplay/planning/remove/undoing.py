@@ -27,7 +27,6 @@ from pyplay.ledger.resources.model import Attributes, Change, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.by_module import lost_as_a_whole
-from pyplay.planning.remove.clones import crediting_clones
 from pyplay.planning.remove.dispositions import (
     Rules,
     describe,
@@ -38,6 +37,7 @@ from pyplay.planning.remove.dispositions import (
 )
 from pyplay.planning.remove.needs import is_within, link_target, needs_of, new_service_state
 from pyplay.planning.remove.order import Graph
+from pyplay.planning.remove.trees import before_recursion, crediting_clones, overwritten_first
 from pyplay.planning.remove.undo_data import undo_data_of
 
 if TYPE_CHECKING:
@@ -59,7 +59,9 @@ class RunUndo:
         self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
         self._built_on: dict[Key, LedgerEntry] = {}  # what the run has created, with a later action that names it
         self._before_command: set[Key] = set()  # what has changed before a command that has reported a change
-        for record in crediting_clones(ledger, changes):
+        changes = crediting_clones(ledger, before_recursion(ledger, changes))
+        self._overwritten = dict(overwritten_first(ledger, changes))
+        for record in changes:
             key = record.entry.key
             in_scope = self.scopes[key.scope]
             if key.kind == ACTION:
@@ -128,6 +130,8 @@ class RunUndo:
             if removals[key].disposition is Disposition.REMOVE:
                 reason = f"the task '{self._built_on[key].claims[0].shown_name}' is not undone, and may need it"
                 removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
+        for key, reason in self._left_with_trees(removals):
+            removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
         ordered = Graph(reversed(removals.values())).sorted()
@@ -137,6 +141,14 @@ class RunUndo:
                 self._add_restart(scope, early.claim)
         unchanged = (entry for key, entry in entries.items() if ordered and key not in self.scopes[scope])
         return [*ordered, *filter(None, map(self._release, unchanged))]
+
+    def _left_with_trees(self, removals: Mapping[Key, Removal]) -> Iterator[tuple[Key, str]]:
+        """Yield the changes that stay with a tree whose former files are lost, each with the reason."""
+        for key in [key for key in removals.keys() & self._overwritten.keys() if removals[key].changes]:
+            tree = self._overwritten[key]
+            yield key, f"cannot be undone: the task '{tree.claims[0].shown_name}' has overwritten its former state"
+            if tree.key in removals and removals[tree.key].changes:
+                yield tree.key, "cannot be undone: the files that it has overwritten; apply the earlier version"
 
     def _release(self, entry: LedgerEntry) -> Removal | None:
         """Return the end of the claims that the run has added to a resource which it has found right."""

@@ -67,6 +67,8 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
             differences = ["not in the plan"]
         elif key not in actual:
             differences = ["planned, but the task no longer produces it"]
+        elif settled and planned[key].discards not in ("", actual[key].discards):
+            differences = ["its local modifications have changed since the plan"]
         else:
             differences = _differences(planned[key], actual[key], settled=settled)
         lines += [f"{key.kind} {key.identity}: {difference}" for difference in differences]

@@ -47,6 +47,8 @@ class Approval:
                 continue
             if self.settled and planned["before"] != target.before:
                 return False
+            if self.settled and planned.get("discards", target.discards) != target.discards:
+                return False
             if is_change(planned) and not _is_consistent(planned["after"], target.wanted):
                 return False
             # Always compare the content: a template may render differently although the task's arguments are the same.

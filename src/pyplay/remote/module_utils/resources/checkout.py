@@ -4,11 +4,12 @@ The identity is the working copy's path, with symlinks resolved.
 """
 
 import os
+from contextlib import suppress
 
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.resources.path import with_parents
 from pyplay.remote.module_utils.resources.real_paths import tree
-from pyplay.remote.module_utils.resources.survey import UNSURE, Survey, local_paths, without_login
+from pyplay.remote.module_utils.resources.survey import UNSURE, Survey, digest, local_paths, without_login
 from pyplay.remote.module_utils.resources.target import Target
 
 
@@ -35,6 +36,8 @@ class Checkout(Survey):
         target.unknown.append(version)
         if self.args["force"] and target.before and target.before["modified"]:
             target.loss = "its local modifications"
+            with suppress(ModuleFailed):  # as without a first commit
+                target.discards = digest(self.modifications())
         return with_parents(self.paths, target)
 
     def want(self, target, name, value, fixed):
@@ -51,6 +54,14 @@ class Checkout(Survey):
             target.set_moving(name, value, local=bool(local_paths(self.args["repo"])))
         if target.before and target.before["modified"]:
             target.derived["modified"] = False
+
+    def modifications(self) -> str:
+        """Return a text that changes with the local modifications of the versioned files."""
+        raise NotImplementedError
+
+    def footprint(self, targets: list) -> list:
+        """Return the version and the local modifications."""
+        return [targets[-1].before, self.modifications()]
 
     def state_to_save(self, target):
         """Return whether the directory of a new working copy is there already, and holds something."""
@@ -101,10 +112,11 @@ class Git(Checkout):
         if self.args["track_submodules"] or (targets and not commit):
             result[UNSURE] = True
 
-    def footprint(self, targets: list) -> list:
-        """Return the version, and the changes of the tracked files."""
-        changes = self.code["Repository"](self.module).run_or_fail("diff-index", "--patch", "--submodule=diff", "HEAD")
-        return [targets[-1].before, changes]
+    def modifications(self) -> str:
+        """Return the diff. It names the digest of a binary file."""
+        repository = self.code["Repository"](self.module)
+        options = ["--submodule=diff"] if os.path.exists(os.path.join(repository.dest, ".gitmodules")) else []
+        return repository.run_or_fail("diff-index", "--patch", "--full-index", *options, "HEAD")
 
     def pin(self, values):
         """Make the module check out the approved commit. This does nothing for a bare repository, which fetches all."""
@@ -140,11 +152,11 @@ class Subversion(Checkout):
         ):
             result[UNSURE] = True
 
-    def footprint(self, targets: list) -> list:
-        """Return the version, and the changes of the versioned files."""
+    def modifications(self) -> str:
+        """Return the status and the diff."""
         svn = self.code["Svn"](self.module)
         commands = (["status", "--quiet"], ["diff", "--git", "--internal-diff"])
-        return [targets[-1].before] + [svn.call([*command, svn.dest])[1] for command in commands]
+        return "".join(svn.call([*command, svn.dest])[1] for command in commands)
 
     def pin(self, values):
         """Ask for the approved revision."""

@@ -4,9 +4,7 @@ The identity is `DESTINATION#SOURCE`.
 """
 
 import os
-import stat
 
-from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources.part import identity_of
 from pyplay.remote.module_utils.resources.path import need_owners, need_path, observe
 from pyplay.remote.module_utils.resources.real_paths import tree
@@ -21,15 +19,6 @@ def _target_from_differences(kind, identity, existed, differences, check):
     """Return a resource whose `content` is a digest of the `differences` between source and destination."""
     before = {"content": digest("\n".join(differences))} if existed else None
     return Target.between(kind, identity, before, {"content": digest("")} if existed or not check else {})
-
-
-def _state_of(path: str) -> tuple:
-    """Return what tar compares of a member, or nothing if it is missing."""
-    found = files.lstat(path)
-    if found is None:
-        return ()
-    content = () if stat.S_ISDIR(found.st_mode) else (found.st_size, found.st_mtime_ns)
-    return found.st_mode, found.st_uid, found.st_gid, content
 
 
 class Archive(Survey):
@@ -75,7 +64,7 @@ class Archive(Survey):
     def footprint(self, _targets: list) -> list:
         """Return the state of all members."""
         notes = self.module.notes
-        return [_state_of(os.path.join(notes["directory"], name)) for name in sorted(notes.get("members", ()))]
+        return [observe(os.path.join(notes["directory"], name)) for name in sorted(notes.get("members", ()))]
 
     def _member(self, path):
         member = Target.between("path", path, None, {} if self.module.check_mode else observe(path), implied=True)
