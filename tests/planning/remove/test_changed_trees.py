@@ -215,3 +215,10 @@ def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_checkout(py
     apply(TREES["checkout"], CHANGES["line"], ENV)
     undone = pyplay(*UNDO)
     assert (pyplay.root / "host/app/.env").read_text() == "by hand", undone.out
+
+
+@pytest.mark.parametrize("tree", TREES)
+def test_an_edit_during_the_apply_is_drift_if_no_task_names_its_file(pyplay, apply, tree):
+    pyplay.write({"colleague.sh": f"echo by hand >{pyplay.root}/host/app/lib/util"})
+    apply(TREES[tree], CHANGES["line"], {"command": "sh {{ playbook_dir }}/colleague.sh"})
+    assert (drift := pyplay("drift")).code == 2, drift.out

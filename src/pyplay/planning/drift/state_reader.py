@@ -16,7 +16,7 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError
@@ -35,7 +35,7 @@ from pyplay.ledger.model import SENT_FILES, Key
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.examine import Terms, examine, place_of
-from pyplay.planning.calls.protocol import FOOTPRINT, IDS, observing_call
+from pyplay.planning.calls.protocol import DIFFERING, FOOTPRINT, IDS, observing_call
 from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
 
 if TYPE_CHECKING:
@@ -59,6 +59,13 @@ WOULD_CHANGE = "its task would change it"
 ONLY_A_PLAN = "only a plan can tell whether its task would change it"
 
 
+class Difference(NamedTuple):
+    """How a resource differs from what its tasks want. `files` has those of its paths that the host can name."""
+
+    digest: str = ""
+    files: Sequence[str] = ()
+
+
 @dataclass(slots=True)
 class MachineState:
     """What a `StateReader` has found.
@@ -70,7 +77,7 @@ class MachineState:
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
             that change by themselves, such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.
-        differences: For each overridden resource that differs from its entry, a digest of the difference.
+        differences: How the overridden resources differ from their entries.
         versions: The version of each ledger entry when it was read.
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
     """
@@ -80,7 +87,7 @@ class MachineState:
     observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
-    differences: dict[Key, str] = field(default_factory=dict["Key", str])
+    differences: dict[Key, Difference] = field(default_factory=dict["Key", Difference])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
     diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
 
@@ -173,9 +180,11 @@ class StateReader:
         found = own_attributes(answer.observed.get(key, entry.attributes))
         names = () if kind_of(key.kind).is_tree else drifted_attributes(entry, found)  # its footprint says more
         values = found if EXISTS in names and found else {name: (found or {}).get(name) for name in names}
-        if values or any(footprints):
-            answer.differences[key] = self.ledger.codec.digest([values, sorted(footprints)], secret=True)
-            if answer.differences[key] == entry.override:
+        digests = sorted(each.digest for each in footprints)
+        if values or any(digests):
+            digest = self.ledger.codec.digest([values, digests], secret=True)
+            answer.differences[key] = Difference(digest, [path for each in footprints for path in each.files])
+            if digest == entry.override:
                 answer.observed[key] = entry.attributes
                 answer.unmet.pop(key, None)
                 answer.unprobed.pop(key, None)
@@ -360,7 +369,9 @@ class Prober:
 
     def __init__(self, ledger: Ledger, connect: DirectAccess, overridden: Sequence[LedgerEntry]) -> None:
         self._ledger, self._connect = ledger, connect
-        self._footprints = {(claim.module, claim.arguments): "" for entry in overridden for claim in entry.claims}
+        self._footprints = {
+            (claim.module, claim.arguments): Difference() for entry in overridden for claim in entry.claims
+        }
         self._probes: dict[tuple[str, str], Probe] = {}  # by module and digest of the arguments
 
     async def probe(self, claim: Claim) -> Probe:
@@ -373,8 +384,8 @@ class Prober:
             self._probes[call] = await self._repeat(claim)
         return self._probes[call]
 
-    async def footprint(self, claim: Claim) -> str:
-        """Return a digest of the files that a call for an overridden entry would change or fail at, or ""."""
+    async def footprint(self, claim: Claim) -> Difference:
+        """Return what a call for an overridden entry would change or fail at."""
         await self.probe(claim)
         return self._footprints[claim.module, claim.arguments]
 
@@ -391,7 +402,9 @@ class Prober:
             finding = await examine(remote, claim.module, args, terms, blobs=files or None)
         except AuthorError:
             return f"module {claim.module} not found; specify its directory with -M"
-        self._footprints[claim.module, claim.arguments] = str(finding.result.get(FOOTPRINT, ""))
+        if terms.footprint and is_list(differing := finding.result.get(DIFFERING)):
+            digest = str(finding.result.get(FOOTPRINT))
+            self._footprints[claim.module, claim.arguments] = Difference(digest, [*map(str, differing)])
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
             if str(finding.result.get("msg")).startswith("Local modifications exist"):
                 return f"it has local modifications, so {claim.module} fails"

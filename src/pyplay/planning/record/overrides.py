@@ -17,7 +17,7 @@ from pyplay.ledger.documents import update
 from pyplay.ledger.model import ACTION, Transaction
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.direct_calls import call_hosts
-from pyplay.planning.drift.state_reader import MachineState, StateReader
+from pyplay.planning.drift.state_reader import Difference, MachineState, StateReader
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -36,6 +36,7 @@ class Overlaps:
         self._settled: dict[Key, int] = {}  # the last step that has made the resource right, or found it so
         self._ran: set[tuple[str, ...]] = set()  # the claimants of those steps
         self._trees: dict[str, int] = {}  # by directory: the last step that has changed all of it
+        self._named: dict[str, int] = {}  # by path: the last step that has changed it, or run a command on it
         self._touched: dict[str, int] = {}  # by path: the last step that has changed it, or something below it
         self._unreported: set[tuple[str, ...]] = set()  # the tasks whose module has not said what it has changed
 
@@ -55,6 +56,7 @@ class Overlaps:
         elif not claim.implied:
             self.settle(step, report.key, claim.claimant)
         for path in paths:
+            self._named[str(PurePosixPath(path))] = step
             self._touched.update(dict.fromkeys(_up_from(path), step))
             if path.endswith("/") and resource.changes and resource.after is not None:
                 self._trees[str(PurePosixPath(path))] = step
@@ -75,6 +77,11 @@ class Overlaps:
                     yield key
             elif claimants <= self._ran and (key in inside or (key in around and _manages_files_below(ledger, entry))):
                 yield key
+
+    def explains(self, key: Key, file: str) -> bool:
+        """Whether a step after that of `key` may have changed `file`. If not, somebody has edited it meanwhile."""
+        steps = self._touched.get(file, 0), *(self._named.get(path, 0) for path in _up_from(file))
+        return max(steps) > self._settled.get(key, -1)
 
 
 def _task_of(claimant: tuple[str, ...]) -> tuple[str, ...]:
@@ -120,13 +127,14 @@ class Overrides:
         }
         for answer in call_hosts(project, ledger, readers).values():
             if isinstance(answer, MachineState) and not answer.is_replaced:
-                update(ledger, partial(_batch_of, ledger, answer))
+                update(ledger, partial(_batch_of, ledger, answer, self._machines[answer.machine]))
 
 
-def _batch_of(ledger: Ledger, answer: MachineState) -> Transaction:
+def _batch_of(ledger: Ledger, answer: MachineState, overlaps: Overlaps) -> Transaction:
     transaction = Transaction()
     for key, entry in ledger.entries(answer.machine).items():
-        override = answer.differences.get(key, "")
+        digest, files = answer.differences.get(key, Difference())
+        override = digest if all(overlaps.explains(key, file) for file in files) else ""
         if entry.version == answer.versions.get(key) and entry.override != override:
             transaction.put.append(replace(entry, override=override))
     return transaction

@@ -62,6 +62,7 @@ class SurveyedRun:
             if self.module.terms.get("footprint") and (result.get("changed") or result.get("failed")):
                 footprint = self._call_safely(self.survey.footprint, self.targets)
                 result["_footprint"] = digest(ascii(footprint)) if footprint else ""
+                result["_differing"] = self._call_safely(self.survey.differing_files, self.targets)
         finally:
             self.survey.unpin()
         if self.survey_error and not isinstance(self.survey_error, UnknownHomeError) and not result.get("failed"):

@@ -118,6 +118,11 @@ class Git(Checkout):
         options = ["--submodule=diff"] if os.path.exists(os.path.join(repository.dest, ".gitmodules")) else []
         return repository.run_or_fail("diff-index", "--patch", "--full-index", *options, "HEAD")
 
+    def differing_files(self, targets: list) -> list:
+        """Return the tracked files that are modified."""
+        status = self.code["Repository"](self.module).run_or_fail("status", "--porcelain", "-z", "-uno")
+        return [os.path.join(targets[-1].identity, line[3:]) for line in status.split("\0") if line]
+
     def pin(self, values):
         """Make the module check out the approved commit. This does nothing for a bare repository, which fetches all."""
         for attributes in () if self.args["bare"] else values.values():

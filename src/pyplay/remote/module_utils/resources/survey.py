@@ -104,6 +104,10 @@ class Survey:
                 paths.update(os.path.join(directory, name) for name in subdirectories + names)
         return [(path, getattr(files.lstat(path.rstrip("/")), "st_ctime_ns", None)) for path in sorted(paths)]
 
+    def differing_files(self, _targets: list) -> list:
+        """After a dry run, return the paths that the call would overwrite, as far as it can name them."""
+        return []
+
     def pin(self, values):
         """Make the module use the approved `values` of moving attributes, given as {identity: {attribute: value}}."""
 

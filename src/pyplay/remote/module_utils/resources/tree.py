@@ -66,6 +66,12 @@ class Archive(Survey):
         notes = self.module.notes
         return [observe(os.path.join(notes["directory"], name)) for name in sorted(notes.get("members", ()))]
 
+    def differing_files(self, _targets: list) -> list:
+        """Return the members that differ."""
+        notes = self.module.notes
+        top = self.paths.real(notes.get("directory", "/"))
+        return [os.path.join(top, name) for name in sorted(notes.get("different", ()))[:_MAX_MEMBERS]]
+
     def _member(self, path):
         member = Target.between("path", path, None, {} if self.module.check_mode else observe(path), implied=True)
         member.need("path", os.path.dirname(path), exists=True)
