@@ -22,6 +22,7 @@ from pyplay.planning.apply.task_checks import ApplyOptions
 from pyplay.planning.model.replacements import Replacement
 from pyplay.planning.model.steps import Expectation, HostPlan, HostStatus, Plan, Transfer
 from pyplay.planning.record.attachments import Attachments
+from pyplay.scheduler.state import HostState
 from pyplay.tasks.contract.messages import Round, TaskResult
 
 OLD, NEW = {"content": "1"}, {"content": "2"}
@@ -163,7 +164,7 @@ def applier_of(*steps, store=None, strict=False, **host):
 
 def after(applier, *results, task="copy:"):
     for each in results:
-        applier.result_received(None, task_at_a(task), each)
+        applier.result_received(SimpleNamespace(state=lambda _host: HostState()), task_at_a(task), each)
     return applier
 
 

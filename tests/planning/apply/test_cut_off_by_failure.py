@@ -17,10 +17,10 @@ CUT_OFF = {
 CLEAN_UP = {"file": {"path": RELEASE, "state": "absent"}, "when": "active is undefined"}
 
 
-def apply(pyplay, cut_off, sections, *options, later=()):
+def apply(pyplay, cut_off, sections, *options, later=(), strategy="linear"):
     block = [{"file": {"path": RELEASE, "state": "directory"}}, {"command": "false"}, CUT_OFF[cut_off]]
     play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"block": block, **sections}, *later]}
-    pyplay.write({"site.yml": json.dumps([play]), "set.yml": json.dumps([SET])})
+    pyplay.write({"site.yml": json.dumps([play | {"strategy": strategy}]), "set.yml": json.dumps([SET])})
     return pyplay("apply", "site.yml", "--auto-approve", *options)
 
 
@@ -32,8 +32,9 @@ def test_the_clean_up_runs_and_is_named(pyplay, cut_off, section, code):
     assert "not shown as a change in the plan" in done.out
 
 
-def test_so_does_one_after_the_block(pyplay):
-    done = apply(pyplay, "fact", {"rescue": [{"debug": {}}]}, later=[CLEAN_UP])
+@pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
+def test_so_does_one_after_the_block(pyplay, strategy):
+    done = apply(pyplay, "fact", {"rescue": [{"debug": {}}]}, later=[CLEAN_UP], strategy=strategy)
     assert (done.code, (pyplay.root / "release").exists()) == (0, False), done.out
 
 
