@@ -26,12 +26,13 @@ from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.model import Block
 from pyplay.language.playbook.vars_files import choices, places
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.variables.read_watch import watched
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.snapshot.assumed_sources import is_other_result, was_rewritten
-from pyplay.scheduler.state import HostState, Phase
+from pyplay.scheduler.state import Frame, HostState, Phase
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, OpenEndedRound
 
 if TYPE_CHECKING:
@@ -122,7 +123,8 @@ class UnplannedTasks:
 
         Those of an include are not known, so it lets the sections that handle the failure run unguarded instead.
         """
-        cut_off, handling, frames = [task], list["Task"](), dropwhile(lambda each: not each.block.guarded, state.frames)
+        cut_off, handling = [task], list["Task"]()
+        frames = dropwhile(lambda frame: not frame.block.guarded, _frames_at(task, state))
         for frame in reversed([*frames]):
             cut_off += tasks_of(frame.items[frame.place :])
             handling += tasks_of((*frame.block.rescue, *frame.block.always))
@@ -169,6 +171,23 @@ def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
     exposes_role_variables = result.includes and read_boolean(task.args.get("public", False)) is not False
     if exposes_role_variables or result.add_hosts or result.add_groups:
         yield ANY_VARIABLE
+
+
+def _frames_at(task: Task, state: HostState) -> tuple[Frame, ...]:
+    """Return the frames that lead to `task`. Under the graph strategy, `state` stays at the start of its stage."""
+    for depth, frame in reversed([*enumerate(state.frames)]):
+        if inner := _frames_in(frame.block, task):
+            return (*state.frames[:depth], *inner)
+    return state.frames
+
+
+def _frames_in(block: Block, task: Task) -> tuple[Frame, ...]:
+    for phase in Phase.TASKS, Phase.RESCUE, Phase.ALWAYS:
+        for place, item in enumerate(Frame(block, phase).items, 1):
+            inner = _frames_in(item, task) if isinstance(item, Block) else ()
+            if inner or item is task:
+                return (Frame(block, phase, place), *inner)
+    return ()
 
 
 def _registered_by(task: Task) -> Collection[str]:
