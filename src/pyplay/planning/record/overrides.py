@@ -7,11 +7,13 @@ its entry. So the apply reads such resources once more at its end, and stores a 
 from __future__ import annotations
 
 from collections import defaultdict
+from contextlib import suppress
 from functools import partial
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import ACTION, Transaction
@@ -125,9 +127,10 @@ class Overrides:
             for machine, overlaps in self._machines.items()
             if may_log_in(machine) and (keys := set(overlaps.overridden(ledger, machine)))
         }
-        for answer in call_hosts(project, ledger, readers).values():
-            if isinstance(answer, MachineState) and not answer.is_replaced:
-                update(ledger, partial(_batch_of, ledger, answer, self._machines[answer.machine]))
+        with suppress(AuthorError):  # the apply itself is complete
+            for answer in call_hosts(project, ledger, readers).values():
+                if isinstance(answer, MachineState) and not answer.is_replaced:
+                    update(ledger, partial(_batch_of, ledger, answer, self._machines[answer.machine]))
 
 
 def _batch_of(ledger: Ledger, answer: MachineState, overlaps: Overlaps) -> Transaction:
