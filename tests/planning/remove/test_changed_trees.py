@@ -209,10 +209,11 @@ def test_an_undo_does_not_open_a_file_that_a_recursive_task_had_opened_for_a_mom
     assert (key.read_text(), oct(key.stat().st_mode)[-3:]) == ("first", "600"), undone.out
 
 
-def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_checkout(pyplay, apply):
-    apply(TREES["checkout"], CHANGES["line"], ENV)
+@pytest.mark.parametrize("tree", TREES)
+def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_tree(pyplay, apply, tree):
+    apply(TREES[tree], CHANGES["line"], ENV)
     pyplay.write({"host/app/.env": "by hand"})
-    apply(TREES["checkout"], CHANGES["line"], ENV)
+    apply(TREES[tree], CHANGES["line"], ENV)
     undone = pyplay(*UNDO)
     assert (pyplay.root / "host/app/.env").read_text() == "by hand", undone.out
 

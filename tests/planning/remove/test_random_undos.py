@@ -105,7 +105,7 @@ def state_of(directory):
     return {str(path.relative_to(directory)): describe(path) for path in directory.rglob("*")}
 
 
-@pytest.mark.parametrize("seed", seeds([*range(8), 850082, 850120], 200))
+@pytest.mark.parametrize("seed", seeds([*range(8), 850082, 850120, 9420025, 9420190], 200))
 def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     def run(tasks, *words):
         restart = {"name": "Restart", "shell": "cd {{ playbook_dir }}; rm -rf running; cp -a host running"}

@@ -10,6 +10,7 @@ The keys are:
 - `written`: the digest of the content that pyplay last wrote to the file.
 - `label`, `new_label`: the previous SELinux context of a path, and the one that pyplay last gave it.
 - `recursive`: set if a directory was changed together with what it holds, of which nothing is saved.
+- `overwritten`: the paths that an archive has overwritten, in the form of `Resource.members`.
 - `edits`: the lines that were replaced, packed, with one list item per module call.
 - `live`: the previous value of a kernel parameter.
 - `configured`: whether the package's configuration was left over from an earlier installation.
@@ -58,6 +59,7 @@ _MAX_LENGTHS = {
     "label": 8_192,
     "new_label": 8_192,
     "recursive": 0,
+    "overwritten": 260_000,
     "live": 8_192,
     "configured": 0,
     "replaces": 200_000,

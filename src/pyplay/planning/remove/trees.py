@@ -10,7 +10,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.model import Ownership
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, text_digest
 from pyplay.planning.remove.needs import is_within
 
 if TYPE_CHECKING:
@@ -51,19 +51,22 @@ def overwritten_first(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterat
 
     Reverting the second change would leave, say, the default settings of a release, which the host has never run with.
     """
-    trees = defaultdict[str, list["LedgerEntry"]](list)  # by scope
+    trees = defaultdict[str, list["ChangeRecord"]](list)  # by scope
     for record in changes:
         key = record.entry.key
         if trees[key.scope] and _was_not_as_recorded(record):
-            yield from ((key, tree) for tree in trees[key.scope] if _may_bring(tree, record.entry))
+            yield from ((key, tree.entry) for tree in trees[key.scope] if _has_written(ledger, tree, record.entry))
         if record.change is Change.UPDATE and not record.is_removal and _saves_no_files(ledger, record):
-            trees[key.scope].append(record.entry)
+            trees[key.scope].append(record)
 
 
-def _may_bring(tree: LedgerEntry, entry: LedgerEntry) -> bool:
-    """Whether the file of `entry` may be one of `tree`. Only an archive gets the credit for creating its files."""
-    is_added = entry.key.kind == "path" and entry.ownership is Ownership.OWNED and tree.key.kind != "archive"
-    return is_within(entry.key.id.file, tree.key.id.file) and not is_added
+def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool:
+    """Whether `tree` has written the file of `entry`. Only an archive says so; others may have, unless it is added."""
+    file = entry.key.id.file
+    if tree.entry.key.kind == "archive":
+        return text_digest(file)[:12] in str(json.loads(ledger.content(tree.kept) or "{}").get("overwritten"))
+    is_added = entry.key.kind == "path" and entry.ownership is Ownership.OWNED
+    return is_within(file, tree.entry.key.id.file) and not is_added
 
 
 def _was_not_as_recorded(record: ChangeRecord) -> bool:

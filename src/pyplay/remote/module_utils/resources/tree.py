@@ -72,6 +72,11 @@ class Archive(Survey):
         top = self.paths.real(notes.get("directory", "/"))
         return [os.path.join(top, name) for name in sorted(notes.get("different", ()))[:_MAX_MEMBERS]]
 
+    def overwritten(self) -> dict:
+        """Return the undo data that names the members which the call has written."""
+        paths = self.differing_files([])
+        return {"overwritten": " ".join(map(short_digest, paths))} if paths else {}
+
     def _member(self, path):
         member = Target.between("path", path, None, {} if self.module.check_mode else observe(path), implied=True)
         member.need("path", os.path.dirname(path), exists=True)

@@ -90,6 +90,8 @@ class UndoRecorder:
                 undo_data.update(self._package_data(entry))
             elif entry["kind"] == "checkout" and entry["before"] is None:
                 undo_data.update(_clone_data(entry["id"]))
+            elif entry["kind"] == "archive" and entry["before"] and not self.module.check_mode:
+                undo_data.update(self.survey.overwritten())
             elif entry["id"] in self.parts:
                 undo_data.update(self._part_data(entry, alone=len(parts) == 1))
             target = targets[entry["kind"], entry["id"]]
