@@ -122,6 +122,12 @@ delay:
   after: [{shell: "awk 'NR == 1 { a = $1 } END { print ($1 - a > 3) }' times@", changed_when: false}]
   with: [changed a, ok a 0]
   without: [changed a, ok a 1]
+  block:
+    core: it repeats no blocks
+    alone: true
+    same: it needs retries on the block, and does not reach the tasks
+    with: [changed a, ok a 1, exit 0]
+    without: [changed a, ok a 1, exit 0]
 
 delegate_facts:
   value: true
@@ -244,12 +250,23 @@ loop:
   tasks: [{name: probe, debug: {msg: "{{ item | default('none') }}"}}]
   with: [ok a (1) 1, ok a (2) 2]
   without: [ok a none]
+  block:
+    core: it repeats no blocks
+    alone: true
+    with: [included a (1) file, included a (2) file, ok a 1, ok a 2, exit 0]
+    without: [ok a none, exit 0]
 
 loop_control:
   value: {loop_var: each}
   tasks: [{name: probe, loop: [1, 2], debug: {msg: "{{ each | default('none') }}"}}]
   with: [ok a (1) 1, ok a (2) 2]
   without: [ok a (1) none, ok a (2) none]
+  block:
+    core: it repeats no blocks
+    alone: true
+    same: it needs a loop on the block, and does not reach the tasks
+    with: [ok a (1) none, ok a (2) none, exit 0]
+    without: [ok a (1) none, ok a (2) none, exit 0]
 
 loop_control.loop_var:
   objects: [task, handler]
@@ -404,6 +421,13 @@ retries:
   after: [{debug: {msg: "{{ found.attempts }}"}}]
   with: ['...ignoring', failed a, ok a 1]
   without: ['...ignoring', failed a, ok a 3]
+  block:
+    core: it repeats no blocks
+    alone: true
+    tasks: [{shell: "echo >> tries@; test $(wc -l < tries@) = 2"}]
+    after: []
+    with: [included a file, failed a, included a file, changed a, exit 0]
+    without: [failed a, exit 2]
 
 roles:
   value: [plain]
@@ -474,6 +498,13 @@ until:
   tasks: [{name: probe, shell: "echo >> tries@; test $(wc -l < tries@) = 2", register: found, delay: 0, ignore_errors: true}]
   with: [changed a]
   without: ['...ignoring', failed a]
+  block:
+    core: it repeats no blocks
+    alone: true
+    value: found.stdout == "2"
+    tasks: [{shell: "echo >> tries@; wc -l < tries@", register: found}]
+    with: [included a file, changed a 1, failed a, included a file, changed a 2, ok a All assertions passed, exit 0]
+    without: [changed a 1, exit 0]
 
 user:
   objects: [play]
