@@ -23,7 +23,8 @@ from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
-from pyplay.planning.drift.state_reader import SECRET, MachineState, StateReader, deciding_claim
+from pyplay.planning.drift.prober import SECRET
+from pyplay.planning.drift.state_reader import MachineState, StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.hosts import settle_intents
 from pyplay.planning.record.last_wanted import is_superseded

@@ -1,0 +1,151 @@
+"""Repeat a recorded module call in check mode, and say what it would change."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source import inputs
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.location import project_directory
+from pyplay.ledger.model import SENT_FILES, Key
+from pyplay.planning.calls.examine import Terms, examine
+from pyplay.planning.calls.protocol import DIFFERING, FOOTPRINT
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.calls.direct_mode import DirectAccess
+
+    Probe = Mapping[ResourceId, Resource] | str  # the resources of a repeated call, or why there are none
+    _RecordedCalls = Sequence[tuple[Claim, ModuleOptions | None]]  # with the arguments, if they can be decrypted
+
+
+# The phrases that a drift report shows for a resource.
+SECRET = "secret"  # noqa: S105  # a reason, not a password
+WOULD_CHANGE = "its task would change it"
+ONLY_A_PLAN = "only a plan can tell whether its task would change it"
+
+
+class Difference(NamedTuple):
+    """How a resource differs from what its tasks want. `files` has those of its paths that the host can name."""
+
+    digest: str = ""
+    files: Sequence[str] = ()
+
+
+class Prober:
+    """Repeats calls that `ledger` records, through `connect`. Use one for each route, since it caches the outcomes.
+
+    Comparing attributes is not always enough. After `file: recurse=true owner=app`, the directory may be as recorded
+    while a file below it has another owner. Only the module can tell, so its call is repeated. That is a *probe*.
+    """
+
+    def __init__(self, ledger: Ledger, connect: DirectAccess, overridden: Sequence[LedgerEntry]) -> None:
+        self._ledger, self._connect = ledger, connect
+        self._footprints = {
+            (claim.module, claim.arguments): Difference() for entry in overridden for claim in entry.claims
+        }
+        self._probes: dict[tuple[str, str], Probe] = {}  # by module and digest of the arguments
+
+    async def probe(self, claim: Claim) -> Probe:
+        """Repeat the call of `claim` in check mode. Return its resources, or a string that says why that is impossible.
+
+        A call that has several resources, such as a list of packages, is repeated only once.
+        """
+        call = claim.module, claim.arguments
+        if call not in self._probes:
+            self._probes[call] = await self._repeat(claim)
+        return self._probes[call]
+
+    async def footprint(self, claim: Claim) -> Difference:
+        """Return what a call for an overridden entry would change or fail at."""
+        await self.probe(claim)
+        return self._footprints[claim.module, claim.arguments]
+
+    async def _repeat(self, claim: Claim) -> Probe:
+        args = self._ledger.arguments(claim.arguments)
+        if args is None:
+            return SECRET
+        files = {name: path and str(project_directory() / path) for name, path in args.get(SENT_FILES, {}).items()}
+        if not all(path and inputs.is_file(path) for path in files.values()):
+            return ONLY_A_PLAN
+        remote, args = self._connect.again(claim.route, args, check_mode=True)
+        terms = Terms(footprint=(claim.module, claim.arguments) in self._footprints)
+        try:
+            finding = await examine(remote, claim.module, args, terms, blobs=files or None)
+        except AuthorError:
+            return f"module {claim.module} not found; specify its directory with -M"
+        if terms.footprint and is_list(differing := finding.result.get(DIFFERING)):
+            digest = str(finding.result.get(FOOTPRINT))
+            self._footprints[claim.module, claim.arguments] = Difference(digest, [*map(str, differing)])
+        if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
+            if str(finding.result.get("msg")).startswith("Local modifications exist"):
+                return f"it has local modifications, so {claim.module} fails"
+            paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
+            if any(entry.attributes is None for entry in self._ledger.find(paths).values()):
+                return ONLY_A_PLAN  # a later task has removed what the call needs
+            return f"{claim.module} fails when its call is repeated; a plan may show why"
+        if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
+            return ONLY_A_PLAN  # such as the `archive` of git
+        return {resource.id: resource for resource in reversed(finding.resources)}
+
+
+def calls_to_repeat(
+    entry: LedgerEntry, calls: _RecordedCalls, deciding: Claim
+) -> Iterator[tuple[Claim, ModuleOptions]]:
+    """Yield the `calls` that manage more than the attributes of `entry` show, such as `file` with `recurse`."""
+    exists = entry.attributes is not None
+    for claim, args in calls:
+        has_same_route = (claim.machine, claim.route) == (deciding.machine, deciding.route)
+        is_undone_by_later_task = claim.present != exists
+        if args is None or not has_same_route or is_undone_by_later_task:
+            continue
+        ignored = claim.lifecycle.get("ignore_changes")
+        ignores_all = is_list(ignored) and "all" in ignored
+        if not ignores_all and not traits_of(claim.module).is_observed(args):
+            yield claim, args
+
+
+def may_change_without_drift(claim: Claim, args: ModuleOptions) -> bool:
+    """Whether the repeated call may report a change that needs no repair: an ignored one, or a new time stamp."""
+    return bool(claim.lifecycle.get("ignore_changes")) or args.get("state") == "touch" or "now" in args.values()
+
+
+def needs_repair(resource: Resource) -> bool:
+    """Whether `resource` would change, and has no wanted value that moves by itself, as with `state: latest`."""
+    return resource.changes and not resource.moving
+
+
+def repair_in(
+    probe: Mapping[ResourceId, Resource],
+    entry: LedgerEntry,
+    claim: Claim,
+    args: ModuleOptions,
+    recorded: Collection[Key],
+    *,
+    decides: bool,
+) -> str:
+    """Describe what the repeated call of `claim` would change, or return "".
+
+    Only the claim that `decides` has a say on the attributes of `entry`, since it may override the others.
+    The resources in `recorded` are reported under their own entries.
+    """
+    resource = probe.get(entry.key.id)
+    if resource is not None and needs_repair(resource):
+        keeps_attributes = resource.before == resource.after
+        if decides or keeps_attributes:
+            return "its task would change it, or files below it" if args.get("recurse") else WOULD_CHANGE
+    changing = [each for each in probe.values() if each.changes]
+    is_reported_elsewhere = any(Key(entry.key.scope, *each.id) in recorded for each in changing if not each.implied)
+    if not changing or is_reported_elsewhere:
+        return ""
+    first, *others = changing
+    name = "a resource" if claim.secret or entry.is_hidden else " ".join(first.id)
+    repair = f"its task would {first.change.value} {name}"
+    return f"{repair} and {len(others)} more" if others else repair
