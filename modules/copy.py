@@ -426,10 +426,13 @@ def copy_tree(module, source, target):
             top = files.descriptor_path(tree.fd, target) + "/."
             for path, name, parent_fd in walks.entries(top):
                 shown_path = target + path[len(top) :]
-                changed = (
-                    bool(file_attributes.apply(name, ownership, module.check_mode, shown_path, parent_fd)) or changed
-                )
-        return bool(file_attributes.apply(".", wanted, module.check_mode, target, tree.fd)) or changed
+                if file_attributes.apply(name, ownership, module.check_mode, shown_path, parent_fd):
+                    module.note_difference(target, "." + path[len(top) :], "attributes")
+                    changed = True
+        if file_attributes.apply(".", wanted, module.check_mode, target, tree.fd):
+            module.note_difference(target, "", "attributes")
+            changed = True
+    return changed
 
 
 class TreeCopier:
@@ -477,6 +480,7 @@ class TreeCopier:
             except FileNotFoundError:
                 changed = True
                 if self.module.check_mode:
+                    self.module.note_difference(self.tree.path, relative_path, "content")
                     directories[:] = []
                     continue
                 target_fd = self.make_directory(relative_path, target_path, stat.S_IMODE(os.fstat(source_fd).st_mode))
@@ -562,6 +566,7 @@ class TreeCopier:
                 os.path.join(files.descriptor_path(target_fd, os.path.dirname(target)), entry.name), os.symlink, text
             )
         if not same and check:
+            self.module.note_difference(os.path.dirname(target), entry.name, "content")
             return True
         wanted = self.wanted.copy_with(attributes=None)
         return bool(file_attributes.apply(entry.name, wanted, check, target, target_fd)) or not same
@@ -609,6 +614,7 @@ class TreeCopier:
             return bool(
                 file_attributes.apply(name, self.wanted, module.check_mode, os.path.join(target_path, name), target_fd)
             )
+        module.note_difference(target_path, name, "content")
         args = dict(module.args, content=None, remote_src=True, src=entry.path, checksum=None)
         source = ContentSource(args, files.descriptor_path(source_fd, entry.path), keeps_times)
         target = os.path.join(target_path, name)

@@ -125,8 +125,9 @@ class FileTask:
         if changes and directory_fd is None and path in (self.path, os.path.realpath(self.path)):
             self.before.update(changes.before)
             self.after.update(changes.after)
-        if changes and (self.module.terms or {}).get("footprint"):
-            self.module.notes.setdefault("different", []).append((path, sorted(changes.before.items())))
+        if changes:
+            directory, base = os.path.split(path)
+            self.module.note_difference(directory, base, "attributes")
         self.changed = self.changed or bool(changes)
 
     def result(self, key="path", **more):

@@ -506,9 +506,10 @@ class Destination:
             except (FileNotFoundError, NotADirectoryError):
                 self.parent_fd = -1
             except OSError as error:
-                if error.errno == errno.EXDEV:
+                if error.errno != errno.EXDEV:
+                    raise
+                if not self.module.checks_drift:  # for which a member behind such a link is missing
                     fail_outside(self.module, name)
-                raise
             self.parent_path = parent_path
         return self.parent_fd, base
 
@@ -547,10 +548,9 @@ class Destination:
             parent_fd, base = self.find(name)
             if parent_fd >= 0 and not attributes.is_empty():
                 shown_path = os.path.join(self.tree.path, name)
-                changed = (
-                    bool(file_attributes.apply(base, attributes, self.module.check_mode, shown_path, parent_fd))
-                    or changed
-                )
+                if file_attributes.apply(base, attributes, self.module.check_mode, shown_path, parent_fd):
+                    self.module.note_difference(self.tree.path, name, "attributes")
+                    changed = True
         return changed
 
 
@@ -571,29 +571,27 @@ def is_selected(name, names, excluded):
     )
 
 
-def differs(member, destination, args):
-    """Whether the file in `destination` differs from the archive's member."""
+def differences(member, destination, args):
+    """Yield the aspects in which the file in `destination` differs from the archive's member, the cheapest first."""
     file_stat = destination.lstat(member.name)
-    if file_stat is None:
-        return True
-    if member.kind == "directory":
-        return not stat.S_ISDIR(file_stat.st_mode) or _directory_differs(member, file_stat, args)
-    if member.kind == "link":
-        if not stat.S_ISLNK(file_stat.st_mode):
-            return True
+    has_type = {"directory": stat.S_ISDIR, "link": stat.S_ISLNK, "file": stat.S_ISREG}.get(member.kind)
+    if file_stat is None or (has_type and not has_type(file_stat.st_mode)):
+        yield "content"
+    elif member.kind == "directory" and _directory_differs(member, file_stat, args):
+        yield "attributes"
+    elif member.kind == "link":
         link = destination.link(member.name)
-        return zlib.crc32(os.fsencode(link)) != member.checksum if member.link is None else link != member.link
-    if member.kind != "file":
-        return False
-    if not stat.S_ISREG(file_stat.st_mode):
-        return True
-    if args["keep_newer"] and file_stat.st_mtime > member.mtime:
-        return False
-    if file_stat.st_size != member.size or _has_other_time(member, file_stat):
-        return True
-    if args["mode"] is None and member.mode is not None and stat.S_IMODE(file_stat.st_mode) != apply_umask(member.mode):
-        return True
-    return (os.geteuid() == 0 and _has_other_owner(member, file_stat, args)) or destination.has_other_content(member)
+        if zlib.crc32(os.fsencode(link)) != member.checksum if member.link is None else link != member.link:
+            yield "content"
+    elif member.kind == "file" and not (args["keep_newer"] and file_stat.st_mtime > member.mtime):
+        if _has_other_time(member, file_stat):
+            yield "time"
+        sets_mode = args["mode"] is None and member.mode is not None
+        has_other_mode = sets_mode and stat.S_IMODE(file_stat.st_mode) != apply_umask(member.mode)
+        if has_other_mode or (os.geteuid() == 0 and _has_other_owner(member, file_stat, args)):
+            yield "attributes"
+        if file_stat.st_size != member.size or destination.has_other_content(member):
+            yield "content"
 
 
 def _has_other_time(member, file_stat):
@@ -789,12 +787,16 @@ def update_destination(module, archive, members, destination):
     if module.terms is not None:  # a plan or apply examines this call
         names = {os.path.normpath(member.name) for member in real_members}
         module.notes.update(directory=destination.tree.path, members=names)
-    different = [member for member in real_members if differs(member, destination, module.args)]
+    different = [member for member in real_members if any(differences(member, destination, module.args))]
     if archive.keeps_directory_links:
         different = [member for member in different if not destination.has_directory_link(member)]
     if module.terms is not None:
         module.notes["different"] = {os.path.normpath(each.name): destination.lstat(each.name) for each in different}
-    different += [top for top in members if top.name in (".", "./") and differs(top, destination, module.args)]
+    tops = [member for member in members if member.name in (".", "./")]
+    different += [top for top in tops if any(differences(top, destination, module.args))]
+    for member in different if module.checks_drift else ():
+        for aspect in differences(member, destination, module.args):
+            module.note_difference(destination.tree.path, member.name, aspect)
     result = {}
     if module.diff and different:
         result["diff"] = {"prepared": "".join(diff_line(member, destination) for member in different)}
@@ -813,6 +815,7 @@ def run(module):
     if args["creates"] and os.path.exists(args["creates"]):
         module.skip("skipped, since %s exists" % args["creates"])
     if not os.path.isdir(dest):
+        module.note_difference(dest, "", "content")
         module.fail(phrases.NO_UNPACK_DIRECTORY % dest, lacks=("path", dest))
     with LocalArchive(module) as source:
         if os.path.getsize(source.path) == 0:

@@ -33,6 +33,7 @@ from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
+from pyplay.report.shown import join_names
 from pyplay.run.fleet import drifted_hosts
 from pyplay.run.status_notes import of_drift
 
@@ -186,7 +187,8 @@ def _machine_report(
         if has_drifted and is_superseded(ledger, entry):
             report["not_probed"].append({**_describe_resource(entry), "reason": _SUPERSEDED, "missed": False})
         elif has_drifted:
-            reason = {} if names else {"reason": answer.unmet[entry.key]}
+            why = _changed_files(ledger, entry, answer) or ("" if names else answer.unmet[entry.key])
+            reason = {"reason": why} if why else {}
             diff = {"diff": answer.diffs.get(entry.key, {})}
             report["drifted"].append(
                 _describe_drift(entry, observed, names) | reason | diff | _managed_by(entry, names)
@@ -204,7 +206,18 @@ def _machine_report(
         ledger.write(transaction)
     answer.observed.clear()  # saves memory: all answers are held until the last one arrives
     answer.versions.clear()
+    answer.differences.clear()
     return report
+
+
+def _changed_files(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> str:
+    """Return a phrase that names the files below `entry` that have changed since its apply, or ""."""
+    if entry.is_hidden or any(claim.secret for claim in entry.claims):
+        return ""
+    top, override = entry.key.id.file.rstrip("/") + "/", set(entry.override.split())
+    files = {each.file for each in answer.differences.get(entry.key, ()) if each.digest(ledger.codec) not in override}
+    names = sorted(file.removeprefix(top) for file in files if file.startswith(top))
+    return f"its task would change {join_names(names)}" if names else ""
 
 
 def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:

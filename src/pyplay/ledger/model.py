@@ -206,7 +206,7 @@ class LedgerEntry:
         tainted: Whether a change to the resource failed or was interrupted, or a run has missed its trigger.
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
-        override: A digest of how the resource differed from this entry when its apply ended, if it did.
+        override: The digests of the differences from this entry that later tasks of an apply have made.
         secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, or 0 for a new entry. Each write adds one.

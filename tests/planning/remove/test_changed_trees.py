@@ -1,8 +1,10 @@
 """A later task changes the files of a checkout or an archive. That is no drift, and an undo takes both back."""
 
 import json
+import re
 import shutil
 import subprocess
+from itertools import product
 
 import pytest
 
@@ -30,6 +32,20 @@ NO_LIB = {"file": {"path": f"{APP}/lib", "state": "absent"}}
 LINK = {"file": {"path": f"{APP}/lib", "src": "{{ playbook_dir }}/app/lib", "state": "link"}}
 PATCH = {"patch": {"src": "main.diff", "dest": f"{APP}/main"}}
 SED = {"command": {"cmd": "sed -i s/old/newer/ main", "chdir": APP}}
+FILE = {"copy": {"src": "app/main", "dest": f"{APP}/"}}
+SYNC = {"synchronize": {"src": "{{ playbook_dir }}/app/", "dest": APP}}
+ACL = {
+    "acl": {
+        "path": APP,
+        "etype": "user",
+        "entity": "nobody",
+        "permissions": "rwx",
+        "state": "present",
+        "recursive": True,
+    }
+}
+ALL_TREES = TREES | {"copy": COPY, "subversion": SVN, "synchronize": SYNC}
+PROGRAMS = {"subversion": "svn", "synchronize": "rsync", "acl": "setfacl"}
 OVERRIDES = {  # the tasks, and an edit by hand
     "checkout, other file": ([TREES["checkout"], CHANGES["line"]], "echo x >> lib/util"),
     "checkout, same file": ([TREES["checkout"], CHANGES["line"]], "echo x >> main"),
@@ -43,7 +59,24 @@ OVERRIDES = {  # the tasks, and an edit by hand
     "recurse, checkout": ([CHANGES["all modes"], TREES["checkout"]], "chmod 666 main"),
     "file, recurse": ([TREES["checkout"], ENV, CHANGES["all modes"]], "chmod 660 .env"),
     "subversion": ([SVN, CHANGES["line"]], "echo x >> lib/util"),
-    "file, patch": ([{"copy": {"src": "app/main", "dest": f"{APP}/"}}, PATCH], "echo x >> main"),
+    "file, patch": ([FILE, PATCH], "echo x >> main"),
+    "file, command": ([FILE, SED], "echo x >> main"),
+    "line, replace": (
+        [FILE, CHANGES["line"], {"replace": {"path": f"{APP}/main", "regexp": "new", "replace": "b"}}],
+        "echo x >> main",
+    ),
+    "line, file": ([FILE, CHANGES["line"], {"copy": {"dest": f"{APP}/main", "content": "b"}}], "echo x >> main"),
+    "synchronize": ([SYNC, CHANGES["line"], CHANGES["all modes"]], "echo x >> lib/util"),
+    "archive, acl": ([TREES["archive"], ACL], "echo x >> main"),
+    "acl, file": ([FILE, ACL, ENV], "setfacl -b main"),
+    "archive, secret line with mode": (
+        [TREES["archive"], {"lineinfile": CHANGES["line"]["lineinfile"] | {"mode": "0600"}, "no_log": True}],
+        "echo x >> main",
+    ),
+    "archive, touch": (
+        [TREES["archive"], {"file": {"path": f"{APP}/main", "modification_time": "202001010000.00"}}],
+        "echo x >> main",
+    ),
     "copied tree": ([COPY, CHANGES["line"]], "echo x >> lib/util"),
 }
 
@@ -54,15 +87,16 @@ def apply(pyplay):
     commit = "git init -q; git add .; git -c user.name=a -c user.email=a@example.org commit -qm first"
     subprocess.run(["sh", "-ec", f"mkdir host; tar cf app.tar app; cd app; {commit}"], cwd=pyplay.root, check=True)
 
-    def apply(*tasks, options=()):
-        if SVN in tasks:
-            if not shutil.which("svn"):
-                pytest.skip("needs Subversion")
+    def apply(*tasks, options=(), code=0):
+        for module, program in PROGRAMS.items():
+            if any(module in task for task in tasks) and not shutil.which(program):
+                pytest.skip(f"needs {program}")
+        if SVN in tasks and not (pyplay.root / "svn").exists():
             fill = 'svnadmin create svn; svn import -qm first app "file://$PWD/svn"'
             subprocess.run(["sh", "-ec", fill], cwd=pyplay.root, check=True)
         pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
         done = pyplay("apply", "site.yml", "--auto-approve", *options)
-        assert done.code == 0, done
+        assert done.code == code, done
         return done.out
 
     return apply
@@ -170,28 +204,33 @@ def test_the_inner_members_of_an_archive_count_as_shown_by_the_plan(apply):
     assert ("Applied: 5 created" in out, "not shown" in out) == (True, False), out
 
 
-@pytest.mark.parametrize("change", ["line", "content", "removal", "mode"])
-@pytest.mark.parametrize("tree", [*TREES, "copy"])
+@pytest.mark.parametrize(
+    ("tree", "change"), [*product([*TREES, "copy"], ["line", "content", "removal", "mode"]), ("subversion", "line")]
+)
 def test_the_undo_of_a_second_release_does_not_bring_out_its_defaults(pyplay, apply, tree, change):
     def main():
         path = pyplay.root / "host/app/main"
         return path.exists() and (path.read_text(), path.stat().st_mode)
 
-    tasks = TREES.get(tree, COPY), CHANGES[change]
+    tasks = ALL_TREES[tree], CHANGES[change]
     apply(*tasks)
     configured = main()
     commit = "git -c user.name=a -c user.email=a@example.org commit -qam second"
     script = f"echo newer >app/lib/util; tar cf app.tar --exclude=.git app; cd app; {commit}"
+    if tree == "subversion":
+        script = 'svn import -qm second main.diff "file://$PWD/svn/added"'
     subprocess.run(["sh", "-ec", script], cwd=pyplay.root, check=True)
-    apply(*tasks)
+    planned = apply(*tasks)
     undone = pyplay(*UNDO)
+    assert "what later tasks set in those" in planned
     assert (undone.code, main(), "force=no" in undone.out) == (2, configured, False), undone.out
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
 @pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 6)])
-def test_a_saved_plan_discards_only_the_modifications_that_it_has_seen(pyplay, apply, by_hand, code):
-    apply(TREES["checkout"], CHANGES["line"])
+@pytest.mark.parametrize("tree", ["checkout", "subversion"])
+def test_a_saved_plan_discards_only_the_modifications_that_it_has_seen(pyplay, apply, tree, by_hand, code):
+    apply(ALL_TREES[tree], CHANGES["line"])
     planned = pyplay("plan", "site.yml", "-o", "saved.plan")
     assert "drift" not in planned.out
     pyplay.write({"host/app/lib/util": "old\n" + by_hand})
@@ -218,8 +257,63 @@ def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_tree(pyplay
     assert (pyplay.root / "host/app/.env").read_text() == "by hand", undone.out
 
 
-@pytest.mark.parametrize("tree", TREES)
-def test_an_edit_during_the_apply_is_drift_if_no_task_names_its_file(pyplay, apply, tree):
-    pyplay.write({"colleague.sh": f"echo by hand >{pyplay.root}/host/app/lib/util"})
-    apply(TREES[tree], CHANGES["line"], {"command": "sh {{ playbook_dir }}/colleague.sh"})
+@pytest.mark.parametrize("file", ["main", "lib/util"])
+@pytest.mark.parametrize("tree", ALL_TREES)
+def test_an_edit_during_the_apply_is_drift(pyplay, apply, tree, file):
+    pyplay.write({"colleague.sh": f"echo by hand >>{pyplay.root}/host/app/{file}"})
+    apply(ALL_TREES[tree], CHANGES["line"], {"command": "sh {{ playbook_dir }}/colleague.sh"}, CHANGES["all modes"])
+    drift = pyplay("drift")
+    assert drift.code == 2, drift.out
+    assert re.search(f"its task would change (app/)?{file}\n", drift.out), drift.out
+
+
+def test_a_recursive_mode_does_not_explain_the_content_of_a_managed_file(pyplay, apply):
+    pyplay.write({"colleague.sh": f"echo by hand >>{pyplay.root}/host/app/.env"})
+    apply(FILE, ENV, {"command": "sh {{ playbook_dir }}/colleague.sh"}, CHANGES["all modes"])
     assert (drift := pyplay("drift")).code == 2, drift.out
+
+
+@pytest.mark.parametrize("first", [FILE, *TREES.values()], ids=["file", *TREES])
+def test_the_apply_names_the_changes_that_it_puts_down_to_a_command(pyplay, apply, first):
+    assert f"does not count as drift: {pyplay.root}/host/app/main\n" in apply(first, SED)
+
+
+@pytest.mark.parametrize("first", [FILE, *TREES.values()], ids=["file", *TREES])
+def test_what_a_command_cleans_up_is_no_drift(pyplay, apply, first):
+    apply(first, {"command": "rm -r {{ playbook_dir }}/host"})
+    assert (drift := pyplay("drift")).code == 0, drift.out
+
+
+@pytest.mark.parametrize("line", ["exit 1", "echo x >>lib/util; exit 1"])
+def test_a_failed_apply_leaves_no_drift(pyplay, apply, line):
+    apply(TREES["archive"], CHANGES["line"], {"shell": {"cmd": line, "chdir": APP}}, code=2)
+    assert (drift := pyplay("drift")).code == 0, drift.out
+
+
+@pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 2)])
+@pytest.mark.parametrize("tree", TREES)
+def test_an_apply_of_the_settings_alone_leaves_no_drift_and_hides_no_edit(pyplay, apply, tree, by_hand, code):
+    apply(TREES[tree], CHANGES["line"])
+    pyplay.write({"host/app/main": "old\nnew\n" + by_hand})
+    lines = {"lineinfile": {"path": f"{APP}/main", "line": "{{ item }}"}, "loop": ["a", "b"]}
+    settings = {"block": [lines, {"copy": {"dest": f"{APP}/lib/util", "content": "set"}}], "tags": "settings"}
+    apply(TREES[tree], CHANGES["line"], settings, options=["--tags=settings"])
+    assert (drift := pyplay("drift")).code == code, drift.out
+
+
+def test_the_files_of_a_submodule_count_one_by_one(pyplay, apply):
+    git = "git -c user.name=a -c user.email=a@example.org -c protocol.file.allow=always"
+    script = f"git clone -q app sub; cd app; {git} submodule -q add ../sub; {git} commit -qm sub"
+    subprocess.run(["sh", "-ec", script], cwd=pyplay.root, check=True)
+    checkout = TREES["checkout"] | {"environment": {"GIT_ALLOW_PROTOCOL": "file"}}
+    apply(checkout, {"lineinfile": {"path": f"{APP}/sub/main", "line": "new"}})
+    assert (drift := pyplay("drift")).code == 0, drift.out
+    pyplay.write({"host/app/sub/lib/util": "by hand"})
+    assert "its task would change sub/lib/util\n" in pyplay("drift").out
+
+
+def test_an_archive_whose_file_is_gone_does_not_make_the_check_incomplete(pyplay, apply):
+    apply({"unarchive": {"src": "{{ playbook_dir }}/app.tar", "dest": "{{ playbook_dir }}/host", "remote_src": True}})
+    (pyplay.root / "app.tar").unlink()
+    drift = pyplay("drift")
+    assert (drift.code, "not probed (only a plan" in drift.out) == (0, True), drift.out

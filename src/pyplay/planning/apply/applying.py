@@ -154,7 +154,8 @@ def apply_plan(
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
         if recording is not None and code != INTERRUPTED:
-            recording.overrides.record(project, recording.ledger, guard.may_log_in)
+            for note in recording.overrides.record(project, guard.may_log_in):
+                console.write_note(note)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 
 

@@ -66,7 +66,7 @@ class ApplyRecording(Recording):
     def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, basis: Basis | None) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.locks, self._fingerprint = locks, ""
-        self.overrides = Overrides(refreshes=not project.request.no_refresh)
+        self.overrides = Overrides(ledger, stack, refreshes=not project.request.no_refresh)
         self.recorder.on_notes = self.overrides.add
 
     def claim_plan(self, fingerprint: str) -> None:

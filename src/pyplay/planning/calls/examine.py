@@ -74,7 +74,7 @@ class Terms:
         identify: Whether the host must also report its machine id and host key. `examine` also takes this as a keyword.
         tracks_ids: Whether to find out the ids of cloud resources, which takes further calls (see `cloud_calls`).
         each: The arguments of many calls, which the host makes in check mode instead of this one.
-        footprint: Whether a call that would change something, or fails, also returns a digest of its files.
+        differences: Whether a call that would change something, or fails, also names the files that differ.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])
@@ -88,7 +88,7 @@ class Terms:
     identify: bool = False
     tracks_ids: bool = True
     each: Sequence[ModuleOptions] = ()
-    footprint: bool = False
+    differences: bool = False
 
 
 class _Unchanged(NamedTuple):
@@ -286,8 +286,8 @@ class _Examiner:
         instructions: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
         if terms.is_probe:
             instructions["measure"] = True  # a plan shows what a directory holds that would be removed
-        if terms.footprint:
-            instructions["footprint"] = True
+        if terms.differences:
+            instructions["differences"] = True
         if terms.each:
             instructions["each"] = to_stored(terms.each)
         if terms.approved is not None:

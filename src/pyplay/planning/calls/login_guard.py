@@ -64,6 +64,7 @@ class LoginGuard(ExitStack):
         locked_out: The machines whose changes the command is to take back, unless they are `held` for that already.
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
+        lost: The machines that were unreachable, no longer answer, or were shut down.
         restarts: By host and address, the tasks that have restarted a service or tried to, with the service's machine.
     """
 
@@ -77,6 +78,7 @@ class LoginGuard(ExitStack):
         self.held: Mapping[str, _Change] = {}
         self.has_stopped = False
         self.failed: set[str] = set()
+        self.lost: set[str] = set()
         self.restarts: dict[tuple[str, str], str] = {}
         self._runs: list[HeldRun] = []
         self._ahead: list[HeldRun] = []  # started, but still without plays
@@ -134,7 +136,7 @@ class LoginGuard(ExitStack):
 
     def may_log_in(self, machine: str) -> bool:
         """Whether one more login to `machine` is allowed, and can be expected to work."""
-        has_trouble = self.has_stopped or machine in self.failed or machine in self._refusing
+        has_trouble = self.has_stopped or machine in self.lost or machine in self._refusing
         return self.opens_connections and not has_trouble
 
     def start_ahead(
@@ -170,6 +172,7 @@ class LoginGuard(ExitStack):
     def shut_down(self, machine: str) -> None:
         """Note that a task has shut `machine` down."""
         self._unchecked.pop(machine, None)
+        self.lost.add(machine)
 
     def _may_leave(self, hosts: Collection[str]) -> bool:
         leaving = set(hosts)
@@ -257,6 +260,7 @@ class LoginGuard(ExitStack):
         working, refusing, gone = (by_verdict[each] for each in (Verdict.WORKS, Verdict.REFUSED, Verdict.GONE))
         self._untested |= {machine: outcome.reason for machine, outcome in by_verdict[Verdict.UNTESTED].items()}
         self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)
+        self.lost = self.lost.difference(working).union(gone)
         if mended := sorted(self._refusing.intersection(working)):
             login = "The login that the run began with" if self.held else "The login"
             self._console.write_note(f"{login} works again on {join_names(mended)}.\n")
@@ -349,6 +353,8 @@ class _ChangeObserver(ForwardingObserver):
                 self._guard.restarts[result.host, stable_address(task.address)] = machine
         if (result.failed or result.unreachable) and not result.ignored:
             self._guard.failed.add(machine)
+        if result.unreachable:
+            self._guard.lost.add(machine)
         if result.result.get("shutdown") is True:
             self._guard.shut_down(machine)
         super().result_received(iterator, task, result)

@@ -6,19 +6,22 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.model import SENT_FILES, Key
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.calls.examine import Terms, examine
-from pyplay.planning.calls.protocol import DIFFERING, FOOTPRINT
+from pyplay.planning.calls.protocol import DIFFERENCES, observing_call
+from pyplay.tasks.predictions import LACKS
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Resource, ResourceId
+    from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
 
@@ -32,11 +35,25 @@ WOULD_CHANGE = "its task would change it"
 ONLY_A_PLAN = "only a plan can tell whether its task would change it"
 
 
-class Difference(NamedTuple):
-    """How a resource differs from what its tasks want. `files` has those of its paths that the host can name."""
+CONTENT, ATTRIBUTES, TIME, FILES = "content", "attributes", "time", "files"  # see the host's `Survey.differences`
 
-    digest: str = ""
-    files: Sequence[str] = ()
+
+class Difference(NamedTuple):
+    """One `aspect` in which a file differs from what a task wants, and its present `value`."""
+
+    file: str
+    aspect: str
+    value: str
+
+    @classmethod
+    def of(cls, file: str, aspect: str, state: Attributes | None) -> Difference:
+        """Return the difference for a file whose attributes are `state`."""
+        names = {ATTRIBUTES: ("owner", "group", "mode"), TIME: ()}.get(aspect, ("type", "content", "target"))
+        return cls(file, aspect, ascii(state and [state.get(name) for name in names]))
+
+    def digest(self, codec: RowCodec) -> str:
+        """Return the word that stands for this in `LedgerEntry.override`."""
+        return codec.short_digest(ascii(tuple(self)).encode())
 
 
 class Prober:
@@ -46,11 +63,9 @@ class Prober:
     while a file below it has another owner. Only the module can tell, so its call is repeated. That is a *probe*.
     """
 
-    def __init__(self, ledger: Ledger, connect: DirectAccess, overridden: Sequence[LedgerEntry]) -> None:
+    def __init__(self, ledger: Ledger, connect: DirectAccess) -> None:
         self._ledger, self._connect = ledger, connect
-        self._footprints = {
-            (claim.module, claim.arguments): Difference() for entry in overridden for claim in entry.claims
-        }
+        self._differences: dict[tuple[str, str], list[Difference]] = {}
         self._probes: dict[tuple[str, str], Probe] = {}  # by module and digest of the arguments
 
     async def probe(self, claim: Claim) -> Probe:
@@ -63,10 +78,16 @@ class Prober:
             self._probes[call] = await self._repeat(claim)
         return self._probes[call]
 
-    async def footprint(self, claim: Claim) -> Difference:
-        """Return what a call for an overridden entry would change or fail at."""
+    async def differences(self, claim: Claim) -> Sequence[Difference]:
+        """Return what the call of `claim` would change or fail at."""
         await self.probe(claim)
-        return self._footprints[claim.module, claim.arguments]
+        return self._differences.get((claim.module, claim.arguments), ())
+
+    async def file(self, claim: Claim, path: str) -> Attributes | None:
+        """Return the attributes of the file at `path`, as the user of `claim` sees it."""
+        remote = self._connect(claim.route, check_mode=True)
+        finding = await examine(remote, *observing_call([ResourceId("path", path)]), Terms())
+        return next((each.after for each in finding.resources), None)
 
     async def _repeat(self, claim: Claim) -> Probe:
         args = self._ledger.arguments(claim.arguments)
@@ -76,24 +97,28 @@ class Prober:
         if not all(path and inputs.is_file(path) for path in files.values()):
             return ONLY_A_PLAN
         remote, args = self._connect.again(claim.route, args, check_mode=True)
-        terms = Terms(footprint=(claim.module, claim.arguments) in self._footprints)
         try:
-            finding = await examine(remote, claim.module, args, terms, blobs=files or None)
+            finding = await examine(remote, claim.module, args, Terms(differences=True), blobs=files or None)
         except AuthorError:
             return f"module {claim.module} not found; specify its directory with -M"
-        if terms.footprint and is_list(differing := finding.result.get(DIFFERING)):
-            digest = str(finding.result.get(FOOTPRINT))
-            self._footprints[claim.module, claim.arguments] = Difference(digest, [*map(str, differing)])
+        self._differences[claim.module, claim.arguments] = list(_differences_in(finding.result.get(DIFFERENCES)))
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
             if str(finding.result.get("msg")).startswith("Local modifications exist"):
                 return f"it has local modifications, so {claim.module} fails"
             paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
-            if any(entry.attributes is None for entry in self._ledger.find(paths).values()):
-                return ONLY_A_PLAN  # a later task has removed what the call needs
+            is_removed = any(entry.attributes is None for entry in self._ledger.find(paths).values())
+            if is_removed or finding.result.get(LACKS) == ["path", args.get("src")]:
+                return ONLY_A_PLAN  # an earlier task may bring what the call needs
             return f"{claim.module} fails when its call is repeated; a plan may show why"
         if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
             return ONLY_A_PLAN  # such as the `archive` of git
         return {resource.id: resource for resource in reversed(finding.resources)}
+
+
+def _differences_in(reported: object) -> Iterator[Difference]:
+    for row in reported if is_list(reported) else ():
+        if is_list(row) and len(row) == len(Difference._fields) and (row[2] is None or is_map(row[2])):
+            yield Difference.of(str(row[0]), str(row[1]), row[2])
 
 
 def calls_to_repeat(

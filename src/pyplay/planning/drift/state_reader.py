@@ -28,13 +28,15 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.drift import EXISTS, NO_DIFF, contents_by_stack, drifted_attributes, is_put_back
 from pyplay.ledger.machines import is_proven, may_use
-from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.examine import Terms, examine, place_of
 from pyplay.planning.calls.protocol import IDS, observing_call
 from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
 from pyplay.planning.drift.prober import (
+    ATTRIBUTES,
+    CONTENT,
+    FILES,
     ONLY_A_PLAN,
     SECRET,
     WOULD_CHANGE,
@@ -49,7 +51,7 @@ from pyplay.planning.drift.prober import (
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import Attributes, ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
@@ -57,6 +59,7 @@ if TYPE_CHECKING:
 
 
 _NOT_REPORTED = "its module does not report it"
+_IN_KERNEL = {"live", "mounted"}  # the attributes of parts that their files do not hold
 _OTHER_MACHINE = "another machine has reported it"
 
 
@@ -71,7 +74,7 @@ class MachineState:
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
             that change by themselves, such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.
-        differences: How the overridden resources differ from their entries.
+        differences: How resources differ from their entries, including their overrides.
         versions: The version of each ledger entry when it was read.
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
     """
@@ -81,7 +84,7 @@ class MachineState:
     observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
-    differences: dict[Key, Difference] = field(default_factory=dict["Key", Difference])
+    differences: dict[Key, set[Difference]] = field(default_factory=dict["Key", set[Difference]])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
     diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
 
@@ -139,8 +142,7 @@ class StateReader:
                 answer.unprobed[entry.key] = SECRET
         for claims in by_route.values():
             try:
-                overridden = [entries[key] for key in claims if self.overridden or entries[key].override]
-                prober = Prober(self.ledger, connect, overridden)
+                prober = Prober(self.ledger, connect)
                 await self._observe(connect, claims, prober, answer)
                 if self.of_intents:
                     continue
@@ -152,8 +154,8 @@ class StateReader:
                     await self._repeat_calls(entries[key], prober, answer)
                     if entries[key].attributes is None and claims[key].present:  # it went with its directory
                         answer.unmet.pop(key, None)
-                for entry in overridden:
-                    await self._compare_override(entry, claims[entry.key], prober, answer)
+                    if self.overridden or entries[key].override or key in answer.unmet or kind_of(key.kind).is_tree:
+                        await self._compare_override(entries[key], claims[key], prober, answer)
             except BecomeError as error:
                 if not error.no_such_user:
                     raise
@@ -170,18 +172,21 @@ class StateReader:
         if answer.unprobed.get(key) == _OTHER_MACHINE:
             return
         calls = [(claim, self.ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
-        footprints = [await prober.footprint(claim) for claim, _ in calls_to_repeat(entry, calls, deciding)]
+        repeated = calls_to_repeat(entry, calls, deciding)
+        differences = {each for claim, _ in repeated for each in await prober.differences(claim)}
         found = own_attributes(answer.observed.get(key, entry.attributes))
-        names = () if kind_of(key.kind).is_tree else drifted_attributes(entry, found)  # its footprint says more
-        values = found if EXISTS in names and found else {name: (found or {}).get(name) for name in names}
-        digests = sorted(each.digest for each in footprints)
-        if values or any(digests):
-            digest = self.ledger.codec.digest([values, digests], secret=True)
-            answer.differences[key] = Difference(digest, [path for each in footprints for path in each.files])
-            if digest == entry.override:
-                answer.observed[key] = entry.attributes
-                answer.unmet.pop(key, None)
-                answer.unprobed.pop(key, None)
+        names = set(drifted_attributes(entry, found))
+        if differences and kind_of(key.kind).is_tree:
+            names -= {EXISTS, "content", "modified"}  # these only sum up its files
+        if names and kind_of(key.kind).is_part and key.id.file.startswith("/"):  # a later task reports the whole file
+            differences.add(Difference.of(key.id.file, CONTENT, await prober.file(deciding, key.id.file)))
+            names &= _IN_KERNEL
+        differences.update(_own_difference(key, name, found) for name in names)
+        answer.differences[key] = differences
+        if differences and {each.digest(self.ledger.codec) for each in differences} == set(entry.override.split()):
+            answer.observed[key] = entry.attributes
+            answer.unmet.pop(key, None)
+            answer.unprobed.pop(key, None)
 
     async def _add_diffs(self, connect: DirectAccess, entries: Mapping[Key, LedgerEntry], answer: MachineState) -> None:
         """Add to `answer` how the files among `entries` have been edited."""
@@ -301,7 +306,9 @@ class StateReader:
             probe = await prober.probe(claim)
             if isinstance(probe, str):
                 answer.unprobed[key] = probe
-            elif repair := repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding):
+                continue
+            rewrites = any(each.aspect == CONTENT for each in await prober.differences(claim))
+            if repair := repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding or rewrites):
                 if may_change_without_drift(claim, args):
                     answer.unprobed[key] = ONLY_A_PLAN
                 else:
@@ -328,6 +335,14 @@ class StateReader:
             if len(set(contents.values())) > 1:
                 return f"{' and '.join(sorted(contents))} last wrote different content to it"
         return ""
+
+
+def _own_difference(key: Key, name: str, found: Attributes | None) -> Difference:
+    """Return the difference for the attribute `name` of a resource that was `found` so."""
+    if key.kind == "path":
+        return Difference.of(key.identity, ATTRIBUTES if name in ("owner", "group", "mode") else CONTENT, found)
+    value = found and (found if name == EXISTS else found[name])
+    return Difference(key.id.file, FILES if key.kind == "acl" else CONTENT, dumps([name, value]))
 
 
 def _add_probe_result(key: Key, probe: Probe, answer: MachineState) -> None:

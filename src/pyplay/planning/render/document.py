@@ -291,7 +291,7 @@ def _why_irreversible(resource: Resource) -> str:
     if resource.kept.get("unavailable"):
         return "no repository has the installed version"
     if resource.change is Change.UPDATE and (kind.saves_nothing or resource.kept.get("recursive")):
-        return "its changes to the files that are there"
+        return "its changes to the files that are there, and what later tasks set in those again"
     can_return = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
     is_in_file = any(each == resource.id.file for each in resource.writes)
     return "pyplay keeps no copy of it" if resource.change is Change.REMOVE and not (can_return or is_in_file) else ""

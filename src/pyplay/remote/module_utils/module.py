@@ -140,6 +140,17 @@ class Module:
         if text:
             self.secrets.add(text)
 
+    @property
+    def checks_drift(self) -> bool:
+        """Whether this is a dry run that looks for drift."""
+        return bool(self.terms and self.terms.get("differences"))
+
+    def note_difference(self, top: str, name: str, aspect: str) -> None:
+        """Tell a drift check that the call would change the file `name` in `top`. See `Survey.differences`."""
+        if self.checks_drift:
+            path = os.path.normpath(os.path.join(os.path.realpath(top), name))
+            self.notes.setdefault("differences", []).append((path, aspect))
+
     def lock(self, path: str) -> None:
         """Keep other calls from editing the file `path` until this one ends. Call it before reading the file."""
         if not self.check_mode:

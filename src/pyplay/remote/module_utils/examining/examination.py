@@ -8,7 +8,6 @@ the resources that it manages. During an apply, `approval.guard` compares that s
 from pyplay.remote.module_utils.examining.machine import identify
 from pyplay.remote.module_utils.module import LACKS, MACHINE, RESOURCES, Module, call_catching
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
-from pyplay.remote.module_utils.resources.survey import digest
 from pyplay.remote.module_utils.resources.target import is_change, make_entries
 
 
@@ -59,10 +58,10 @@ class SurveyedRun:
             result[RESOURCES] = [] if self.survey_error else self._call_safely(self.entries, result)
             if recorder:
                 self._call_safely(recorder.add_to, result[RESOURCES])
-            if self.module.terms.get("footprint") and (result.get("changed") or result.get("failed")):
-                footprint = self._call_safely(self.survey.footprint, self.targets)
-                result["_footprint"] = digest(ascii(footprint)) if footprint else ""
-                result["_differing"] = self._call_safely(self.survey.differing_files, self.targets)
+            if self.module.checks_drift and (result.get("changed") or result.get("failed")):
+                from pyplay.remote.module_utils.examining.differences import describe  # noqa: PLC0415  # only for drift
+
+                result["_differences"] = self._call_safely(describe, self.survey, self.targets)
         finally:
             self.survey.unpin()
         if self.survey_error and not isinstance(self.survey_error, UnknownHomeError) and not result.get("failed"):

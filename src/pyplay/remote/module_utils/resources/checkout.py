@@ -35,7 +35,7 @@ class Checkout(Survey):
         target = Target("checkout", real, observe_if_possible, {}, reads, [tree(real)])
         target.unknown.append(version)
         if self.args["force"] and target.before and target.before["modified"]:
-            target.loss = "its local modifications"
+            target.loss = "its local modifications, and what later tasks set in those files again"
             with suppress(ModuleFailed):  # as without a first commit
                 target.discards = digest(self.modifications())
         return with_parents(self.paths, target)
@@ -58,10 +58,6 @@ class Checkout(Survey):
     def modifications(self) -> str:
         """Return a text that changes with the local modifications of the versioned files."""
         raise NotImplementedError
-
-    def footprint(self, targets: list) -> list:
-        """Return the version and the local modifications."""
-        return [targets[-1].before, self.modifications()]
 
     def state_to_save(self, target):
         """Return whether the directory of a new working copy is there already, and holds something."""
@@ -118,10 +114,22 @@ class Git(Checkout):
         options = ["--submodule=diff"] if os.path.exists(os.path.join(repository.dest, ".gitmodules")) else []
         return repository.run_or_fail("diff-index", "--patch", "--full-index", *options, "HEAD")
 
-    def differing_files(self, targets: list) -> list:
+    def differences(self, targets: list) -> list:
         """Return the tracked files that are modified."""
-        status = self.code["Repository"](self.module).run_or_fail("status", "--porcelain", "-z", "-uno")
-        return [os.path.join(targets[-1].identity, line[3:]) for line in status.split("\0") if line]
+        return self._modified(targets[-1].identity) if targets[-1].before else []
+
+    def _modified(self, top: str) -> list:
+        def git(command: str) -> list:  # not `git diff`, which rewrites the index
+            return self.code["Repository"](self.module).run_or_fail(*command.split(), cwd=top).split("\0")[:-1]
+
+        raw = git("diff-index --raw -z HEAD --")
+        modes = {name: set(head[1:].split()[:2]) for head, name in zip(raw[::2], raw[1::2])}
+        edited = {line[3:] for line in git("-c core.fileMode=false -c status.renames=false status --porcelain -z -uno")}
+        found = [(os.path.join(top, name), "attributes") for name in modes if modes[name] == {"100644", "100755"}]
+        for name in edited:
+            path, is_submodule = os.path.join(top, name), modes.get(name) == {"160000"}
+            found += (is_submodule and self._modified(path)) or [(path, "content")]
+        return found
 
     def pin(self, values):
         """Make the module check out the approved commit. This does nothing for a bare repository, which fetches all."""
@@ -162,6 +170,13 @@ class Subversion(Checkout):
         svn = self.code["Svn"](self.module)
         commands = (["status", "--quiet"], ["diff", "--git", "--internal-diff"])
         return "".join(svn.call([*command, svn.dest])[1] for command in commands)
+
+    def differences(self, targets: list) -> list:
+        """Return the versioned files that are modified."""
+        if not targets[-1].before:
+            return []
+        status = self.code["Svn"](self.module).call(["status", "--quiet", "--ignore-externals", targets[-1].identity])
+        return [(os.path.abspath(line[8:]), "content") for line in status[1].splitlines() if line[:2].strip(" ?X")]
 
     def pin(self, values):
         """Ask for the approved revision."""

@@ -81,7 +81,7 @@ class Copy(PathSurvey):
             target.derived, target.wanted = target.predicted(), {}
 
     def _tree(self, source):
-        self.exact = False
+        self.exact, self.notes_differences = False, True
         real = self.paths.real(os.path.join(self.args["dest"], os.path.basename(self.args["src"])))
         target = path_target(self.paths, real, {"type": "directory"})
         target.reads += [tree(real), tree(source)]

@@ -116,6 +116,8 @@ class PathSurvey(Survey):
 class File(PathSurvey):
     """The survey for the module `file`."""
 
+    notes_differences = True
+
     def targets(self):
         """Return the path, and the directories that are made for it."""
         args, paths = self.args, self.paths
@@ -154,10 +156,6 @@ class File(PathSurvey):
         want_attributes(target, args)
         need_path(target, os.path.dirname(real))
         return [target]
-
-    def footprint(self, _targets: list) -> list:
-        """Return the files whose attributes the call would set, with their present values."""
-        return sorted(self.module.notes.get("different", ()))
 
     def _link(self, real):
         """Return the symlink. If the task sets attributes through the link, also return the file that it points to."""

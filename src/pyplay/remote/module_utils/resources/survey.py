@@ -50,6 +50,8 @@ class Survey:
     """
     has_side_effects = False
     """Whether the module may do things that alter no resource, such as restarting a service."""
+    notes_differences = False
+    """Whether the module calls `Module.note_difference`."""
     places = ("path", "dest", "basedir", "chdir", "creates", "removes", "sysctl_file", "virtualenv")
     """The options that only say where the module acts, so that any other name of that place would do."""
     shortened = ()
@@ -96,17 +98,15 @@ class Survey:
     def revise_for_failure(self, targets):
         """Like `revise`, but for a real run that failed, and may have done a part of its work."""
 
-    def footprint(self, targets: list) -> list:
-        """After a dry run, return what changes whenever one of the files does that the call manages."""
-        paths = {path for target in targets for path in target.writes}
-        for top in [path for path in paths if path.endswith("/")]:
-            for directory, subdirectories, names in os.walk(top):
-                paths.update(os.path.join(directory, name) for name in subdirectories + names)
-        return [(path, getattr(files.lstat(path.rstrip("/")), "st_ctime_ns", None)) for path in sorted(paths)]
+    def differences(self, targets: list) -> list:
+        """After a dry run, return a pair (path, aspect) for each thing that the call would change.
 
-    def differing_files(self, _targets: list) -> list:
-        """After a dry run, return the paths that the call would overwrite, as far as it can name them."""
-        return []
+        The aspect is `content`, which includes the type and the existence, `attributes` or `time`. It is `files` if the
+        module does not say what it would change at or below the path.
+        """
+        if self.notes_differences:
+            return self.module.notes.get("differences", [])
+        return [(os.path.normpath(path), "files") for target in targets for path in target.writes if path[1:]]
 
     def pin(self, values):
         """Make the module use the approved `values` of moving attributes, given as {identity: {attribute: value}}."""

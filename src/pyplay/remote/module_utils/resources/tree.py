@@ -28,6 +28,7 @@ class Archive(Survey):
     """
 
     exact = False
+    notes_differences = True
     shortened = ("dest",)
 
     def revise(self, targets, result):
@@ -61,21 +62,12 @@ class Archive(Survey):
 
     revise_for_missing = revise
 
-    def footprint(self, _targets: list) -> list:
-        """Return the state of all members."""
-        notes = self.module.notes
-        return [observe(os.path.join(notes["directory"], name)) for name in sorted(notes.get("members", ()))]
-
-    def differing_files(self, _targets: list) -> list:
-        """Return the members that differ."""
-        notes = self.module.notes
-        top = self.paths.real(notes.get("directory", "/"))
-        return [os.path.join(top, name) for name in sorted(notes.get("different", ()))[:_MAX_MEMBERS]]
-
     def overwritten(self) -> dict:
         """Return the undo data that names the members which the call has written."""
-        paths = self.differing_files([])
-        return {"overwritten": " ".join(map(short_digest, paths))} if paths else {}
+        notes = self.module.notes
+        top = self.paths.real(notes.get("directory", "/"))
+        names = sorted(notes.get("different", ()))[:_MAX_MEMBERS]
+        return {"overwritten": " ".join(short_digest(os.path.join(top, name)) for name in names)} if names else {}
 
     def _member(self, path):
         member = Target.between("path", path, None, {} if self.module.check_mode else observe(path), implied=True)
@@ -108,6 +100,7 @@ class Synchronize(Survey):
     """The survey for the module `synchronize`. It manages a resource only if both ends are on the same machine."""
 
     exact = False
+    notes_differences = True
 
     def revise(self, targets, result):
         """Add the tree."""
@@ -119,3 +112,7 @@ class Synchronize(Survey):
         target = _target_from_differences("tree", identity_of(dest, src), True, lines, self.module.check_mode)
         target.reads, target.writes = [tree(src), tree(dest)] + self.paths.links, [tree(dest)]
         targets.append(target)
+        for line in lines:  # such as `>f.st...... name`, or `cL+++++++++ link -> target`
+            marks, name = line[:11], line[12:].partition(" -> ")[0]
+            aspect = "time" if marks == ".d..t......" else "attributes" if marks.startswith(".") else "content"
+            self.module.note_difference(dest, name if os.path.isdir(dest) else "", aspect)
