@@ -23,6 +23,7 @@ from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.planning.drift.differences import Override
 from pyplay.planning.drift.prober import SECRET
 from pyplay.planning.drift.state_reader import MachineState, StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
@@ -183,7 +184,8 @@ def _machine_report(
         observed = own_attributes(answer.observed.get(entry.key))
         comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
         names = drifted_attributes(entry, observed) if comparable else []
-        has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not entry.accepted)
+        is_accepted = entry.accepted and not entry.override  # without a record of what was accepted
+        has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not is_accepted)
         if has_drifted and is_superseded(ledger, entry):
             report["not_probed"].append({**_describe_resource(entry), "reason": _SUPERSEDED, "missed": False})
         elif has_drifted:
@@ -195,7 +197,8 @@ def _machine_report(
             )
             if accepts:
                 user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
-                accepted = _with_drift_accepted(entry, observed, names)
+                override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
+                accepted = replace(_with_drift_accepted(entry, observed, names), override=override)
                 transaction.put.append(writer.credited(user, entry, accepted, transaction, changes=False))
         elif reason := _reason_not_probed(entry, answer):
             missed = reason in (SECRET, _RECORDED_AGAIN) or answer.has_missed(entry.key)
@@ -214,8 +217,8 @@ def _changed_files(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> 
     """Return a phrase that names the files below `entry` that have changed since its apply, or ""."""
     if entry.is_hidden or any(claim.secret for claim in entry.claims):
         return ""
-    top, override = entry.key.id.file.rstrip("/") + "/", set(entry.override.split())
-    files = {each.file for each in answer.differences.get(entry.key, ()) if each.digest(ledger.codec) not in override}
+    top, override = entry.key.id.file.rstrip("/") + "/", Override(entry.override, ledger.codec)
+    files = {each.file for each in answer.differences.get(entry.key, ()) if not override.has(each)}
     names = sorted(file.removeprefix(top) for file in files if file.startswith(top))
     return f"its task would change {join_names(names)}" if names else ""
 

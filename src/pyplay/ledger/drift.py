@@ -132,7 +132,7 @@ def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: b
     """
     if entry is None or not entry.is_readable:
         return "wanted" if entry is None and resource.before is not None else ""
-    if entry.override:  # later tasks change it in every run
+    if entry.override and not entry.accepted:  # later tasks change it in every run
         return "" if same_arguments else "wanted"
     before, after = resource.before or {}, resource.after or {}
     changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}

@@ -15,6 +15,7 @@ Values are unencrypted here. `codec.py` encrypts the secret ones before they are
 
 from __future__ import annotations
 
+import posixpath
 from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -206,7 +207,7 @@ class LedgerEntry:
         tainted: Whether a change to the resource failed or was interrupted, or a run has missed its trigger.
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
-        override: The digests of the differences from this entry that later tasks of an apply have made.
+        override: The digests of the differences from this entry that later tasks have made, or that were accepted.
         secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, or 0 for a new entry. Each write adds one.
@@ -253,6 +254,14 @@ class LedgerEntry:
     def last_claims(self) -> tuple[Claim, ...]:
         """The claims of the tasks that manage the resource, or that did until it was left."""
         return self.claims or self.ended
+
+    @property
+    def link_target(self) -> ResourceId | None:
+        """The path to which this link leads, or None if it is no link."""
+        target = (self.attributes or {}).get("target")
+        if self.key.kind != "path" or not isinstance(target, str):
+            return None
+        return ResourceId("path", posixpath.normpath(posixpath.join(self.key.identity, "..", target)))
 
     @property
     def is_hidden(self) -> bool:

@@ -13,6 +13,8 @@ CUT_OFF = {
     "nested": {"block": [SET]},
     "registered": {"stat": {"path": "/"}, "register": "active"},
     "included": {"include_tasks": "set.yml"},
+    "variables": {"include_vars": "active.yml"},
+    "role": {"include_role": {"name": "set"}},
 }
 CLEAN_UP = {"file": {"path": RELEASE, "state": "absent"}, "when": "active is undefined"}
 
@@ -21,6 +23,7 @@ def apply(pyplay, cut_off, sections, *options, later=(), strategy="linear"):
     block = [{"file": {"path": RELEASE, "state": "directory"}}, {"command": "false"}, CUT_OFF[cut_off]]
     play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"block": block, **sections}, *later]}
     pyplay.write({"site.yml": json.dumps([play | {"strategy": strategy}]), "set.yml": json.dumps([SET])})
+    pyplay.write({"active.yml": "active: true", "roles/set/tasks/main.yml": json.dumps([SET])})
     return pyplay("apply", "site.yml", "--auto-approve", *options)
 
 

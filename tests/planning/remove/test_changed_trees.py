@@ -60,6 +60,42 @@ OVERRIDES = {  # the tasks, and an edit by hand
     "file, recurse": ([TREES["checkout"], ENV, CHANGES["all modes"]], "chmod 660 .env"),
     "subversion": ([SVN, CHANGES["line"]], "echo x >> lib/util"),
     "file, patch": ([FILE, PATCH], "echo x >> main"),
+    "file, command, reversed": ([FILE, SED], "echo old > main"),
+    "checkout, command, reversed": ([TREES["checkout"], SED], "git checkout -q ."),
+    "file, wildcard": ([FILE, {"shell": f"sed -i s/old/newer/ {APP}/m*"}], "echo x >> main"),
+    "file, handler": ([FILE | {"notify": "sed"}], "echo x >> main"),
+    "file, link, command": (
+        [
+            FILE,
+            {"file": {"path": f"{APP}.now", "src": "app", "state": "link"}},
+            {"command": f"sed -i 1d {APP}.now/main"},
+        ],
+        "echo x >> main",
+    ),
+    "file and command behind a link": (
+        [
+            {"shell": "mkdir host/app; ln -s app host/app.now"},
+            {"copy": {"src": "app/main", "dest": f"{APP}.now/main"}},
+            {"command": {"cmd": "sed -i 1d main", "chdir": f"{APP}.now"}},
+        ],
+        "echo x >> main",
+    ),
+    "remote file, line": (
+        [
+            FILE,
+            {"copy": {"src": "{{ playbook_dir }}/main.diff", "dest": f"{APP}/main", "remote_src": True}},
+            CHANGES["line"],
+        ],
+        "echo x >> main",
+    ),
+    "sysctl, line": (
+        [
+            FILE,
+            {"sysctl": {"name": "a.b", "value": "1", "sysctl_file": f"{APP}/conf", "reload": False}},
+            {"lineinfile": {"path": f"{APP}/conf", "regexp": "^a.b", "line": "a.b=2"}},
+        ],
+        "echo a.b=3 > conf",
+    ),
     "file, command": ([FILE, SED], "echo x >> main"),
     "line, replace": (
         [FILE, CHANGES["line"], {"replace": {"path": f"{APP}/main", "regexp": "new", "replace": "b"}}],
@@ -94,7 +130,8 @@ def apply(pyplay):
         if SVN in tasks and not (pyplay.root / "svn").exists():
             fill = 'svnadmin create svn; svn import -qm first app "file://$PWD/svn"'
             subprocess.run(["sh", "-ec", fill], cwd=pyplay.root, check=True)
-        pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+        play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks, "handlers": [SED | {"name": "sed"}]}
+        pyplay.write({"site.yml": json.dumps([play])})
         done = pyplay("apply", "site.yml", "--auto-approve", *options)
         assert done.code == code, done
         return done.out
@@ -317,3 +354,42 @@ def test_an_archive_whose_file_is_gone_does_not_make_the_check_incomplete(pyplay
     (pyplay.root / "app.tar").unlink()
     drift = pyplay("drift")
     assert (drift.code, "not probed (only a plan" in drift.out) == (0, True), drift.out
+
+
+@pytest.mark.parametrize("lockout", ["warn", "ignore"])
+@pytest.mark.parametrize("no_log", [True, False], ids=["no_log", "vault"])
+def test_a_secret_that_a_command_has_written_to_a_file_stays_hidden(pyplay, apply, no_log, lockout):
+    pyplay.write({"password": "x", "secret.yml": "word: Hunter2Zq"})
+    options = ["-e@secret.yml", "--vault-password-file=password", f"--on-lockout={lockout}"]
+    if not no_log:
+        assert pyplay("vault", "encrypt", "secret.yml", options[1]).code == 0
+    tasks = FILE, {"command": "sed -i s/old/{{ word }}/ " + f"{APP}/main", "no_log": no_log}
+    apply(*tasks, options=options)
+    assert pyplay("drift").code == (2 if lockout == "ignore" else 0)
+    pyplay.write({"host/app/main": "Hunter2Zq\nby hand\n"})
+    drift = pyplay("drift")
+    assert (drift.code, "Hunter2Zq" in drift.out + apply(*tasks, options=options)) == (2, False), drift.out
+
+
+@pytest.mark.parametrize("tree", ALL_TREES)
+def test_accepting_one_edit_of_a_tree_hides_no_other(pyplay, apply, tree):
+    apply(ALL_TREES[tree])
+    pyplay.write({"host/app/main": "accepted"})
+    pyplay("drift", "--accept")
+    assert (drift := pyplay("drift")).code == 0, drift.out
+    pyplay.write({"host/app/lib/util": "by hand"})
+    drift = pyplay("drift")
+    assert (drift.code, "lib/util" in drift.out, "main" in drift.out) == (2, True, False), drift.out
+
+
+def test_a_line_that_is_no_longer_wanted_may_go_with_the_next_release(pyplay, apply):
+    for line in "a=1", "a=2":
+        apply(TREES["archive"], {"lineinfile": {"path": f"{APP}/main", "line": line}})
+    assert (drift := pyplay("drift")).code == 0, drift.out
+
+
+def test_undoing_only_the_later_task_leaves_no_drift(pyplay, apply):
+    apply(TREES["checkout"])
+    apply(TREES["checkout"], CHANGES["line"], {"command": {"cmd": "touch built", "chdir": APP}, "changed_when": False})
+    undone, drift = pyplay(*UNDO), pyplay("drift")
+    assert ((pyplay.root / "host/app/main").read_text(), drift.code) == ("old\n", 0), undone.out + drift.out

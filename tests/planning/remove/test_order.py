@@ -45,6 +45,7 @@ def names(steps) -> str:
 
 
 ORDERS = {
+    "the edits of one file, whatever their stages": ("- cron /f#job:a, ~ part /f#edit:b", "/f#edit:b /f#job:a"),
     "without an edge, the run is reversed": ("- path /a, ~ path /c, + path /b", "/b /c /a"),
     "a file goes before its directory": ("- path /d/f, - path /d", "/d/f /d"),
     "a file comes back after its directory": ("+ path /d, + path /d/f", "/d /d/f"),

@@ -153,8 +153,10 @@ def apply_plan(
             recording.recorder.taint_watchers(applier.reached_watchers)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
-        if recording is not None and code != INTERRUPTED:
-            for note in recording.overrides.record(project, guard.may_log_in):
+        if recording is not None:
+            for note in recording.overrides.record(
+                project, lambda name: code != INTERRUPTED and guard.may_log_in(name)
+            ):
                 console.write_note(note)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 

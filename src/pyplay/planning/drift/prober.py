@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
@@ -13,13 +13,13 @@ from pyplay.ledger.model import SENT_FILES, Key
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.calls.protocol import DIFFERENCES, observing_call
+from pyplay.planning.drift.differences import Difference
 from pyplay.tasks.predictions import LACKS
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
@@ -33,27 +33,6 @@ if TYPE_CHECKING:
 SECRET = "secret"  # noqa: S105  # a reason, not a password
 WOULD_CHANGE = "its task would change it"
 ONLY_A_PLAN = "only a plan can tell whether its task would change it"
-
-
-CONTENT, ATTRIBUTES, TIME, FILES = "content", "attributes", "time", "files"  # see the host's `Survey.differences`
-
-
-class Difference(NamedTuple):
-    """One `aspect` in which a file differs from what a task wants, and its present `value`."""
-
-    file: str
-    aspect: str
-    value: str
-
-    @classmethod
-    def of(cls, file: str, aspect: str, state: Attributes | None) -> Difference:
-        """Return the difference for a file whose attributes are `state`."""
-        names = {ATTRIBUTES: ("owner", "group", "mode"), TIME: ()}.get(aspect, ("type", "content", "target"))
-        return cls(file, aspect, ascii(state and [state.get(name) for name in names]))
-
-    def digest(self, codec: RowCodec) -> str:
-        """Return the word that stands for this in `LedgerEntry.override`."""
-        return codec.short_digest(ascii(tuple(self)).encode())
 
 
 class Prober:

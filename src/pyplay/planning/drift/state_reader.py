@@ -32,15 +32,12 @@ from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.examine import Terms, examine, place_of
 from pyplay.planning.calls.protocol import IDS, observing_call
+from pyplay.planning.drift.differences import ATTRIBUTES, CONTENT, FILES, Difference, Override
 from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
 from pyplay.planning.drift.prober import (
-    ATTRIBUTES,
-    CONTENT,
-    FILES,
     ONLY_A_PLAN,
     SECRET,
     WOULD_CHANGE,
-    Difference,
     Prober,
     calls_to_repeat,
     may_change_without_drift,
@@ -60,6 +57,7 @@ if TYPE_CHECKING:
 
 _NOT_REPORTED = "its module does not report it"
 _IN_KERNEL = {"live", "mounted"}  # the attributes of parts that their files do not hold
+_REVERSED = "it is no longer as a later command has left it"
 _OTHER_MACHINE = "another machine has reported it"
 
 
@@ -183,10 +181,14 @@ class StateReader:
             names &= _IN_KERNEL
         differences.update(_own_difference(key, name, found) for name in names)
         answer.differences[key] = differences
-        if differences and {each.digest(self.ledger.codec) for each in differences} == set(entry.override.split()):
+        override = Override(entry.override, self.ledger.codec)
+        is_as_left = all(map(override.has, differences)) and override.is_intact(differences)
+        if is_as_left and differences:
             answer.observed[key] = entry.attributes
             answer.unmet.pop(key, None)
             answer.unprobed.pop(key, None)
+        elif entry.override and not is_as_left and key not in answer.unprobed:
+            answer.unmet[key] = WOULD_CHANGE if override.is_intact(differences) else _REVERSED
 
     async def _add_diffs(self, connect: DirectAccess, entries: Mapping[Key, LedgerEntry], answer: MachineState) -> None:
         """Add to `answer` how the files among `entries` have been edited."""

@@ -26,6 +26,7 @@ from pyplay.planning.model.traits import PATH_IN_COMMAND, paths_in, restarts
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.codec import RowCodec
     from pyplay.planning.model.steps import Basis, Step
 
@@ -91,16 +92,20 @@ def reports_of(
             yield Report(key=key, claim=claim, resource=resource, tainted=tainted, replaces=replaces, blob=blob)
 
 
+def paths_named(args: ModuleOptions) -> tuple[str, ...]:
+    """Return the absolute paths among `args`, and those in their command line."""
+    line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv") or "")
+    return tuple(dict.fromkeys(paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line), "cmd": None})))
+
+
 def action_report(stack: str, host: str, step: Step) -> Report:
     """Return the report of a step that no undo can take back."""
     args = {} if step.private else step.arguments or {}
-    line = str(args.get("_raw_params") or args.get("cmd") or args.get("argv") or "")
-    paths = paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line), "cmd": None})
     resource = Resource(
         id=ResourceId(ACTION, short_name(step.action)),
         change=Change.NONE,
         after={"reported": step.lasting, "restarts": restarts(args)},
-        needs=tuple(ResourceId("path", path) for path in dict.fromkeys(paths)),
+        needs=tuple(ResourceId("path", path) for path in paths_named(args)),
     )
     task = replace(step, key="", route={})
     fields = {"secret": step.secret, "place": task_place(task) if step.private else ""}

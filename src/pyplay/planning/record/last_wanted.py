@@ -72,13 +72,16 @@ def wanted_document(
 
 
 def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
-    """Whether `entry` is an archive or the like that no task wants, over which a later run has unpacked another."""
-    if not kind_of(entry.key.kind).saves_nothing:
+    """Whether `entry` is an archive, a line or the like that no task wants, in whose place a later run has written."""
+    kind = kind_of(entry.key.kind)
+    if not (kind.saves_nothing or kind.is_part):
         return False
     for claim in entry.claims:
         if str(claim.order) not in LastWanted(ledger, claim.stack).hosts.get(claim.host, {}).get("earlier", ()):
             return False
-    others = (other for other in ledger.entries(entry.key.scope).values() if other.key.kind == entry.key.kind)
+    others = (
+        other for other in ledger.entries(entry.key.scope).values() if kind.is_part or other.key.kind == entry.key.kind
+    )
     return any(other.key.id.file == entry.key.id.file and other.run > entry.run for other in others)
 
 

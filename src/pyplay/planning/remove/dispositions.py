@@ -24,7 +24,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.needs import is_ssh_server, link_target, needs_of
+from pyplay.planning.remove.needs import is_ssh_server, needs_of
 
 if TYPE_CHECKING:
     from pyplay.ledger.resources.model import ResourceId
@@ -164,7 +164,7 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
     while staying:
         dependent = staying.pop()
         needs = [Key(dependent.key.scope, *need) for need in needs_of(dependent.key.id, dependent.needs)]
-        if target := link_target(dependent):  # such as the release that is served
+        if target := dependent.link_target:  # such as the release that is served
             needs += (key for key in removals if target in needs_of(key.id, ()))
         for key in (*needs, *implied_by[dependent.key.scope, dependent.key.id]):
             if key in removals and removals[key].disposition is Disposition.REMOVE:

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.model import Key
     from pyplay.planning.model.removals import Removal
 
 
@@ -37,14 +37,6 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
             needs.update((ResourceId("path", ancestor), ResourceId("checkout", ancestor)))
             ancestor = ancestor.rpartition("/")[0]
     return needs - {resource, ResourceId("checkout", resource.identity)}
-
-
-def link_target(entry: LedgerEntry) -> ResourceId | None:
-    """Return the path to which the link `entry` leads, or None if it is no link."""
-    target = (entry.attributes or {}).get("target")
-    if entry.key.kind != "path" or not isinstance(target, str):
-        return None
-    return ResourceId("path", posixpath.normpath(posixpath.join(entry.key.identity, "..", target)))
 
 
 def is_within(path: str, top: str) -> bool:

@@ -23,7 +23,6 @@ from pyplay.planning.model.removals import Disposition
 from pyplay.planning.remove.needs import (
     is_unit_file,
     is_within,
-    link_target,
     may_need_server,
     needs_of,
     starts_service,
@@ -41,6 +40,7 @@ class Edge(IntEnum):
 
     CAME_WITH = auto()  # a resource, before what came along with it
     STAGE = auto()  # a step, before those of the later `Stage`s
+    SAME_FILE = auto()  # the edits of one file keep their order, since one may have changed the line of another
     DEPENDS_ON = auto()  # the resources of a task, before those of the tasks that it depends on
     ENDPOINT = auto()  # a step at a server or in a cloud, before those on the machine that makes the call
     SERVER = auto()  # a database before its service stops or after that starts, and a service before packages go
@@ -62,6 +62,7 @@ class Graph:
         self._edges: defaultdict[int, dict[int, Edge]] = defaultdict(dict)  # by the node that comes first
         self._causes: dict[int, Removal] = {}  # the failed step that each node waits for
         self._add_stages()
+        self._add_edits()
         self._add_needs()
         self._add_links_and_mounts()
         self._add_servers()
@@ -137,6 +138,14 @@ class Graph:
             for source, _ in self._beside(step, step.claim.along):
                 self._add(source, number, Edge.CAME_WITH)
 
+    def _add_edits(self) -> None:
+        last: dict[tuple[str, str], int] = {}
+        for number, step in enumerate(self._steps):
+            if kind_of(step.key.kind).is_part:
+                file = step.key.scope, step.key.id.file
+                self._add(last.get(file), number, Edge.SAME_FILE)
+                last[file] = number
+
     def _add_needs(self) -> None:
         paths = (step for step in self._steps if step.key.kind == "path")
         units = {posixpath.basename(step.key.identity): step.key.id for step in paths if is_unit_file(step.key)}
@@ -162,7 +171,7 @@ class Graph:
         trees: dict[ResourceId, int] = {}
         mounts: dict[ResourceId, int] = {}
         for number, step in going:
-            if (target := link_target(step.entry)) and not is_within(step.key.identity, target.identity):
+            if (target := step.entry.link_target) and not is_within(step.key.identity, target.identity):
                 self._add(number, trees.setdefault(target, self._hub(target)), Edge.NEEDS)
             elif step.key.kind == "mount":
                 mounts[ResourceId("path", step.key.identity.partition("#")[2])] = number

@@ -13,7 +13,7 @@ from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
 from pyplay.planning.remove.dispositions import waiting_for
-from pyplay.planning.remove.needs import link_target, may_need_server, needs_of, new_service_state
+from pyplay.planning.remove.needs import may_need_server, needs_of, new_service_state
 from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.outcomes import apply_probe, dependents_named
 from pyplay.report.old_text import Writer
@@ -61,7 +61,7 @@ def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, R
     restored = {removal.key for removal in removals if removal.changes and removal.former}
     for removal in removals:
         dangles = removal.changes and outcomes[removal.key].dangles
-        former = dangles and link_target(replace(removal.entry, attributes=removal.former))
+        former = dangles and replace(removal.entry, attributes=removal.former).link_target
         if former and Key(removal.key.scope, *former) not in restored:
             name = "" if "target" in removal.entry.secret or removal.is_secret else f" {former.identity}"
             reason = f"its former target{name} is missing; put that back, or use `destroy --force --only` on the link"

@@ -35,7 +35,7 @@ from pyplay.planning.remove.dispositions import (
     other_claims,
     own_disposition,
 )
-from pyplay.planning.remove.needs import is_within, link_target, needs_of, new_service_state
+from pyplay.planning.remove.needs import is_within, needs_of, new_service_state
 from pyplay.planning.remove.order import Graph
 from pyplay.planning.remove.trees import before_recursion, crediting_clones, overwritten_first
 from pyplay.planning.remove.undo_data import undo_data_of
@@ -290,7 +290,7 @@ class RunUndo:
     def _why_kept(self, removal: Removal, lost: set[str]) -> str:
         if not (lost or removal.key in self._before_command):
             return ""
-        target = link_target(replace(removal.entry, attributes=removal.former))
+        target = replace(removal.entry, attributes=removal.former).link_target
         if target and any(is_within(path, target.identity) for path in lost):
             return "what it has led to does not come back whole"
         arguments = self._ledger.arguments(removal.claim.arguments) or {}

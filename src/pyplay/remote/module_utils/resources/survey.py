@@ -106,7 +106,8 @@ class Survey:
         """
         if self.notes_differences:
             return self.module.notes.get("differences", [])
-        return [(os.path.normpath(path), "files") for target in targets for path in target.writes if path[1:]]
+        own = {target.identity.partition("#")[0] for target in targets}
+        return [(path, "files") for target in targets for path in target.writes if path.rstrip("/") in own]
 
     def pin(self, values):
         """Make the module use the approved `values` of moving attributes, given as {identity: {attribute: value}}."""

@@ -57,7 +57,7 @@ def _restore_all(target: OpenPath, item: dict) -> str:
         else:
             lost.append("its SELinux context, which has changed since")
     if item["kept"].get("recursive"):
-        lost.append("what it holds")
+        lost.append("the changes to the files below it")
     reason = lost and "cannot be undone: " + ", ".join(lost)
     if reason and outcome == GONE:
         raise LeftInPlace(reason)

@@ -1,0 +1,59 @@
+"""How the files of a resource differ from what its tasks want, and which of these differences are no drift."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable
+
+    from pyplay.ledger.codec import RowCodec
+    from pyplay.ledger.resources.model import Attributes
+
+CONTENT, ATTRIBUTES, TIME, FILES = "content", "attributes", "time", "files"  # see the host's `Survey.differences`
+
+
+class Difference(NamedTuple):
+    """One `aspect` in which a file differs from what a task wants, and its present `value`."""
+
+    file: str
+    aspect: str
+    value: str
+
+    @classmethod
+    def of(cls, file: str, aspect: str, state: Attributes | None) -> Difference:
+        """Return the difference for a file whose attributes are `state`."""
+        names = {ATTRIBUTES: ("owner", "group", "mode"), TIME: ()}.get(aspect, ("type", "content", "target"))
+        return cls(file, aspect, ascii(state and [state.get(name) for name in names]))
+
+
+class Override:
+    """The differences of a resource that are no drift. `LedgerEntry.override` has a keyed digest of each.
+
+    One that a command has made is also *needed*: it is drift if it is gone. Its digest ends with `!`.
+    """
+
+    def __init__(self, text: str, codec: RowCodec) -> None:
+        self._codec, self._all = codec, set(text.replace("!", "").split())
+        self._needed = {word[:-1] for word in text.split() if word.endswith("!")}
+
+    @staticmethod
+    def text(codec: RowCodec, differences: Iterable[Difference], needed: Collection[Difference] = ()) -> str:
+        """Return what the ledger stores for `differences`."""
+        return " ".join(sorted(_digest(codec, each) + "!" * (each in needed) for each in differences))
+
+    def has(self, difference: Difference) -> bool:
+        """Whether `difference` is no drift."""
+        return _digest(self._codec, difference) in self._all
+
+    def needs(self, difference: Difference) -> bool:
+        """Whether the loss of `difference` would be drift."""
+        return _digest(self._codec, difference) in self._needed
+
+    def is_intact(self, differences: Iterable[Difference]) -> bool:
+        """Whether all that are needed are among `differences`."""
+        return self._needed <= {_digest(self._codec, each) for each in differences}
+
+
+def _digest(codec: RowCodec, difference: Difference) -> str:
+    return codec.short_digest(ascii(tuple(difference)).encode())
