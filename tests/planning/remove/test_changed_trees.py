@@ -4,6 +4,7 @@ import json
 import re
 import shutil
 import subprocess
+import sys
 from itertools import product
 
 import pytest
@@ -103,6 +104,10 @@ OVERRIDES = {  # the tasks, and an edit by hand
     ),
     "line, file": ([FILE, CHANGES["line"], {"copy": {"dest": f"{APP}/main", "content": "b"}}], "echo x >> main"),
     "synchronize": ([SYNC, CHANGES["line"], CHANGES["all modes"]], "echo x >> lib/util"),
+    "synchronize, time": (
+        [SYNC, {"file": {"path": f"{APP}/main", "modification_time": "202001010000.00"}}],
+        "echo odd > main",
+    ),
     "archive, acl": ([TREES["archive"], ACL], "echo x >> main"),
     "acl, file": ([FILE, ACL, ENV], "setfacl -b main"),
     "archive, secret line with mode": (
@@ -393,3 +398,9 @@ def test_undoing_only_the_later_task_leaves_no_drift(pyplay, apply):
     apply(TREES["checkout"], CHANGES["line"], {"command": {"cmd": "touch built", "chdir": APP}, "changed_when": False})
     undone, drift = pyplay(*UNDO), pyplay("drift")
     assert ((pyplay.root / "host/app/main").read_text(), drift.code) == ("old\n", 0), undone.out + drift.out
+
+
+def test_an_apply_says_if_its_last_check_fails(pyplay, apply):
+    (python := pyplay.root / "python").symlink_to(sys.executable)
+    out = apply(FILE, SED, {"command": f"rm {python}"}, options=[f"-eansible_python_interpreter={python}"])
+    assert "On localhost, the last check has failed" in out

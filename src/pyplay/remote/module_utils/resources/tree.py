@@ -112,7 +112,17 @@ class Synchronize(Survey):
         target = _target_from_differences("tree", identity_of(dest, src), True, lines, self.module.check_mode)
         target.reads, target.writes = [tree(src), tree(dest)] + self.paths.links, [tree(dest)]
         targets.append(target)
-        for line in lines:  # such as `>f.st...... name`, or `cL+++++++++ link -> target`
+        top = src if self.args["src"].endswith("/") else os.path.dirname(src)
+        for line in lines if self.module.checks_drift else ():  # such as `>f.st...... name`, or `cL+++++++++ a -> b`
             marks, name = line[:11], line[12:].partition(" -> ")[0]
-            aspect = "time" if marks == ".d..t......" else "attributes" if marks.startswith(".") else "content"
-            self.module.note_difference(dest, name if os.path.isdir(dest) else "", aspect)
+            self._note(marks, os.path.join(top, name), os.path.join(dest, name) if os.path.isdir(dest) else dest)
+
+    def _note(self, marks: str, source: str, path: str) -> None:
+        """Note how `path` differs. rsync sends a file whose time differs, whatever it holds."""
+        wanted, found = (observe(each.rstrip("/")) or {} for each in (source, path))
+        aspects = (
+            ["content"] if any(wanted.get(name) != found.get(name) for name in ("type", "content", "target")) else []
+        )
+        aspects += ["attributes"] if wanted and marks[5:].strip(".+") else []
+        for aspect in aspects or ["time"]:
+            self.module.note_difference("/", path, aspect)
