@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import closing, suppress
+from itertools import filterfalse
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -23,7 +24,7 @@ from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
-from pyplay.planning.drift.differences import Override
+from pyplay.planning.drift.differences import Difference, Override
 from pyplay.planning.drift.prober import SECRET
 from pyplay.planning.drift.state_reader import MachineState, StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
@@ -184,12 +185,13 @@ def _machine_report(
         observed = own_attributes(answer.observed.get(entry.key))
         comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
         names = drifted_attributes(entry, observed) if comparable else []
-        is_accepted = entry.accepted and not entry.override  # without a record of what was accepted
+        news = list(filterfalse(Override(entry.override, ledger.codec).has, answer.differences.get(entry.key, ())))
+        is_accepted = entry.accepted and not (news and entry.override)  # an older release has accepted all there may be
         has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not is_accepted)
         if has_drifted and is_superseded(ledger, entry):
             report["not_probed"].append({**_describe_resource(entry), "reason": _SUPERSEDED, "missed": False})
         elif has_drifted:
-            why = _changed_files(ledger, entry, answer) or ("" if names else answer.unmet[entry.key])
+            why = _changed_files(entry, news) or ("" if names else answer.unmet[entry.key])
             reason = {"reason": why} if why else {}
             diff = {"diff": answer.diffs.get(entry.key, {})}
             report["drifted"].append(
@@ -213,13 +215,12 @@ def _machine_report(
     return report
 
 
-def _changed_files(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> str:
-    """Return a phrase that names the files below `entry` that have changed since its apply, or ""."""
+def _changed_files(entry: LedgerEntry, differences: Collection[Difference]) -> str:
+    """Return a phrase that names the files of `differences` that lie below `entry`, or ""."""
     if entry.is_hidden or any(claim.secret for claim in entry.claims):
         return ""
-    top, override = entry.key.id.file.rstrip("/") + "/", Override(entry.override, ledger.codec)
-    files = {each.file for each in answer.differences.get(entry.key, ()) if not override.has(each)}
-    names = sorted(file.removeprefix(top) for file in files if file.startswith(top))
+    top = entry.key.id.file.rstrip("/") + "/"
+    names = sorted({each.file.removeprefix(top) for each in differences if each.file.startswith(top)})
     return f"its task would change {join_names(names)}" if names else ""
 
 

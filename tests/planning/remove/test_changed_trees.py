@@ -45,6 +45,7 @@ ACL = {
         "recursive": True,
     }
 }
+COMMIT = "git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m by-hand"
 ALL_TREES = TREES | {"copy": COPY, "subversion": SVN, "synchronize": SYNC}
 PROGRAMS = {"subversion": "svn", "synchronize": "rsync", "acl": "setfacl"}
 OVERRIDES = {  # the tasks, and an edit by hand
@@ -187,10 +188,11 @@ def test_an_override_may_come_with_a_later_apply_and_ignores_new_files(pyplay, a
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
-def test_a_checkout_without_force_has_no_drift_until_it_is_edited(pyplay, apply):
+@pytest.mark.parametrize("edit", ["echo x >lib/util", COMMIT])
+def test_a_checkout_without_force_has_no_drift_until_it_is_edited(pyplay, apply, edit):
     apply({"git": TREES["checkout"]["git"] | {"force": False}}, CHANGES["line"])
     assert (drift := pyplay("drift")).code == 0, drift.out
-    pyplay.write({"host/app/lib/util": "by hand"})
+    subprocess.run(["sh", "-ec", edit], cwd=pyplay.root / "host/app", check=True)
     drift = pyplay("drift")
     assert (drift.code, "local modifications" in drift.out) == (1, True), drift.out
 
@@ -404,3 +406,18 @@ def test_an_apply_says_if_its_last_check_fails(pyplay, apply):
     (python := pyplay.root / "python").symlink_to(sys.executable)
     out = apply(FILE, SED, {"command": f"rm {python}"}, options=[f"-eansible_python_interpreter={python}"])
     assert "On localhost, the last check has failed" in out
+
+
+def test_another_commit_can_be_accepted(pyplay, apply):
+    first = subprocess.check_output(["git", "rev-parse", "HEAD"], cwd=pyplay.root / "app", text=True).strip()
+    apply({"git": TREES["checkout"]["git"] | {"version": first}})
+    subprocess.run(["sh", "-ec", COMMIT], cwd=pyplay.root / "host/app", check=True)
+    assert "1 drifted" in pyplay("drift", "--accept").out
+    assert (drift := pyplay("drift")).code == 0, drift.out
+
+
+def test_the_last_of_very_many_overridden_files_still_counts(pyplay, apply):
+    apply(CHANGES["all modes"], {"shell": {"cmd": "umask 22; seq 1000 6100 | xargs touch", "chdir": APP}})
+    assert (drift := pyplay("drift")).code == 0, drift.out
+    (pyplay.root / "host/app/6100").chmod(0o666)
+    assert (drift := pyplay("drift")).code == 2, drift.out

@@ -61,7 +61,7 @@ class SurveyedRun:
             if self.module.checks_drift and (result.get("changed") or result.get("failed")):
                 from pyplay.remote.module_utils.examining.differences import describe  # noqa: PLC0415  # only for drift
 
-                result["_differences"] = self._call_safely(describe, self.survey, self.targets)
+                result["_differences"] = self._call_safely(describe, self.survey, self.targets, result.get("failed"))
         finally:
             self.survey.unpin()
         if self.survey_error and not isinstance(self.survey_error, UnknownHomeError) and not result.get("failed"):
