@@ -25,7 +25,7 @@ from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.drift.differences import Difference, Override
-from pyplay.planning.drift.prober import SECRET
+from pyplay.planning.drift.prober import SECRET, NotProbed
 from pyplay.planning.drift.state_reader import MachineState, StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.hosts import settle_intents
@@ -48,8 +48,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
-_RECORDED_AGAIN = "it has been recorded again in the meantime"
-_SUPERSEDED = "no task asks for it, and a later run has written over its files"
+_SUPERSEDED = NotProbed("no task asks for it, and a later run has written over its files", missed=False)
 
 
 def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
@@ -189,7 +188,7 @@ def _machine_report(
         is_accepted = entry.accepted and not (news and entry.override)  # an older release has accepted all there may be
         has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not is_accepted)
         if has_drifted and is_superseded(ledger, entry):
-            report["not_probed"].append({**_describe_resource(entry), "reason": _SUPERSEDED, "missed": False})
+            report["not_probed"].append(_describe_resource(entry) | _SUPERSEDED._asdict())
         elif has_drifted:
             why = _changed_files(entry, news) or ("" if names else answer.unmet[entry.key])
             reason = {"reason": why} if why else {}
@@ -202,9 +201,8 @@ def _machine_report(
                 override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
                 accepted = replace(_with_drift_accepted(entry, observed, names), override=override)
                 transaction.put.append(writer.credited(user, entry, accepted, transaction, changes=False))
-        elif reason := _reason_not_probed(entry, answer):
-            missed = reason in (SECRET, _RECORDED_AGAIN) or answer.has_missed(entry.key)
-            report["not_probed"].append({**_describe_resource(entry), "reason": reason, "missed": missed})
+        elif not_probed := _why_not_probed(entry, answer):
+            report["not_probed"].append(_describe_resource(entry) | not_probed._asdict())
         else:
             report["unchanged"] += 1
     if accepts:
@@ -224,17 +222,19 @@ def _changed_files(entry: LedgerEntry, differences: Collection[Difference]) -> s
     return f"its task would change {join_names(names)}" if names else ""
 
 
-def _reason_not_probed(entry: LedgerEntry, answer: MachineState) -> str:
-    """Return why `entry` could not be compared with its host, or "" if it could."""
+def _why_not_probed(entry: LedgerEntry, answer: MachineState) -> NotProbed | None:
+    """Return why `entry` could not be compared with its host, or None if it could."""
     if entry.key in answer.unprobed:
         return answer.unprobed[entry.key]
     if entry.version != answer.versions[entry.key]:
-        return _RECORDED_AGAIN
+        return NotProbed("it has been recorded again in the meantime")
     applied, observed = entry.attributes or {}, answer.observed[entry.key] or {}
     watched = {name for claim in entry.claims for name in claim.watched if name in applied}
     if any(isinstance(applied[name], Unreadable) for name in watched):
         return SECRET
-    return "its content cannot be read" if "content" in watched and "content" not in observed else ""
+    if "content" in watched and "content" not in observed:
+        return NotProbed("its content cannot be read", missed=False)
+    return None
 
 
 def _with_drift_accepted(entry: LedgerEntry, observed: Attributes | None, names: Collection[str]) -> LedgerEntry:

@@ -51,6 +51,7 @@ class Kind:
         facts: The facts that a change to it may alter.
         number_option: The option without which it may get another number when it is created again.
         is_part: Whether it is a part of a file's text. Its identity then starts with the file's path and `#`.
+        in_kernel: The attributes of a part that its file does not hold.
         is_container: Whether its identity is a path, below which other resources may be.
         is_tree: Whether it brings a tree of files.
         saves_nothing: Whether an update of it overwrites files without saving them.
@@ -69,6 +70,7 @@ class Kind:
     on_request: ClassVar[tuple[str, ...]] = ()
     secret: ClassVar[tuple[str, ...]] = ()
     facts: ClassVar[tuple[str, ...]] = ()
+    in_kernel: ClassVar[tuple[str, ...]] = ()
     saved: ClassVar[tuple[str, ...]] = ()
     removal_options: ClassVar[tuple[str, ...]] = ()
     number_option = lost_by_removal = ""
@@ -146,11 +148,13 @@ class _Cron(Kind, names="cron"):
 
 class _Sysctl(Kind, names="sysctl"):
     is_part = True
+    in_kernel = ("live",)
 
 
 class _Mount(Kind, names="mount"):
     stage, is_part = Stage.MOUNTS, True
     facts = ("mounts",)
+    in_kernel = ("mounted",)
 
     def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
         if args.get("state") in ("ephemeral", "unmounted"):

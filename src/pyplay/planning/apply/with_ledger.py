@@ -160,7 +160,4 @@ def _refuse_stale(reasons: Iterable[str], consequence: str) -> None:
     if listed := list(reasons):
         more = f", and {len(listed) - 1} more" if len(listed) > 1 else ""
         message = printable(f"the plan is stale, so {consequence}: {listed[0]}{more}")
-        hint = "make a new plan"
-        if "another ledger" in listed[0]:
-            hint += "; checkouts share a ledger through `ledger_url`"
-        raise StaleError.of("stale-plan", message, help=hint)
+        raise StaleError.of("stale-plan", message, help="make a new plan")

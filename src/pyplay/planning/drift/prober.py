@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import project_directory
@@ -25,14 +27,20 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
 
-    Probe = Mapping[ResourceId, Resource] | str  # the resources of a repeated call, or why there are none
+    Probe = Mapping[ResourceId, Resource]  # the resources of a repeated call
     _RecordedCalls = Sequence[tuple[Claim, ModuleOptions | None]]  # with the arguments, if they can be decrypted
 
 
-# The phrases that a drift report shows for a resource.
-SECRET = "secret"  # noqa: S105  # a reason, not a password
+class NotProbed(NamedTuple):
+    """Why a resource is not compared in full. One that is `missed` could have been, so the check is incomplete."""
+
+    reason: str
+    missed: bool = True
+
+
+SECRET = NotProbed("secret")
+ONLY_A_PLAN = NotProbed("only a plan can tell whether its task would change it", missed=False)
 WOULD_CHANGE = "its task would change it"
-ONLY_A_PLAN = "only a plan can tell whether its task would change it"
 
 
 class Prober:
@@ -45,10 +53,10 @@ class Prober:
     def __init__(self, ledger: Ledger, connect: DirectAccess) -> None:
         self._ledger, self._connect = ledger, connect
         self._differences: dict[tuple[str, str], list[Difference]] = {}
-        self._probes: dict[tuple[str, str], Probe] = {}  # by module and digest of the arguments
+        self._probes: dict[tuple[str, str], Probe | NotProbed] = {}  # by module and digest of the arguments
 
-    async def probe(self, claim: Claim) -> Probe:
-        """Repeat the call of `claim` in check mode. Return its resources, or a string that says why that is impossible.
+    async def probe(self, claim: Claim) -> Probe | NotProbed:
+        """Repeat the call of `claim` in check mode. Return its resources, or why that is impossible.
 
         A call that has several resources, such as a list of packages, is repeated only once.
         """
@@ -68,7 +76,7 @@ class Prober:
         finding = await examine(remote, *observing_call([ResourceId("path", path)]), Terms())
         return next((each.after for each in finding.resources), None)
 
-    async def _repeat(self, claim: Claim) -> Probe:
+    async def _repeat(self, claim: Claim) -> Probe | NotProbed:
         args = self._ledger.arguments(claim.arguments)
         if args is None:
             return SECRET
@@ -79,16 +87,17 @@ class Prober:
         try:
             finding = await examine(remote, claim.module, args, Terms(differences=True), blobs=files or None)
         except AuthorError:
-            return f"module {claim.module} not found; specify its directory with -M"
-        self._differences[claim.module, claim.arguments] = list(_differences_in(finding.result.get(DIFFERENCES)))
+            return NotProbed(f"module {claim.module} not found; specify its directory with -M")
+        differences = list(_differences_in(finding.result.get(DIFFERENCES)))
+        self._differences[claim.module, claim.arguments] = differences
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
-            if str(finding.result.get("msg")).startswith("Local modifications exist"):
-                return f"it has local modifications, so {claim.module} fails"
+            if differences and short_name(claim.module) == "git" and not read_boolean(args.get("force")):
+                return NotProbed(f"it has local modifications, so {claim.module} fails")
             paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
             is_removed = any(entry.attributes is None for entry in self._ledger.find(paths).values())
             if is_removed or finding.result.get(LACKS) == ["path", args.get("src")]:
                 return ONLY_A_PLAN  # an earlier task may bring what the call needs
-            return f"{claim.module} fails when its call is repeated; a plan may show why"
+            return NotProbed(f"{claim.module} fails when its call is repeated; a plan may show why")
         if finding.result.get("changed") and not any(resource.changes for resource in finding.resources):
             return ONLY_A_PLAN  # such as the `archive` of git
         return {resource.id: resource for resource in reversed(finding.resources)}
@@ -127,7 +136,7 @@ def needs_repair(resource: Resource) -> bool:
 
 
 def repair_in(
-    probe: Mapping[ResourceId, Resource],
+    probe: Probe,
     entry: LedgerEntry,
     claim: Claim,
     args: ModuleOptions,

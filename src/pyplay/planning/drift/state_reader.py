@@ -38,6 +38,7 @@ from pyplay.planning.drift.prober import (
     ONLY_A_PLAN,
     SECRET,
     WOULD_CHANGE,
+    NotProbed,
     Prober,
     calls_to_repeat,
     may_change_without_drift,
@@ -55,10 +56,8 @@ if TYPE_CHECKING:
     from pyplay.planning.drift.prober import Probe
 
 
-_NOT_REPORTED = "its module does not report it"
-_IN_KERNEL = {"live", "mounted"}  # the attributes of parts that their files do not hold
 _REVERSED = "it is no longer as a later command has left it"
-_OTHER_MACHINE = "another machine has reported it"
+_OTHER_MACHINE = NotProbed("another machine has reported it")
 
 
 @dataclass(slots=True)
@@ -81,14 +80,10 @@ class MachineState:
     is_replaced: bool = False
     observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: dict[Key, str] = field(default_factory=dict["Key", str])
-    unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
+    unprobed: dict[Key, NotProbed] = field(default_factory=dict["Key", NotProbed])
     differences: dict[Key, set[Difference]] = field(default_factory=dict["Key", set[Difference]])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
     diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
-
-    def has_missed(self, key: Key) -> bool:
-        """Whether a resource was not read, although its kind can be read without a playbook."""
-        return key not in self.observed and self.unprobed.get(key) not in (ONLY_A_PLAN, _NOT_REPORTED)
 
 
 def deciding_claim(entry: LedgerEntry, stack: str | None) -> Claim | None:
@@ -141,10 +136,10 @@ class StateReader:
         for claims in by_route.values():
             try:
                 prober = Prober(self.ledger, connect)
-                await self._observe(connect, claims, prober, answer)
+                asked = await self._observe(connect, claims, prober, answer)
                 if self.of_intents:
                     continue
-                for key in claims:
+                for key in asked:
                     # If one task removes lines that another adds again, their presence is no drift.
                     if is_put_back(entries[key], answer.observed.get(key), entries, self.ledger.arguments):
                         answer.observed[key] = None
@@ -157,7 +152,7 @@ class StateReader:
             except BecomeError as error:
                 if not error.no_such_user:
                     raise
-                answer.unprobed |= dict.fromkeys(claims, str(error))
+                answer.unprobed |= dict.fromkeys(claims, NotProbed(str(error)))
         if self.max_diff_size is not None and not answer.is_replaced:
             await self._add_diffs(connect, entries, answer)
         return answer
@@ -167,8 +162,6 @@ class StateReader:
     ) -> None:
         """Add to `answer` how `entry` differs from its host. If its apply has left it just so, it is unchanged."""
         key = entry.key
-        if answer.unprobed.get(key) == _OTHER_MACHINE:
-            return
         calls = [(claim, self.ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
         repeated = calls_to_repeat(entry, calls, deciding)
         differences = {each for claim, _ in repeated for each in await prober.differences(claim)}
@@ -178,7 +171,7 @@ class StateReader:
             names -= {EXISTS, "content", "modified"}  # these only sum up its files
         if names and kind_of(key.kind).is_part and key.id.file.startswith("/"):  # a later task reports the whole file
             differences.add(Difference.of(key.id.file, CONTENT, await prober.file(deciding, key.id.file)))
-            names &= _IN_KERNEL
+            names &= set(kind_of(key.kind).in_kernel)
         differences.update(_own_difference(key, name, found) for name in names)
         answer.differences[key] = differences
         override = Override(entry.override, self.ledger.codec)
@@ -245,8 +238,8 @@ class StateReader:
 
     async def _observe(
         self, connect: DirectAccess, claims: Mapping[Key, Claim], prober: Prober, answer: MachineState
-    ) -> None:
-        """Add the state of the resources of `claims`, which all have the same route, to `answer`."""
+    ) -> Collection[Key]:
+        """Add the state of the resources of `claims`, which have one route, to `answer`. Return those asked for."""
         route = next(iter(claims.values())).route
         # The host's name may lead to another machine by now, which must not be sent what this one has reported.
         identity = await connect.identify_to_read(route)
@@ -265,7 +258,8 @@ class StateReader:
                 is_absent = key in answer.observed and answer.observed[key] is None
                 if is_absent and await self._was_made_elsewhere(connect, key, claim):
                     del answer.observed[key]
-                    answer.unprobed[key] = "it was made in another account or region"
+                    answer.unprobed[key] = NotProbed("it was made in another account or region")
+        return claims
 
     def _read_as(self, key: Key, claim: Claim) -> ResourceId:
         """Return the name by which the host is asked for a resource.
@@ -297,17 +291,17 @@ class StateReader:
         if drifted := drifted_attributes(entry, own_attributes(answer.observed[key])):
             if self._has_last_word(deciding, key, drifted, is_only_call=len(calls) == 1):
                 probe = await prober.probe(deciding)
-                if not isinstance(probe, str) and key.id in probe and not probe[key.id].changes:
+                if not isinstance(probe, NotProbed) and key.id in probe and not probe[key.id].changes:
                     answer.observed[key] = entry.attributes
             return
 
         # The attributes are as they were applied, but a task may still find something to repair.
         if conflict := self._conflict_of_stacks(entry):
-            answer.unprobed[key] = conflict
+            answer.unprobed[key] = NotProbed(conflict, missed=False)
         for claim, args in calls_to_repeat(entry, calls, deciding):
             probe = await prober.probe(claim)
-            if isinstance(probe, str):
-                answer.unprobed[key] = probe
+            if isinstance(probe, NotProbed):
+                answer.unprobed[key] = probe._replace(missed=False)  # its attributes have been compared
                 continue
             rewrites = any(each.aspect == CONTENT for each in await prober.differences(claim))
             if repair := repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding or rewrites):
@@ -347,12 +341,12 @@ def _own_difference(key: Key, name: str, found: Attributes | None) -> Difference
     return Difference(key.id.file, FILES if key.kind == "acl" else CONTENT, dumps([name, value]))
 
 
-def _add_probe_result(key: Key, probe: Probe, answer: MachineState) -> None:
+def _add_probe_result(key: Key, probe: Probe | NotProbed, answer: MachineState) -> None:
     """Add to `answer` what a repeated call has found out about `key`, or why it has found out nothing."""
-    if isinstance(probe, str):
+    if isinstance(probe, NotProbed):
         answer.unprobed[key] = probe
     elif key.id not in probe:
-        answer.unprobed[key] = _NOT_REPORTED
+        answer.unprobed[key] = NotProbed("its module does not report it", missed=False)
     else:
         resource = probe[key.id]
         answer.observed[key] = resource.before

@@ -164,7 +164,8 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
     if plan.ledger is None:
         return
     if plan.ledger.workspace != ledger.workspace or plan.ledger.lineage not in ("", ledger.lineage()):
-        yield f"it was made with another ledger (workspace {plan.ledger.workspace}, lineage {plan.ledger.lineage})"
+        other = f"workspace {plan.ledger.workspace}, lineage {plan.ledger.lineage}"
+        yield f"it was made with another ledger ({other}); checkouts share a ledger through `ledger_url`"
         return
     hosts = hosts_by_scope(plan) if trusts_unchanged else {}
     for scope, versions in plan.ledger.versions.items():
