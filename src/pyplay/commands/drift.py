@@ -58,7 +58,7 @@ def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, A
         document = find_drift(project, ledger, accepts=accepts, diffs=diffs)
     for host_report in document["hosts"].values():
         host_report["reason"] = project.secrets.mask(host_report["reason"])
-        for resource in (each for each in host_report["drifted"] if "reason" in each):
+        for resource in (each for each in host_report["drifted"] + host_report["not_probed"] if "reason" in each):
             resource["reason"] = project.secrets.mask(resource["reason"])
         for attribute in (attribute for resource in host_report["drifted"] for attribute in resource["attributes"]):
             attribute["found"] = mask_value(attribute["found"], project.secrets.mask)
@@ -190,7 +190,8 @@ def _machine_report(
         if has_drifted and is_superseded(ledger, entry):
             report["not_probed"].append(_describe_resource(entry) | _SUPERSEDED._asdict())
         elif has_drifted:
-            why = _changed_files(entry, news) or ("" if names else answer.unmet[entry.key])
+            files = _files_below(entry, news)
+            why = f"its task would change {files}" if files else "" if names else answer.unmet[entry.key]
             reason = {"reason": why} if why else {}
             diff = {"diff": answer.diffs.get(entry.key, {})}
             report["drifted"].append(
@@ -213,13 +214,13 @@ def _machine_report(
     return report
 
 
-def _changed_files(entry: LedgerEntry, differences: Collection[Difference]) -> str:
-    """Return a phrase that names the files of `differences` that lie below `entry`, or ""."""
+def _files_below(entry: LedgerEntry, differences: Collection[Difference]) -> str:
+    """Return the names of the files of `differences` that lie below `entry`, or ""."""
     if entry.is_hidden or any(claim.secret for claim in entry.claims):
         return ""
     top = entry.key.id.file.rstrip("/") + "/"
     names = sorted({each.file.removeprefix(top) for each in differences if each.file.startswith(top)})
-    return f"its task would change {join_names(names)}" if names else ""
+    return join_names(names) if names else ""
 
 
 def _why_not_probed(entry: LedgerEntry, answer: MachineState) -> NotProbed | None:
@@ -234,6 +235,10 @@ def _why_not_probed(entry: LedgerEntry, answer: MachineState) -> NotProbed | Non
         return SECRET
     if "content" in watched and "content" not in observed:
         return NotProbed("its content cannot be read", missed=False)
+    differences = answer.differences.get(entry.key)
+    if differences and entry.override and not entry.accepted:  # an edit during that apply would look the same
+        files = _files_below(entry, differences) or "it"
+        return NotProbed(f"a later step of an apply changed {files}; no change since", missed=False)
     return None
 
 

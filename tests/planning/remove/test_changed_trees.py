@@ -175,7 +175,7 @@ def test_drift_is_what_has_changed_since_the_end_of_the_apply(pyplay, apply, nam
     tasks, edit = OVERRIDES[name]
     apply(*tasks)
     drift = pyplay("drift")
-    assert (drift.code, "not probed" in drift.out) == (0, False), drift.out
+    assert (drift.code, drift.out.count(": not probed")) == (0, drift.out.count("(a later step")), drift.out
     subprocess.run(["sh", "-ec", edit], cwd=pyplay.root / "host/app", check=True)
     assert (drift := pyplay("drift")).code == 2, drift.out
 
@@ -311,6 +311,30 @@ def test_an_edit_during_the_apply_is_drift(pyplay, apply, tree, file):
     assert re.search(f"its task would change (app/)?{file}\n", drift.out), drift.out
 
 
+@pytest.mark.parametrize(
+    ("edit", "later"),
+    [("echo by hand >>", SED), ("echo by hand >>", CHANGES["line"]), ("chmod u+x", CHANGES["all modes"])],
+    ids=["command", "line", "recurse"],
+)
+@pytest.mark.parametrize("tree", TREES)
+def test_an_edit_that_looks_like_the_work_of_a_later_task_is_not_called_unchanged(pyplay, apply, tree, edit, later):
+    pyplay.write({"colleague.sh": f"{edit} {pyplay.root}/host/app/main"})
+    apply(TREES[tree], {"command": "sh {{ playbook_dir }}/colleague.sh"}, later)
+    drift = pyplay("drift", "--json")
+    [listed] = json.loads(drift.out)["hosts"]["localhost"]["not_probed"]
+    assert (drift.code, listed["kind"], listed["missed"]) == (0, tree, False)
+    assert listed["reason"].startswith("a later step of an apply changed ")
+
+
+def test_a_job_that_a_later_task_has_edited_is_undone(pyplay, apply):
+    file, text = "{{ playbook_dir }}/host/jobs", "#Ansible: a\n* * * * * root first\n"
+    pyplay.write({"host/jobs": text})
+    job = {"cron": {"name": "a", "job": "second", "user": "root", "cron_file": file}}
+    apply(job, {"replace": {"path": file, "regexp": "second", "replace": "third"}})
+    undone = pyplay(*UNDO)
+    assert (undone.code, (pyplay.root / "host/jobs").read_text()) == (0, text), undone.out
+
+
 def test_a_recursive_mode_does_not_explain_the_content_of_a_managed_file(pyplay, apply):
     pyplay.write({"colleague.sh": f"echo by hand >>{pyplay.root}/host/app/.env"})
     apply(FILE, ENV, {"command": "sh {{ playbook_dir }}/colleague.sh"}, CHANGES["all modes"])
@@ -383,7 +407,8 @@ def test_accepting_one_edit_of_a_tree_hides_no_other(pyplay, apply, tree):
     apply(ALL_TREES[tree])
     pyplay.write({"host/app/main": "accepted"})
     pyplay("drift", "--accept")
-    assert (drift := pyplay("drift")).code == 0, drift.out
+    drift = pyplay("drift")
+    assert (drift.code, "a later step" in drift.out) == (0, False), drift.out
     pyplay.write({"host/app/lib/util": "by hand"})
     drift = pyplay("drift")
     assert (drift.code, "lib/util" in drift.out, "main" in drift.out) == (2, True, False), drift.out

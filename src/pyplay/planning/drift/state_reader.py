@@ -160,7 +160,7 @@ class StateReader:
     async def _compare_override(
         self, entry: LedgerEntry, deciding: Claim, prober: Prober, answer: MachineState
     ) -> None:
-        """Add to `answer` how `entry` differs from its host. If its apply has left it just so, it is unchanged."""
+        """Add to `answer` how `entry` differs from its host. If its apply has left it just so, that is no drift."""
         key = entry.key
         calls = [(claim, self.ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
         repeated = calls_to_repeat(entry, calls, deciding)

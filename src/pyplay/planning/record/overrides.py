@@ -3,6 +3,8 @@
 A task may edit a file of a checkout, or set the owner of a whole tree. The earlier task's resource then differs from
 its entry. So the apply reads such resources once more at its end, and stores the differences that its steps explain.
 Any other difference is somebody's edit, and remains drift.
+
+No step proves that nobody else has edited its files at the same time. So `drift` never calls such a resource unchanged.
 """
 
 from __future__ import annotations
