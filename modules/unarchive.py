@@ -786,7 +786,7 @@ def update_destination(module, archive, members, destination):
     real_members = [member for member in members if member.name not in ("", ".", "./")]
     if module.terms is not None:  # a plan or apply examines this call
         names = {os.path.normpath(member.name) for member in real_members}
-        module.notes.update(directory=destination.tree.path, members=names)
+        module.notes.update(directory=destination.tree.path, members=names, touched=names_for_attributes(members))
     different = [member for member in real_members if any(differences(member, destination, module.args))]
     if archive.keeps_directory_links:
         different = [member for member in different if not destination.has_directory_link(member)]

@@ -271,6 +271,21 @@ def test_the_undo_of_a_second_release_does_not_bring_out_its_defaults(pyplay, ap
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.parametrize("change", ["all modes", "mode of the top"])
+@pytest.mark.parametrize(
+    "tree",
+    [{"unarchive": {"src": "app.tar", "dest": APP}}, SYNC, {"copy": COPY["copy"] | {"directory_mode": "0755"}}],
+    ids=["archive", "synchronize", "copy"],
+)
+def test_an_undo_does_not_open_a_directory_that_a_release_had_opened_for_a_moment(pyplay, apply, tree, change):
+    for text in "first", "second":
+        script = f"echo {text} >app/main; chmod 755 app; tar cf app.tar -C app ."
+        subprocess.run(["sh", "-ec", script], cwd=pyplay.root, check=True)
+        apply({"file": {"path": APP, "state": "directory"}}, tree, CHANGES[change])
+    undone = pyplay(*UNDO)
+    assert (pyplay.root / "host/app").stat().st_mode & 0o007 == 0, undone.out
+
+
 @pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 6)])
 @pytest.mark.parametrize("tree", ["checkout", "subversion"])
 def test_a_saved_plan_discards_only_the_modifications_that_it_has_seen(pyplay, apply, tree, by_hand, code):

@@ -63,6 +63,8 @@ def overwritten_first(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterat
 def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool:
     """Whether `tree` has written the file of `entry`. If its record does not say, it may have, unless that is added."""
     file = entry.key.id.file
+    if (entry.attributes or {}).get("type") == "directory":  # a tree sets owner and mode of those that it finds, too
+        return is_within(file, tree.entry.key.id.file)
     if overwritten := json.loads(ledger.content(tree.kept) or "{}").get("overwritten"):
         return text_digest(file)[:12] in str(overwritten)
     is_added = entry.key.kind == "path" and entry.ownership is Ownership.OWNED

@@ -46,16 +46,16 @@ class Archive(Survey):
         archive = _target_from_differences("archive", identity, not all_new, states, check)
         tops = sorted({tree(os.path.join(real, name.partition("/")[0])) for name in names})
         archive.writes = tops if 0 < len(tops) <= _MAX_TOP_DIRECTORIES else [tree(real)]
+        touched = {os.path.normpath(os.path.join(real, name)) for name in notes.get("touched", ())}
+        archive.writes += [real] if real in touched else []  # the member `./` has an owner and a mode, too
         archive.reads = [paths.real(args["creates"])] if args["creates"] else []
         if not result.get("skipped"):
             remote = args["remote_src"] or not args["copy"]
             archive.reads += archive.writes + paths.links + (local_paths(args["src"]) if remote else [])
             need_path(archive, real)
             need_owners(archive, args)
-        if check and len(names) <= _MAX_MEMBERS:
-            archive.members = " ".join(
-                sorted({short_digest(os.path.normpath(os.path.join(real, name))) for name in names})
-            )
+        if check and len(touched) <= _MAX_MEMBERS:
+            archive.members = " ".join(sorted(map(short_digest, touched)))
         targets.append(archive)
         created = {os.path.join(real, name) for name in new[:_MAX_MEMBERS]}
         targets += [self._member(path) for path in sorted(created) if not check or os.path.dirname(path) not in created]
@@ -63,11 +63,11 @@ class Archive(Survey):
     revise_for_missing = revise
 
     def overwritten(self) -> dict:
-        """Return the undo data that names the members which the call has written."""
+        """Return the undo data that names the members which the call has written, if it can name them all."""
         notes = self.module.notes
         top = self.paths.real(notes.get("directory", "/"))
-        names = sorted(notes.get("different", ()))[:_MAX_MEMBERS]
-        return {"overwritten": " ".join(short_digest(os.path.join(top, name)) for name in names)} if names else {}
+        paths = [os.path.join(top, name) for name in sorted(notes.get("different", ()))]
+        return {"overwritten": " ".join(map(short_digest, paths))} if 0 < len(paths) <= _MAX_MEMBERS else {}
 
     def _member(self, path):
         member = Target.between("path", path, None, {} if self.module.check_mode else observe(path), implied=True)
