@@ -435,6 +435,20 @@ def test_a_line_that_is_no_longer_wanted_may_go_with_the_next_release(pyplay, ap
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.parametrize("second", [["--prune"], []], ids=["at once", "later"])
+@pytest.mark.parametrize("place", [APP, APP + "{{ v }}"], ids=["in place", "beside it"])
+def test_the_prune_of_a_release_repeats_no_migration(pyplay, apply, place, second):
+    subprocess.run(
+        ["sh", "-ec", "tar cf 1.tar app; echo 2 >app/main; tar cf 2.tar app/main"], cwd=pyplay.root, check=True
+    )
+    directory = {"file": {"path": place, "state": "directory"}}
+    unpack = {"unarchive": {"src": "{{ v }}.tar", "dest": place}, "register": "release"}
+    migrate = {"shell": "echo {{ v }} >>migrations", "when": "release is changed"}
+    for options in ["-ev=1"], ["-ev=2", *second], ["-ev=2", "--prune"], ["-ev=2"]:
+        apply(directory, unpack, migrate, options=options)
+    assert (pyplay.root / "migrations").read_text() == "1\n2\n"
+
+
 def test_undoing_only_the_later_task_leaves_no_drift(pyplay, apply):
     apply(TREES["checkout"])
     apply(TREES["checkout"], CHANGES["line"], {"command": {"cmd": "touch built", "chdir": APP}, "changed_when": False})

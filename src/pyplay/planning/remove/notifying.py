@@ -271,15 +271,16 @@ class RemovalHandlers(Observer):
                     self._stored.settle(host, debt)
 
     def _moved_on(self, removals: Sequence[Removal]) -> set[tuple[str, ...]]:
-        """Return the tasks and items all of whose resources the apply of a prune has made anew, as for a new release.
+        """Return the tasks and items whose pruned resources have successors, for which all that waits has run.
 
-        What waits for their change has run for those successors.
+        A successor is what the apply of the prune has made anew, or a tree: a task has one release at a time.
         """
         if not (self._recording and self.loaded):
             return set()
         ledger, leaving = self._remover.ledger, {removal.key for removal in removals}
         new = {change.entry.key for change in ledger.changes(self._recording.run) if change.before is None}
-        entries = (entry for scope in by_scope(removals) for entry in ledger.entries(scope).values())
+        entries = [entry for scope in by_scope(removals) for entry in ledger.entries(scope).values()]
+        new |= {entry.key for entry in entries if kind_of(entry.key.kind).is_tree}
         named = by_claimant(entry for entry in entries if entry.key not in leaving)
         return {claimant for claimant, own in named.items() if all(entry.key in new for entry in own)}
 
