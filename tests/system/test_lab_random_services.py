@@ -124,6 +124,22 @@ def test_a_service_that_runs_without_its_unit_is_owed_until_it_has_stopped(lab):
     assert apply() == []
 
 
+@pytest.mark.parametrize(("is_started_by_task", "code"), [(True, 0), (False, 2)])
+def test_the_undo_of_a_first_deployment_gives_up_the_restart_of_its_service(lab, is_started_by_task, code):
+    lab.exec(HOST, "touch /etc/drawn0.conf", check=True)
+    tasks = [
+        {"copy": {"dest": "/etc/systemd/system/drawn0.service", "content": UNIT}, "notify": "Restart"},
+        {"service": {"name": "drawn0", "state": "started"}, "when": is_started_by_task},
+    ]
+    handlers = [{"name": "Restart", "service": {"name": "drawn0", "state": "restarted"}}]
+    lab.write("site.yml", json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks, "handlers": handlers}]))
+    inventory = "-i", lab.inventory("root", hosts=HOST)
+    lab.pyplay("apply", "site.yml", "--auto-approve", *inventory)
+    undone = lab.pyplay("undo", "last", "--run-handlers", "--auto-approve", *inventory)
+    assert (undone.code, "will not be tried again" in undone.err) == (code, True), undone.out + undone.err
+    assert (status := lab.pyplay("status", "--exit-code", *inventory)).code == code, status.out
+
+
 def draw_packages(rng):
     """Return the tasks of a project that may install `demo`, configure it and run it, beside other packages."""
     tasks = [{"name": "Base", "file": {"path": "/srv/base", "state": "directory"}}]

@@ -238,7 +238,7 @@ def _why_not_probed(entry: LedgerEntry, answer: MachineState) -> NotProbed | Non
     differences = answer.differences.get(entry.key)
     if differences and entry.override and not entry.accepted:  # an edit during that apply would look the same
         files = _files_below(entry, differences) or "it"
-        return NotProbed(f"a later step of an apply changed {files}; no change since", missed=False)
+        return NotProbed(f"a later step changed {files}, so only edits after that apply are found", missed=False)
     return None
 
 

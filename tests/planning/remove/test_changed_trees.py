@@ -338,7 +338,7 @@ def test_an_edit_that_looks_like_the_work_of_a_later_task_is_not_called_unchange
     drift = pyplay("drift", "--json")
     [listed] = json.loads(drift.out)["hosts"]["localhost"]["not_probed"]
     assert (drift.code, listed["kind"], listed["missed"]) == (0, tree, False)
-    assert listed["reason"].startswith("a later step of an apply changed ")
+    assert listed["reason"].startswith("a later step changed ")
 
 
 def test_a_job_that_a_later_task_has_edited_is_undone(pyplay, apply):

@@ -30,6 +30,7 @@ from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units, tasks_to_load
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, notifications, stored_handlers
 from pyplay.planning.remove.by_module import MAX_REASON_LENGTH
+from pyplay.planning.remove.needs import is_unit_file, new_service_state
 from pyplay.planning.remove.order import Graph
 from pyplay.planning.render.removals_document import owed_document
 from pyplay.planning.render.removals_text import owed_lines
@@ -436,16 +437,27 @@ def _may_be_named(removal: Removal) -> bool:
     return (is_software or removal.key.kind == "path") and not removal.entry.is_hidden
 
 
+def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
+    """Yield the host and the name of all that is gone after `removals`. A service goes with its unit file."""
+    stopped = {each.key for each in removals if new_service_state(each) == "stopped"}
+    for removal in (each for each in removals if each.disposition is Disposition.REMOVE and _may_be_named(each)):
+        yield removal.claim.host, removal.key.identity.partition(":")[0]
+        unit = posixpath.basename(removal.key.identity)
+        if removal.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
+            yield removal.claim.host, unit
+
+
 def _pending_for(removals: Iterable[Removal], earlier: ByHost) -> dict[str, dict[str, str]]:
     """Return the `earlier` notifications and those of `removals` by host, as the ledger stores pending ones."""
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
     removed: defaultdict[str, list[str]] = defaultdict(list)
-    for removal in sorted(removals, key=lambda removal: removal.is_implied):
+    removals = sorted(removals, key=lambda removal: removal.is_implied)
+    for removal in removals:
         for host, _play, name in removal.handlers:
             notifier = next(claim for claim in removal.claims if claim.host == host and name in claim.notify)
             pending[host] |= notifications((name,), notifier.address)
-        if removal.disposition is Disposition.REMOVE and _may_be_named(removal):
-            removed[removal.claim.host].append(removal.key.identity.partition(":")[0].removesuffix(".service"))
+    for host, name in _removed_names(removals):
+        removed[host].append(name.removesuffix(".service"))
     for host, handlers in earlier.items():
         pending[host] |= handlers
     return {
