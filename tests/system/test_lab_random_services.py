@@ -137,7 +137,7 @@ def test_the_undo_of_a_first_deployment_gives_up_the_restart_of_its_service(lab,
     lab.pyplay("apply", "site.yml", "--auto-approve", *inventory)
     undone = lab.pyplay("undo", "last", "--run-handlers", "--auto-approve", *inventory)
     assert (undone.code, "will not be tried again" in undone.err) == (code, True), undone.out + undone.err
-    assert (status := lab.pyplay("status", "--exit-code", *inventory)).code == code, status.out
+    assert (status := lab.pyplay("status", "site.yml", "--exit-code", *inventory)).code == code, status.out
 
 
 def draw_packages(rng):
