@@ -14,6 +14,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.inbox import Inbox
 from pyplay.executor.cluster.cipher import Cipher
 from pyplay.executor.frames import FrameReader, frame
 
@@ -55,7 +56,7 @@ class Responses:
     def __init__(self, pipe: Connection, lease: float, hold: float, clock: Callable[[], float] | None = None) -> None:
         self._pipe, self._lease, self._hold = pipe, lease, hold
         self._clock = clock or (lambda: time.clock_gettime(_CLOCK))
-        self._events = queue.SimpleQueue[bytes | Request | str]()  # messages, tasks, and reasons to end
+        self._events = Inbox[bytes | Request | str]()  # messages, tasks, and reasons to end
         self._cipher, self._frames, self._unsent = Cipher(), FrameReader(), bytearray()
         self._early: dict[int, Request] = {}  # tasks that have overtaken another
         self._taken = self._answered = 0
@@ -132,7 +133,7 @@ class Responses:
         """Wait for an event, and take all that have come. Return the reason to end, if there is one."""
         seconds = self._hold_until - self._clock() if self._taken > self._answered else self._hold
         with suppress(queue.Empty):
-            event = self._events.get(timeout=max(0, seconds))
+            event = self._events.get(timeout=seconds)
             while True:
                 if isinstance(event, bytes):
                     self._unsent += event
@@ -144,7 +145,7 @@ class Responses:
                     return event
                 else:
                     self._is_closing = True
-                event = self._events.get_nowait()
+                event = self._events.get(timeout=0)
         return ""
 
     def _take(self, request: Request, on_message: Callable[[bytes], object]) -> None:

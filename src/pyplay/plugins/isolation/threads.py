@@ -9,9 +9,9 @@ import os
 import sys
 import threading
 from contextlib import suppress
-from queue import SimpleQueue
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.base.inbox import Inbox
 from pyplay.plugins.isolation.forking import MAX_PRINTED_BYTES, attempt
 
 if TYPE_CHECKING:
@@ -54,7 +54,7 @@ class _Thread:
     """A thread that runs one job after another, until it is interrupted."""
 
     def __init__(self) -> None:
-        self.jobs: SimpleQueue[Callable[[], None]] = SimpleQueue()
+        self.jobs: Inbox[Callable[[], None]] = Inbox()
         self._thread = threading.Thread(target=self._work, daemon=True)
         self._thread.start()
 

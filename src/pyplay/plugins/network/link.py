@@ -5,11 +5,12 @@ from __future__ import annotations
 import asyncio
 from contextlib import suppress
 from itertools import count
-from queue import Empty, SimpleQueue
+from queue import Empty
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.inbox import Inbox
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine, Sequence
@@ -49,7 +50,7 @@ class Link:
         self._login = replace(login, kind="ssh", engine_options=(("owner", self._owner),))
         self._process: Process | None = None
         self._tasks: set[asyncio.Task[Any]] = set()
-        self._arrived: SimpleQueue[bytes] = SimpleQueue()
+        self._arrived: Inbox[bytes] = Inbox()
         self._seconds = self._deadline = 0.0
         self._size, self._tail, self._has_terminal = 0, b"", False
         self.failure, self.was_closed, self.is_established = "", False, False
@@ -94,7 +95,7 @@ class Link:
         """Log in, and start the first of `programs` that the device does not refuse. That has its own time limits."""
 
         async def start(connection: Connection) -> None:
-            self._arrived = SimpleQueue()
+            self._arrived = Inbox()
             self._process = await self._start_first(connection, programs, pty=pty)
             self._tasks.add(asyncio.create_task(self._receive(self._process)))
 
@@ -168,9 +169,9 @@ class Link:
         """Return the output that has arrived, waiting up to `seconds` for the first."""
         pieces: list[bytes] = []
         with suppress(Empty):
-            pieces.append(self._arrived.get(block=not self.was_closed, timeout=seconds))
+            pieces.append(self._arrived.get(timeout=0 if self.was_closed else seconds))
             while True:
-                pieces.append(self._arrived.get_nowait())
+                pieces.append(self._arrived.get(timeout=0))
         return b"".join(pieces)
 
     def close(self) -> None:
