@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import shutil
 import sqlite3
@@ -41,10 +42,48 @@ def ledger(request, data) -> StoredData:
     return data
 
 
+@pytest.fixture(params=itertools.product(RELEASES[RELEASES.index("0.7.0") :], ["database", "backup"]), ids="-".join)
+def trees(request, tmp_path) -> StoredData:
+    """The data of a release that has recorded an archive, a checkout, and files that later tasks have edited."""
+    release, source = request.param
+    data = StoredData.unpacked(release, tmp_path)
+    if source == "backup":
+        shutil.rmtree(data.root / "trees/.pyplay")
+        data.run("trees", "ledger", "push", "backup.jsonl")
+    return data
+
+
 def test_drift_finds_an_edit(ledger) -> None:
     ledger.run("site", "drift")
     ledger.write("host/app/app.conf", "edited\n")
     assert "app.conf" in ledger.run("site", "drift", code=2)
+
+
+@pytest.mark.parametrize(
+    ("edited", "resource"),
+    [
+        pytest.param("release/lib/code", "release.tar", id="unpacked"),
+        pytest.param("release/app.conf", "app.conf", id="unpacked and then edited"),
+        pytest.param("banner", "banner", id="edited by a task"),
+        pytest.param("limits", "limits", id="edited by a command"),
+    ],
+)
+def test_drift_tells_a_later_tasks_edit_from_an_edit_by_hand(trees, edited, resource) -> None:
+    trees.run("trees", "drift")
+    trees.write(f"host/{edited}", "edited by hand\n")
+    lines = trees.run("trees", "drift", code=2).splitlines()
+    assert [line for line in lines if resource in line and "not probed" not in line]
+
+
+def test_drift_finds_that_a_checkout_is_gone(trees) -> None:
+    shutil.rmtree(trees.root / "host/checkout")
+    assert "checkout /media/host/checkout is gone" in trees.run("trees", "drift", code=2)
+
+
+def test_undo_removes_an_archive_and_a_checkout(trees) -> None:
+    assert "the task 'Raise'" in trees.run("trees", "undo", "last", "--auto-approve", code=2)
+    assert [name for name in ("release", "checkout", "banner") if (trees.root / "host" / name).exists()] == []
+    assert trees.read("host/limits") == "files=2\n"
 
 
 def test_reading_leaves_the_ledger_to_its_release(data) -> None:

@@ -86,6 +86,22 @@ _FILES = {
     "site/secrets.yml": "password: open-sesame\n",
     "site/templates/app.conf.j2": "port={{ port }}\npassword={{ password }}\n",
     "site/site.yml": _PLAY + _FIRST,
+    "trees/release/app.conf": "port=80\n",
+    "trees/release/lib/code": "unpacked\n",
+    "trees/origin/code": "committed\n",
+    "trees/site.yml": """
+        - hosts: localhost
+          gather_facts: false
+          tasks:
+            - {name: Directory, file: {path: /media/host/release, state: directory}}
+            - {name: Release, unarchive: {src: release.tar, dest: /media/host/release}}
+            - {name: Setting, lineinfile: {path: /media/host/release/app.conf, regexp: ^port=, line: port=81}}
+            - {name: Checkout, git: {repo: /media/trees/origin, dest: /media/host/checkout, version: main}}
+            - {name: Banner, copy: {dest: /media/host/banner, content: "welcome\\n"}}
+            - {name: Warning, lineinfile: {path: /media/host/banner, line: keep out}}
+            - {name: Limits, copy: {dest: /media/host/limits, content: "files=1\\n"}}
+            - {name: Raise, command: sed -i s/1/2/ /media/host/limits}
+    """,
     "facts/ansible.cfg": "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache\nfact_caching_timeout = 0\n",
     "facts/site.yml": "- {hosts: localhost, gather_facts: false, tasks: [set_fact: {rack: [7, north], cacheable: true}]}\n",
     "stopped/hosts": "one\ntwo\n[all:vars]\nansible_connection=local\n",
@@ -146,6 +162,13 @@ _FILES = {
         providers: [{address: example.com/acme/demo}]
     """,
 }
+_SOURCES_OF_TREES = """
+tar -cf release.tar -C release app.conf lib
+cd origin
+git init -q -b main --template=
+git add .
+git -c user.name=A -c user.email=a@example.com commit -qm Start
+"""
 
 
 @cache
@@ -201,6 +224,10 @@ def _fill(data: StoredData) -> None:
     data.write("site/site.yml", _PLAY + _SECOND)
     data.run("site", "plan", "site.yml", "-e", "port=81", "--prune", "-o", "change.plan", COLOUR="green")
     data.write("site/change.json", data.run("site", "show", "change.plan", "--json"))
+
+    subprocess.run(["sh", "-ec", _SOURCES_OF_TREES], cwd=data.root / "trees", check=True)
+    data.run("trees", "apply", "site.yml", "--auto-approve")
+    data.write("trees/backup.jsonl", data.run("trees", "ledger", "pull"))
 
     data.run("stopped", "vault", "encrypt", "secrets.yml", *VAULT)
     data.run("stopped", "site.yml", "-i", "hosts", "-e", "colour=green", *VAULT, code=2)
