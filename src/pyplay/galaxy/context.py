@@ -9,8 +9,8 @@ import re
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from dataclasses import field
 from pathlib import Path
-from types import MappingProxyType
 from typing import TYPE_CHECKING, Protocol, TypeVar
 from urllib.parse import urlsplit
 
@@ -96,7 +96,7 @@ class StagedContent:
     locked: LockEntry
     directory: Path
     archive: Path | None = None
-    dependencies: Mapping[str, str] = MappingProxyType({})
+    dependencies: Mapping[str, str] = field(default_factory=dict[str, str])
     signatures: tuple[str, ...] = ()
     served_as: str = ""
     commit: Commit | None = None
