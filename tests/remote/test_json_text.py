@@ -77,3 +77,11 @@ def test_small_modules_load_little_of_the_standard_library() -> None:
     command = [sys.executable, "-I", "-S", "-c", LOADED, str(SOURCE), *paths]
     done = subprocess.run(command, capture_output=True, text=True, check=True)
     assert done.stdout.splitlines() == [f"{path} []" for path in paths]
+
+
+def test_a_plan_of_small_modules_loads_little_of_the_standard_library() -> None:
+    names = ("examining/examination", "resources/content", "resources/path", "resources/part")
+    paths = [str(SOURCE / f"pyplay/remote/module_utils/{name}.py") for name in names]
+    command = [sys.executable, "-I", "-S", "-c", LOADED, str(SOURCE), *paths]
+    done = subprocess.run(command, capture_output=True, text=True, check=True)
+    assert done.stdout.splitlines() == [f"{path} []" for path in paths]

@@ -2,7 +2,7 @@
 
 import os
 
-from pyplay.remote.module_utils import download_names, files
+from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources.path import (
     PathSurvey,
     need_owners,
@@ -129,6 +129,8 @@ class GetUrl(PathSurvey):
         dest = self.args["dest"]
         self.dest_is_directory = self.paths.is_directory(dest)
         if self.dest_is_directory:
+            from pyplay.remote.module_utils import download_names  # noqa: PLC0415  # `copy` must not pay for `email`
+
             self.exact, self.existing_names = False, os.listdir(dest) if os.path.isdir(dest) else []
             dest = os.path.join(dest, download_names.as_written(self.args["url"]))
         self.fixed = bool(self.args["checksum"]) and "://" not in self.args["checksum"]
