@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from guides import BLOCK, run_examples
+from starts import path_with_pyplay
 
 TOP = Path(__file__).parents[1]
 GUIDES = [
@@ -28,7 +29,7 @@ git init -q -b main && git add . && git -c user.name=A -c user.email=a@example.c
 def test_the_examples_do_what_the_guide_shows(guide, tmp_path):
     page, project = guide.read_text(), tmp_path / "project"
     environ = {
-        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+        "PATH": path_with_pyplay(),
         "HOME": str(tmp_path),
         "TMPDIR": str(tmp_path),
     }

@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 import re
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
+from starts import path_with_pyplay
 
 DOCUMENT = Path(__file__).parents[1] / "docs/tutorial/index.md"
 BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -32,7 +32,7 @@ STEPS = [
 @pytest.mark.long
 def test_every_block_does_what_the_tutorial_says(tmp_path: Path) -> None:
     kept = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "PYPLAY_"))}
-    environ = {**kept, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "HOME": str(tmp_path)}
+    environ = {**kept, "PATH": path_with_pyplay(), "HOME": str(tmp_path)}
     outputs: list[tuple[str, str]] = []
     for language, text in BLOCK.findall(DOCUMENT.read_text()):
         if match := FILE.match(text):

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import os
-import sys
 from dataclasses import dataclass
-from pathlib import Path
 from textwrap import dedent
+from typing import TYPE_CHECKING
 
-from starts import PYPLAY, run_command
+from starts import PYPLAY, pyplay_program, run_command
 
 from pyplay.cli.commands.links import make_links
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 
 @dataclass(frozen=True)
@@ -45,7 +47,7 @@ class CommandLine:
 
     def called(self, name: str, *words: str, stdin: str | None = "", **environ: str) -> Done:
         """Run `pyplay` through a link called `name` in the directory `bin`, which is first on the PATH."""
-        make_links(self.root / "bin", Path(sys.executable).with_name("pyplay"), force=False)
+        make_links(self.root / "bin", pyplay_program(), force=False)
         path = f"{self.root}/bin:{self.environ['PATH']}"
         return self._run([str(self.root / "bin" / name), *words], stdin, {"PATH": path, **environ})
 

@@ -1,7 +1,8 @@
 """Run the `pyplay` command without paying for its imports each time.
 
 A server imports pyplay once, and forks for each command. The child takes the command's directory, environment and
-streams, and then runs `main`. PYPLAY_COLD_STARTS=1 starts a new Python instead.
+streams, and then runs `main`. Tests reach it with `run_command`, and their shell scripts through `path_with_pyplay`.
+PYPLAY_COLD_STARTS=1 starts a new Python instead.
 """
 
 from __future__ import annotations
@@ -10,9 +11,12 @@ import atexit
 import contextlib
 import gc
 import importlib
-import json
+import marshal
 import os
 import pkgutil
+import select
+import shlex
+import shutil
 import signal
 import socket
 import subprocess
@@ -21,54 +25,53 @@ import tempfile
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
+from pathlib import Path
+
+import start_client
 
 PYPLAY = (sys.executable, "-m", "pyplay")
-_READ_AT_START = ("PYTHON", "LANG", "LC_", "LD_", "TZ", "NO_COLOR", "PYPLAY_PLAIN_START")
 _PACKAGES = "base cli commands executor galaxy language ledger planning plugins report run scheduler tasks transport"
 _NOT_FOR_IMPORT = {"netconf", "rpcs", "match_process", "postgres", "cluster"}  # a script; extras
 _lock = threading.Lock()
+_IS_COLD = bool(os.environ.get("PYPLAY_COLD_STARTS"))
 
 
 def run_command(argv, *, cwd=None, env=None, stdin="", timeout=None) -> subprocess.CompletedProcess[str]:
     """Run any program, and capture its output as text. `stdin` is its input. Only `PYPLAY` takes the short way."""
     env = {name: os.fspath(value) for name, value in (os.environ if env is None else env).items()}
     argv = [os.fspath(word) for word in argv]
-    if tuple(argv[:3]) != PYPLAY or os.environ.get("PYPLAY_COLD_STARTS") or not _starts_alike(env):
+    if tuple(argv[:3]) != PYPLAY or _IS_COLD or not start_client.starts_alike(env):
         return subprocess.run(
             argv, cwd=cwd, env=env, input=stdin, capture_output=True, text=True, check=False, timeout=timeout
         )  # fmt: skip
-    umask = os.umask(0o022)
-    os.umask(umask)
-    request = json.dumps([argv[3:], os.path.realpath(cwd or "."), env, umask])
-    return subprocess.CompletedProcess(argv, *_forked(request, stdin or "", timeout))
+    return subprocess.CompletedProcess(argv, *_forked(argv[3:], cwd or ".", env, stdin or "", timeout))
 
 
-def _starts_alike(env) -> bool:
-    """Whether a Python that is started with `env` is like the server's."""
-    return all(
-        value.endswith(".UTF-8") or name in ("PYTHON", "PYTHONUNBUFFERED")  # the first is for make
-        for name, value in env.items()
-        if name.startswith(_READ_AT_START)
-    )
+def pyplay_program() -> Path:
+    """Return a program that acts like the installed `pyplay`, also through a link."""
+    if _IS_COLD:
+        return Path(sys.executable).with_name("pyplay")
+    return _server_directory() / "bin/pyplay"
 
 
-def _forked(request: str, text: str, timeout: float | None) -> tuple[int, str, str]:
-    with contextlib.ExitStack() as stack:
-        ours, theirs = map(stack.enter_context, socket.socketpair())
+def path_with_pyplay() -> str:
+    """Return a PATH that has `pyplay_program` and this Python first."""
+    return f"{pyplay_program().parent}:{Path(sys.executable).parent}:{os.environ['PATH']}"
+
+
+def _forked(words, directory, env, text: str, timeout: float | None) -> tuple[int, str, str]:
+    address = str(_server_directory() / "socket")
+    with socket.socket(socket.AF_UNIX) as channel, ThreadPoolExecutor(3) as threads:
+        channel.connect(address)
         (stdin, feed), (out, stdout), (err, stderr) = os.pipe(), os.pipe(), os.pipe()
-        with _lock:
-            socket.send_fds(_server(os.getpid()), [b"."], [theirs.fileno(), stdin, stdout, stderr])
-        for descriptor in theirs.detach(), stdin, stdout, stderr:
+        pid = start_client.start(channel, ["-m", *words], directory, env, (stdin, stdout, stderr))
+        for descriptor in stdin, stdout, stderr:
             os.close(descriptor)
-        ours.settimeout(timeout)
-        channel = stack.enter_context(ours.makefile("rw"))
-        print(request, file=channel, flush=True)
-        pid = int(channel.readline())
-        threads = stack.enter_context(ThreadPoolExecutor(3))
+        channel.settimeout(timeout)
         threads.submit(_write, feed, text)
         outputs = [threads.submit(_read, descriptor) for descriptor in (out, err)]
         try:
-            return int(channel.readline()), *(output.result(timeout) for output in outputs)
+            return start_client.read_number(channel), *(output.result(timeout) for output in outputs)
         except BaseException:
             os.killpg(pid, signal.SIGKILL)
             raise
@@ -84,15 +87,29 @@ def _read(descriptor: int) -> str:
         return stream.read()
 
 
+def _server_directory() -> Path:
+    with _lock:
+        return _start_server(os.getpid())
+
+
 @cache
-def _server(_owner: int) -> socket.socket:
-    ours, theirs = socket.socketpair()
-    with theirs:
+def _start_server(_owner: int) -> Path:
+    """Start a server that lives as long as this process. Return the directory with its `socket` and `bin/pyplay`."""
+    top = Path(tempfile.mkdtemp(prefix="starts-", dir="/tmp"))  # a socket's path must be short
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(str(top / "socket"))
+        listener.listen()
         env = {name: value for name, value in os.environ.items() if name.startswith("COVERAGE_")} | {"LANG": "C.UTF-8"}
-        process = subprocess.Popen([sys.executable, "-P", __file__], stdin=theirs, env=env)
-    atexit.register(process.wait)
-    atexit.register(ours.close)
-    return ours
+        argv = [sys.executable, __file__, str(listener.fileno())]
+        process = subprocess.Popen(argv, stdin=subprocess.PIPE, pass_fds=[listener.fileno()], env=env)
+    atexit.register(shutil.rmtree, top)
+    atexit.register(process.communicate)
+
+    client = shlex.join([sys.executable, "-IS", start_client.__file__, str(top / "socket")])
+    (top / "bin").mkdir()
+    (top / "bin/pyplay").write_text(f'#!/bin/sh\nexec {client} "$0" "$@"\n')
+    (top / "bin/pyplay").chmod(0o755)
+    return top
 
 
 def _import_pyplay() -> None:
@@ -101,32 +118,35 @@ def _import_pyplay() -> None:
         for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
             if _NOT_FOR_IMPORT.isdisjoint(module.name.split(".")):
                 importlib.import_module(module.name)
-    importlib.import_module("cryptography.hazmat.primitives.ciphers.aead")  # which pyplay imports late
+    ciphers = importlib.import_module("cryptography.hazmat.primitives.ciphers.aead")  # which pyplay imports late
+    ciphers.AESGCM(bytes(32))  # the first one sets up OpenSSL
 
 
-def _serve() -> list[str]:
-    """Fork for each request, until the tests end. Return its words, in a child that is ready to run them."""
+def _serve(listener: socket.socket) -> list[str]:
+    """Fork for each request, until the tests end. Return its `sys.argv`, in a child that is ready to run it."""
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
-    requests = socket.socket(fileno=os.dup(0))
-    while descriptors := socket.recv_fds(requests, 1, 4)[1]:
+    while sys.stdin not in select.select([listener, sys.stdin], [], [])[0]:
+        client = listener.accept()[0]
         if not os.fork():
-            requests.close()
-            return _supervise(*descriptors)
-        for descriptor in descriptors:
-            os.close(descriptor)
+            listener.close()
+            return _supervise(client)
+        client.close()
     os._exit(0)
 
 
-def _supervise(connection: int, *streams: int) -> list[str]:
+def _supervise(client: socket.socket) -> list[str]:
     """Fork again, and report the child's pid and exit code. Only the child returns."""
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-    with socket.socket(fileno=connection) as client, client.makefile("rw") as channel:
-        words, directory, environment, umask = json.loads(channel.readline())
+    streams = socket.recv_fds(client, 1, 3)[1]
+    with client, client.makefile("rb") as request:
+        argv, directory, environment, umask = marshal.load(request)
         if pid := os.fork():
             for descriptor in streams:
                 os.close(descriptor)
-            print(pid, file=channel, flush=True)
-            print(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), file=channel, flush=True)
+            client.sendall(b"%16d" % pid)
+            threading.Thread(target=_kill_if_left, args=(client, pid), daemon=True).start()
+            with contextlib.suppress(BrokenPipeError):
+                client.sendall(b"%16d" % os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
             os._exit(0)
     os.setsid()
     for number, descriptor in enumerate(streams):
@@ -137,11 +157,20 @@ def _supervise(connection: int, *streams: int) -> list[str]:
     os.environ.clear()
     os.environ.update(environment)
     tempfile.tempdir = None
-    sys.path.insert(0, directory)
+    if argv[0] == "-m":
+        argv[0] = f"{sys.modules['pyplay'].__path__[0]}/__main__.py"
+        sys.path.insert(0, directory)
     sys.stdin = sys.__stdin__ = os.fdopen(0, errors="surrogateescape", newline="\n", closefd=False)
     sys.stdout = sys.__stdout__ = os.fdopen(1, "w", errors="surrogateescape", closefd=False)
     sys.stderr = sys.__stderr__ = os.fdopen(2, "w", buffering=1, errors="backslashreplace", closefd=False)
-    return words
+    return argv
+
+
+def _kill_if_left(client: socket.socket, pid: int) -> None:
+    """A client that has been killed cannot pass that signal on."""
+    with contextlib.suppress(OSError):
+        client.recv(1)
+        os.kill(pid, signal.SIGKILL)
 
 
 def _main() -> None:
@@ -155,10 +184,11 @@ def _main() -> None:
                 stream.flush()
         os._exit(code)
 
+    del sys.path[0]  # the tests' helpers must not hide what a plugin imports
     gc.disable()
     _import_pyplay()
     gc.freeze()
-    sys.argv = [f"{sys.modules['pyplay'].__path__[0]}/__main__.py", *_serve()]
+    sys.argv = _serve(socket.socket(fileno=int(sys.argv[1])))
     try:
         importlib.import_module("pyplay.cli.main").main()
     except SystemExit as error:

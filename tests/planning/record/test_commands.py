@@ -5,7 +5,6 @@ from __future__ import annotations
 import base64
 import hashlib
 import re
-import sys
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -14,6 +13,7 @@ import pytest
 from guides import run_examples
 from ledger_rows import KEY, ledger_at
 from postgres import server
+from starts import path_with_pyplay
 
 from pyplay.base.source.vault import VaultSecret, encrypt
 from pyplay.ledger.locks import Locks, scope_lock
@@ -41,7 +41,7 @@ def test_the_commands_on_postgresql(pyplay: Any) -> None:
     with server() as url:
         pyplay.write({".pyplay/unused": ""})
         pyplay.environ["PYPLAY_LEDGER_URL"] = url
-        environ = {**pyplay.environ, "PATH": f"{Path(sys.executable).parent}:{pyplay.environ['PATH']}"}
+        environ = {**pyplay.environ, "PATH": path_with_pyplay()}
         run_examples(DOCUMENT.read_text(), pyplay.root, environ)
         assert "changed=1" in pyplay("site.yml", PYPLAY_LEDGER="always").out
         assert "Done: 1 restored." in pyplay("undo", "last", "--auto-approve").out
