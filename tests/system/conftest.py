@@ -120,3 +120,11 @@ def lab(tmp_path: Path) -> Lab:
     if not command:
         pytest.skip("PYPLAY_LAB names no lab command")
     return Lab(command, Path(os.environ.get("LAB_DIR") or "/var/tmp/lab"), tmp_path)
+
+
+@pytest.fixture(scope="module")
+def h3_is_reset_afterwards():
+    """For a file whose tests each reset h3 first, and may leave it unusable."""
+    yield
+    if command := os.environ.get("PYPLAY_LAB"):
+        subprocess.run([command, "reset", "h3"], capture_output=True, check=True)

@@ -1,7 +1,6 @@
 """After an apply, pyplay logs in afresh. If that fails, it takes the apply back over the connection that is open."""
 
 import json
-import os
 
 import pytest
 from clusters import cluster_with
@@ -9,7 +8,7 @@ from cores import NEW, needs_new
 from emulated_terminal import EmulatedTerminal
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 APPLY, UNDOING = ("apply", "site.yml", "--auto-approve"), ("--on-lockout", "undo")
 LOCKED_OUT, MENDED = f"has locked you out of {HOST}: ", f"The login that the run began with works again on {HOST}."
 OTHER_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
@@ -78,10 +77,9 @@ class Site:
 
 
 @pytest.fixture
-def site(lab):
+def site(lab, h3_is_reset_afterwards):
     lab("reset", HOST)
-    yield Site(lab)
-    lab("reset", HOST)
+    return Site(lab)
 
 
 @pytest.mark.parametrize("connection", ["ssh", "openssh"])

@@ -1,13 +1,12 @@
 """Packages, users and services that several tasks of a plan touch."""
 
-import os
 import re
 
 import pytest
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.usefixtures("h3_is_reset_afterwards")]
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 SITE = """
 - hosts: all
   become: true
@@ -36,7 +35,6 @@ def test_each_change_is_listed_once_and_a_refresh_is_no_work(lab):
     assert [*dict.fromkeys(listed)] == ["Refresh", "Install", "Tidy", "Add", "Join", "Disable"], applied.out
     assert (applied.code, "not shown" in applied.out) == (0, False)
     assert lab.pyplay("plan", *words, "--detailed-exitcode").code == 0
-    lab("reset", HOST)
 
 
 def test_groups_may_name_the_primary_group(lab):
@@ -49,4 +47,3 @@ def test_groups_may_name_the_primary_group(lab):
         applied = lab.pyplay("apply", *words, "--auto-approve")
         assert (applied.code, lab.pyplay("plan", *words, "--detailed-exitcode").code) == (0, 0), applied.out
         assert (":ann" in lab.pyplay("adhoc", "all", "-i", inventory, "-a", "getent group www-data").out) is is_listed
-    lab("reset", HOST)

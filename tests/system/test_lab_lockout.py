@@ -1,12 +1,11 @@
 """Removals that take away the login with which they are made."""
 
 import json
-import os
 
 import pytest
 
 pytestmark = pytest.mark.lab
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 AS_ADMIN, WARNING = "-eansible_user=admin", f"Warning: this may lock you out of {HOST}."
 APPLY, DESTROY = ("apply", "site.yml", "--auto-approve"), ("destroy", "site.yml", "--auto-approve")
 PLAY = """
@@ -28,7 +27,7 @@ STATE = "ls /etc/sudoers.d ~admin/.ssh; cat /etc/sudoers /etc/passwd /etc/group"
 
 
 @pytest.fixture
-def run(lab):
+def run(lab, h3_is_reset_afterwards):
     def pyplay(*words, code=0):
         done = lab.pyplay(*words, "-i", lab.inventory(hosts=HOST))
         assert done.code == code, done.out + done.err
@@ -36,8 +35,7 @@ def run(lab):
 
     lab("reset", HOST)
     lab.write("site.yml", PLAY)
-    yield pyplay
-    lab("reset", HOST)
+    return pyplay
 
 
 def test_only_what_the_own_login_may_need_gets_a_warning(lab, run):
