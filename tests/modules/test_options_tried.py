@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections import defaultdict
-from functools import cache
+from functools import lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -20,7 +20,7 @@ from pyplay.tasks.actions.tables import ACTIONS, action_table, read_table
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-pytestmark = [pytest.mark.long, pytest.mark.sample(1)]
+pytestmark = pytest.mark.long
 TESTS = Path(__file__).parents[1]
 MODULES = TESTS.parent / "modules"
 NAMES = sorted({path.stem for path in MODULES.glob("*.py")} | ACTIONS.keys())
@@ -121,7 +121,7 @@ def texts_of(path: Path) -> Iterator[str]:
                 yield text
 
 
-@cache
+@lru_cache(1)
 def parsed(path: Path) -> ast.Module:
     return ast.parse(path.read_text())
 
@@ -171,9 +171,9 @@ def holes(name: str, tried: dict[str, set[str]]) -> set[str]:
     }
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_every_option_is_given_a_value(tried: dict[str, set[str]], name: str) -> None:
-    assert holes(name, tried) == NOTHING_TO_SEE.get(name, set()) | OTHER_HOSTS.get(name, set())
+def test_every_option_is_given_a_value(tried: dict[str, set[str]]) -> None:
+    excused = {name: NOTHING_TO_SEE.get(name, set()) | OTHER_HOSTS.get(name, set()) for name in NAMES}
+    assert {name: holes(name, tried) for name in NAMES} == excused
 
 
 def test_every_option_of_files_is_given_a_value(tried: dict[str, set[str]]) -> None:

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import zipfile
 from contextlib import closing, contextmanager
+from http.client import HTTPConnection
 
 import boto3
 import pytest
@@ -70,32 +71,41 @@ def _accepts(port):
 
 
 @contextmanager
-def account(pyplay, monkeypatch):
+def imitation(directory):
+    """Unpack the collection into `directory`, and start moto. Yield its URL."""
     wheel = os.environ.get("PYPLAY_ANSIBLE_WHEEL") or pytest.skip("PYPLAY_ANSIBLE_WHEEL names no wheel of ansible")
     with zipfile.ZipFile(wheel) as archive:
         names = [name for name in archive.namelist() if name.startswith("ansible_collections/amazon/aws/")]
-        archive.extractall(pyplay.root / "collections", names)
+        archive.extractall(directory, names)
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
-    url = f"http://127.0.0.1:{port}"
-    pyplay.environ |= ENVIRON | {"AWS_ENDPOINT_URL": url}
-    for name in [name for name in os.environ if name.startswith("AWS_")]:
-        monkeypatch.delenv(name)
-    for name, value in ENVIRON.items():
-        monkeypatch.setenv(name, value)
-    session, options = boto3.Session(region_name=REGION), {"endpoint_url": url, "config": Config(proxies={})}
     with (
-        (pyplay.root / "moto.log").open("w") as log,
+        (directory / "moto.log").open("w") as log,
         subprocess.Popen(
             [sys.executable, "-m", "moto.server", "--host", "127.0.0.1", "--port", str(port)],
-            env=pyplay.environ | {"MOTO_EC2_LOAD_DEFAULT_AMIS": "false"},
+            env=ENVIRON | {"HOME": str(directory), "MOTO_EC2_LOAD_DEFAULT_AMIS": "false"},
             stdout=log,
             stderr=log,
         ) as server,
     ):
         try:
             assert wait_until(lambda: _accepts(port))
-            with closing(session.client("ec2", **options)) as ec2, closing(session.client("s3", **options)) as s3:
-                yield Account(pyplay, url, ec2, s3)
+            yield f"http://127.0.0.1:{port}"
         finally:
             server.kill()
+
+
+@contextmanager
+def account(pyplay, monkeypatch, url):
+    """Yield an empty account of the imitation at `url`."""
+    with closing(HTTPConnection(url.removeprefix("http://"))) as connection:
+        connection.request("POST", "/moto-api/reset")
+        assert connection.getresponse().status == 200
+    pyplay.environ |= ENVIRON | {"AWS_ENDPOINT_URL": url}
+    for name in [name for name in os.environ if name.startswith("AWS_")]:
+        monkeypatch.delenv(name)
+    for name, value in ENVIRON.items():
+        monkeypatch.setenv(name, value)
+    session, options = boto3.Session(region_name=REGION), {"endpoint_url": url, "config": Config(proxies={})}
+    with closing(session.client("ec2", **options)) as ec2, closing(session.client("s3", **options)) as s3:
+        yield Account(pyplay, url, ec2, s3)

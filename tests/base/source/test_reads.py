@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import json
 import re
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -77,15 +78,20 @@ GENERAL = {
 """Files that read a variable by a computed name, and what that name is."""
 
 
-def find_calls() -> Iterator[tuple[str, ast.expr]]:
-    """Yield file and argument of each call in our code that reads a variable by name."""
+@cache
+def scanned() -> tuple[list[tuple[str, ast.expr]], list[tuple[str, str]]]:
+    """Return how our code reads variables, each with its file: the arguments of calls, and the names in expressions."""
+    calls, in_expressions = [], []
     for path in sorted(SOURCE.rglob("*.py")):
         place = path.relative_to(SOURCE).as_posix()
         if place.startswith("remote/"):
             continue
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call):
-                yield from ((place, word) for word in words_of(node, place))
+                calls += [(place, word) for word in words_of(node, place)]
+            elif isinstance(node, ast.Constant) and isinstance(node.value, str):
+                in_expressions += [(place, name) for name in named_in_expression(node.value)]
+    return calls, in_expressions
 
 
 def words_of(call: ast.Call, place: str) -> list[ast.expr]:
@@ -103,22 +109,15 @@ def words_of(call: ast.Call, place: str) -> list[ast.expr]:
     return list(call.args) if reads_names else []
 
 
-CALLS = list(find_calls())
+def named_in_expression(text: str) -> list[str]:
+    """Return the names in an expression that our code has evaluated: `ansible_x | default(…)`, `hostvars[…].ansible_x`."""
+    found = re.findall(r"(?<=[\])}]\.)(ansible_\w+)|\b(ansible_\w+)(?= \| default\()", text)
+    return [name for pair in found for name in pair if name and not name.endswith("_")]
 
 
-def named_in_expressions() -> Iterator[tuple[str, str]]:
-    """Yield the names in expressions that our code has evaluated: `ansible_x | default(…)`, `hostvars[…].ansible_x`."""
-    for path in sorted(SOURCE.rglob("*.py")):
-        place = path.relative_to(SOURCE).as_posix()
-        for node in ast.walk(ast.parse(path.read_text())):
-            if isinstance(node, ast.Constant) and isinstance(node.value, str) and not place.startswith("remote/"):
-                found = re.findall(r"(?<=[\])}]\.)(ansible_\w+)|\b(ansible_\w+)(?= \| default\()", node.value)
-                yield from ((place, name) for pair in found for name in pair if name and not name.endswith("_"))
-
-
-def names() -> Iterator[tuple[str, str]]:
+def names(calls: list[tuple[str, ast.expr]]) -> Iterator[tuple[str, str]]:
     """Yield the literal names in calls, completed where a method or a program name is part of them."""
-    for place, word in CALLS:
+    for place, word in calls:
         if isinstance(word, ast.Constant) and isinstance(word.value, str):
             yield place, word.value
         elif isinstance(word, ast.JoinedStr):
@@ -129,25 +128,31 @@ def names() -> Iterator[tuple[str, str]]:
             yield from ((place, text.replace("{}", filler)) for filler in fillers)
 
 
-READ_BY_NAME = sorted({(place, name) for place, name in (*names(), *named_in_expressions()) if "ansible" in name})
+def read_by_name() -> set[tuple[str, str]]:
+    calls, in_expressions = scanned()
+    return {(place, name) for place, name in (*names(calls), *in_expressions) if "ansible" in name}
 
 
+@pytest.mark.long
 def test_reads_by_computed_names_are_known() -> None:
-    unseen = {place for place, word in CALLS if not isinstance(word, (ast.Constant, ast.JoinedStr))}
+    calls, _ = scanned()
+    unseen = {place for place, word in calls if not isinstance(word, (ast.Constant, ast.JoinedStr))}
     assert unseen == set(GENERAL)
 
 
+@pytest.mark.long
 def test_calls_are_seen() -> None:
     assert {
         *("ansible_facts_modules", "ansible_async_dir", "ansible_inject_invocation", "ansible_ssh_executable"),
         *("ansible_become_exe", "ansible_sudo_flags"),
         *("ansible_interpreter_python_fallback", "ansible_pkg_mgr", "ansible_service_mgr"),
-    } <= {name for _, name in READ_BY_NAME}
+    } <= {name for _, name in read_by_name()}
 
 
-@pytest.mark.parametrize(("place", "name"), READ_BY_NAME)
-def test_every_read_is_in_the_table(place: str, name: str) -> None:
-    assert who_may_set(name) is not None, f"{place} reads {name}: say in base/source/reads.py who may set it"
+@pytest.mark.long
+def test_every_read_is_in_the_table() -> None:
+    missing = {(place, name) for place, name in read_by_name() if who_may_set(name) is None}
+    assert missing == set(), "say in base/source/reads.py who may set these"
 
 
 def option_names() -> Iterator[str]:

@@ -5,14 +5,26 @@ from __future__ import annotations
 import re
 
 import pytest
-from aws_account import account
+from aws_account import account, imitation
 
 IMAGE = "ami-12345678"
 
 
+@pytest.fixture(scope="module")
+def collections(tmp_path_factory):
+    return tmp_path_factory.mktemp("collections")
+
+
+@pytest.fixture(scope="module")
+def url(collections):
+    with imitation(collections) as started:
+        yield started
+
+
 @pytest.fixture
-def aws(pyplay, monkeypatch):
-    with account(pyplay, monkeypatch) as started:
+def aws(pyplay, monkeypatch, collections, url):
+    pyplay.environ["ANSIBLE_COLLECTIONS_PATH"] = str(collections)
+    with account(pyplay, monkeypatch, url) as started:
         yield started
 
 
@@ -68,31 +80,42 @@ def test_a_resource_is_gone_only_if_it_was_looked_for_where_it_was_made(aws):
     assert "Done: 1 forgotten." in aws.run("destroy")
 
 
-@pytest.mark.long
-def test_a_network_is_renamed_repaired_and_destroyed_in_reverse_order(aws):
-    aws.write(*network())
-    aws.run("apply")
-    [vpc], [instance] = aws.vpcs(), aws.instances()
-    assert "Nothing to do" in aws.run("plan", "--detailed-exitcode")
-
+def rename(aws, vpc, instance):
     aws.write(*network(vpc="core", instance="web-01"))
     shown = aws.run("apply", "--prune")
     assert re.findall(r"^ +([-+~]) (aws_\w+) ", shown, re.MULTILINE) == [("~", "aws_vpc"), ("~", "aws_instance")]
-    renamed = {vpc: {"Name": "core"}}, {instance: {"Name": "web-01", "env": "a"}}
-    assert (aws.vpcs(), aws.instances()) == renamed
+    assert (aws.vpcs(), aws.instances()) == ({vpc: {"Name": "core"}}, {instance: {"Name": "web-01", "env": "a"}})
 
+
+def repair(aws, vpc, instance):
+    before = aws.vpcs(), aws.instances()
     aws.ec2.delete_tags(Resources=[vpc, instance], Tags=[{"Key": "Name"}, {"Key": "env"}])
     assert "2 drifted" in aws.run("drift", code=2)
     aws.run("apply")
-    assert (aws.vpcs(), aws.instances()) == renamed
+    assert (aws.vpcs(), aws.instances()) == before
 
-    aws.write(*network(vpc="core", group="www", instance="web-01"))
+
+def replace_the_group(aws, vpc, _instance):
+    before = aws.vpcs(), aws.instances()
+    aws.write(*network(group="www"))
     assert "+ aws_security_group www (new)" in aws.run("apply", "--prune")
     aws.run("apply", "--prune")
     groups = aws.ec2.describe_security_groups(Filters=[{"Name": "vpc-id", "Values": [vpc]}])["SecurityGroups"]
     assert sorted(each["GroupName"] for each in groups) == ["default", "www"]
-    assert (aws.vpcs(), aws.instances()) == renamed
+    assert (aws.vpcs(), aws.instances()) == before
 
+
+def leave(aws, _vpc, _instance):
+    assert "Nothing to do" in aws.run("plan", "--detailed-exitcode")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("change", [leave, rename, repair, replace_the_group])
+def test_a_network_is_changed_in_place_and_destroyed_in_reverse_order(aws, change):
+    aws.write(*network())
+    aws.run("apply")
+    [vpc], [instance] = aws.vpcs(), aws.instances()
+    change(aws, vpc, instance)
     order = list(dict.fromkeys(re.findall(r"aws_\w+", aws.run("destroy"))))
     assert order == ["aws_instance", "aws_security_group", "aws_subnet", "aws_vpc"]
     assert (aws.vpcs(), aws.instances()) == ({}, {})
