@@ -84,7 +84,7 @@ class Case:
 
 def read(path: Path) -> Case:
     """Return the case that a file describes. Raises AssertionError for an unknown section."""
-    sections = yaml.safe_load(path.read_text())
+    sections = yaml.load(path.read_text(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     assert sections.keys() <= SECTIONS, f"{path.name}: unknown {sections.keys() - SECTIONS}"
     assert "present" in sections, f"{path.name}: nothing is tried"
     where = sections.get("where", "local")
@@ -231,7 +231,7 @@ def kinder(actual: Any, expected: Any, name: str) -> Any:
         actual = {**actual, "cmd": words} if is_same else actual
     if expected.get("diff") == []:
         actual = {**actual, "diff": []}
-    if isinstance(expected.get("diff"), dict) and isinstance(actual.get("diff"), list):
+    if isinstance(expected.get("diff"), dict) and isinstance(actual.get("diff"), list) and actual["diff"]:
         actual = {**actual, "diff": actual["diff"][0]}  # the attributes of a file that check mode would make
     if isinstance(expected.get("diff"), list) and isinstance(actual.get("diff"), list):
         actual = {**actual, "diff": actual["diff"][: len(expected["diff"])]}
