@@ -12,9 +12,9 @@ repos:
         entry: .venv/bin/ruff format --force-exclude
         language: system
         types: [python]
-      - id: quick
-        name: make quick
-        entry: make quick
+      - id: lint
+        name: make lint
+        entry: make lint
         language: system
         pass_filenames: false
         stages: [pre-push]

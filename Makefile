@@ -5,8 +5,6 @@ RIVALS_PYTHON ?= $(PYTHON)
 VENV ?= .venv
 BIN = $(VENV)/bin
 INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check -c constraints.txt
-TOOLS = .venvs/tools
-DEMO = .demo
 PYTEST = $(BIN)/python -m pytest
 # what ansible-core runs on, as the other side of the parity tests: Python 3.13 or newer
 ORACLE_PYTHON ?= $(PYTHON)
@@ -15,50 +13,41 @@ ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
 OLD_ORACLE = .venvs/old-oracle
 OLD_ORACLE_BIN = $(or $(PYPLAY_OLD_ORACLE),$(CURDIR)/$(OLD_ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
-PURE_TESTS = $(addprefix tests/,base scheduler language/inventory language/playbook language/variables planning/model planning/file planning/render planning/snapshot test_layers.py)
-# The seed that samples large tables: the last commit that has changed Python code. With SAMPLE= all cases run.
+# The seed that samples large tables: the last commit that has changed Python code. With SAMPLE= all cases run, heavy ones too.
 SAMPLE ?= $(or $(shell git log -1 --abbrev=8 --format=%h -- '*.py' 2>/dev/null),0)
 SAMPLED = $(if $(SAMPLE),--sample=$(SAMPLE))
 HERE = not lab and not tools and not selinux
-SHORT = -m '$(HERE) and not parity and not long' $(SAMPLED) --examples
-WITHOUT_SHORT_TESTS = $(shell grep -rlE --include='test_*.py' '^pytestmark = .*mark\.(long|parity|lab)' tests)
-# Collecting all tests takes a while, so name the files that use a marker. tests/conftest.py checks that none is missed.
-marked = $(shell grep -rlw --include='test_*.py' 'mark.$(1)' $(or $(TESTS),tests) | sort)
-PARALLEL = -n auto --dist worksteal
+# One worker more than cores, since many long tests wait.
+WORKERS = $(shell expr $$(getconf _NPROCESSORS_ONLN) + 1)
+PARALLEL = -n $(WORKERS) --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-cluster setup quick test test-long test-parity test-modules module-reach inventory-reach test-collections test-hosts test-selinux test-tools test-all search mutants agreed constraints lint lint-types lint-rest pure coverage bench bench-scaling bench-heavy bench-full bench-roles docs picture wheel clean
+.PHONY: demo demo-cluster setup lint test test-long test-parity test-hosts test-modules module-reach inventory-reach
+.PHONY: test-collections test-all search mutants agreed constraints coverage docs picture wheel clean
+.PHONY: bench bench-scaling bench-heavy bench-full bench-roles
 
 demo: $(VENV)/.installed
-	$(BIN)/python examples/demo.py --dir $(DEMO)
+	$(BIN)/python examples/demo.py --dir .demo
 
 # The same on a throw-away cluster. It needs redis-server.
 demo-cluster: $(VENV)/.installed-cluster
-	$(BIN)/python examples/demo.py --dir $(DEMO) --cluster
+	$(BIN)/python examples/demo.py --dir .demo --cluster
 
 setup: $(VENV)/.installed-dev
 
-quick: $(VENV)/.installed-dev
-	$(MAKE) -j2 lint pure
-
-pure: $(VENV)/.installed-dev
-	$(PYTEST) -q $(SHORT) $(PURE_TESTS)
-
-lint: lint-types lint-rest
-
-lint-types: $(VENV)/.installed-dev
-	$(BIN)/pyright --pythonpath $(BIN)/python
-
-lint-rest: $(VENV)/.installed-dev
+lint: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
+	$(BIN)/pyright --pythonpath $(BIN)/python
 	$(BIN)/python .ci/pyright-hosts
 
+# For this and the other targets that run pytest, TESTS names some files or directories.
+test: WORKERS = auto
 test: $(VENV)/.installed-dev
-	@$(PYTEST) -q $(SHORT) $(PARALLEL) $(addprefix --ignore=,$(WITHOUT_SHORT_TESTS))
+	@$(PYTEST) -q -m '$(HERE) and not parity and not long' $(SAMPLED) $(PARALLEL) $(TESTS)
 
-# The tests that need one machine and no ansible-core. TESTS names some files or directories.
+# The tests that need one machine and no ansible-core.
 test-long: $(VENV)/.installed-dev
 	$(PYTEST) -q -m '$(HERE) and not parity' $(SAMPLED) $(PARALLEL) $(TESTS)
 
@@ -86,17 +75,11 @@ inventory-reach: $(VENV)/.installed-dev
 # The integration targets of four collections, or those in TARGETS. With CORE, a Python of pyenv, ansible-core runs them.
 test-collections: $(VENV)/.installed-dev
 	$(if $(PYPLAY_LAB),,LAB_DIR=$(LAB_DIR) lab/lab build)
-	PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) $(BIN)/python -m collection_targets $(if $(CORE),--core "$(CORE)") $(TARGETS)
+	PYTHONPATH=tests/parity:tests/support LAB_DIR=$(LAB_DIR) $(BIN)/python -m collection_targets $(if $(CORE),--core "$(CORE)") $(TARGETS)
 
 # One test at a time, since some cut off or kill hosts that others need.
 test-hosts: $(VENV)/.installed-dev
-	LAB_DIR=$(LAB_DIR) FLEET=60 lab/with-hosts $(PYTEST) -q -m lab $(SAMPLED) $(call marked,lab)
-
-test-selinux: $(VENV)/.installed-dev
-	LAB_DIR=$(LAB_DIR) $(PYTEST) -m selinux tests/system
-
-test-tools: $(VENV)/.installed-dev $(TOOLS)/.installed
-	PYPLAY_TOOLS="$(abspath $(TOOLS))/bin" $(PYTEST) -q tests/tools
+	LAB_DIR=$(LAB_DIR) FLEET=60 lab/with-hosts $(PYTEST) -q -m lab $(SAMPLED) $(TESTS)
 
 # Pins what is not pinned yet. UPGRADE=--upgrade moves all pins to the newest releases. It needs uv.
 LOCK = uv pip compile --quiet --universal --python-version 3.11 --no-annotate --custom-compile-command 'make constraints' $(UPGRADE)
@@ -104,8 +87,12 @@ constraints:
 	$(LOCK) --all-extras pyproject.toml -o constraints.txt
 	printf '%s\n' ansible-lint molecule pytest-testinfra | $(LOCK) - -o tests/tools/requirements.txt
 
-test-all search:
-	.ci/run $@ $(if $(SEED),--seed $(SEED))
+test-all:
+	.ci/run test-all
+
+# Fresh examples of the generated tests, chosen by SEED, and the sweeps. With MINUTES, as much as fits into that time.
+search:
+	.ci/run search $(if $(SEED),--seed $(SEED)) $(if $(MINUTES),--minutes $(MINUTES))
 
 # Adds what this machine has compared with ansible-core to tests/parity/agreed.txt.
 agreed:
@@ -154,7 +141,7 @@ wheel: $(VENV)/.installed-dev
 	$(BIN)/python -m pip wheel --no-deps -w dist .
 
 clean:
-	rm -rf $(VENV) $(DEMO) .venvs dist build htmlcov site
+	rm -rf $(VENV) .demo .venvs dist build htmlcov site
 
 $(VENV)/.created:
 	$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11) and "pyplay needs Python 3.11 or newer: make PYTHON=/path/to/python3.11")'
@@ -185,11 +172,6 @@ $(VENV)/.installed-docs: $(VENV)/.installed
 
 $(VENV)/.installed-bench: $(VENV)/.installed
 	$(INSTALL) -e '.[bench]'
-	touch $@
-
-$(TOOLS)/.installed: tests/tools/requirements.txt
-	$(PYTHON) -m venv $(TOOLS)
-	$(TOOLS)/bin/python -m pip install --quiet --disable-pip-version-check -r $<
 	touch $@
 
 # With cryptography 51, ansible-core prints a deprecation warning at every start. Its network collections log in with paramiko.

@@ -8,10 +8,11 @@ import shutil
 import signal
 import sys
 import tempfile
-from functools import cache
+from collections import Counter
 from pathlib import Path
 
 import pytest
+import seeds
 import selection
 import skips
 from bench import Bench
@@ -40,17 +41,19 @@ def bench(tmp_path) -> Bench:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--sample", metavar="SEED", help="run a sample of each costly table, and no heavy server")
-    parser.addoption("--examples", action="store_true", help="with --sample, run one case of a table of commands")
+    parser.addoption("--sample", metavar="SEED", help="run a sample of each costly table, and nothing that is `heavy`")
     parser.addoption("--whole", action="store_true", help="with --sample, run all cases but those marked `sweep`")
+    parser.addoption("--search", action="store_true", help="run only what a search tries, in the order of PYPLAY_SEED")
     parser.addoption("--complete", action="store_true", help="run nothing, and fail for a function that --passed lacks")
-    parser.addoption("--passed", type=Path, help="leave out the tests that this file lists, and add those that pass")
+    parser.addoption(
+        "--passed", type=Path, help="leave out the tests of this file; add each that passes, with its time"
+    )
     parser.addoption("--no-skips", action="store_true", help="fail a test that is skipped")
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection():
-    """Pause the garbage collector: it would go through the collected tests again and again."""
+    """Pause the garbage collector: it would go through them again and again."""
     gc.disable()
     try:
         return (yield)
@@ -58,27 +61,23 @@ def pytest_collection():
         gc.enable()
 
 
-@cache
-def _mentions(path: Path, text: str) -> bool:
-    return text in path.read_text()
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Carry out the markers, `--sample`, `--passed` and `--complete`."""
-    if seed := config.getoption("sample"):
-        chosen = selection.sampled(items, seed, examples=config.getoption("examples"), whole=config.getoption("whole"))
-        config.hook.pytest_deselected(items=list(set(items).difference(chosen)))
-        items[:] = chosen
-    path = config.getoption("passed")
-    passed = set(path.read_text().splitlines() if path and path.exists() else ())
+@pytest.hookimpl(wrapper=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]):
+    """Carry out the markers and our options, on the tests that `-m` and `-k` leave."""
+    yield
+    passed = _read_passed(config.getoption("passed"))
     if config.getoption("complete"):
-        _check_complete([item.nodeid for item in items], passed)
-    items[:] = [item for item in items if item.nodeid not in passed or item.get_closest_marker("equipped")]
+        _check_complete(items, passed)
+    chosen = items
+    if seed := config.getoption("sample"):
+        chosen = selection.sampled(items, seed, whole=config.getoption("whole"))
+    if config.getoption("search"):
+        chosen = selection.searched(items, seeds.SEED)
+    chosen = [item for item in chosen if item.nodeid not in passed or item.get_closest_marker("equipped")]
+    config.hook.pytest_deselected(items=list(set(items).difference(chosen)))
+    items[:] = chosen
     for item in items:
-        if item.get_closest_marker("lab") and not _mentions(item.path, "mark.lab"):
-            raise pytest.UsageError(f"{item.path} must name `pytest.mark.lab` itself, or make would not run it")
-        if selection.is_heavy(item.nodeid):
+        if item.get_closest_marker("heavy"):
             item.add_marker(pytest.mark.timeout(HEAVY_SECONDS))
         elif any(map(item.get_closest_marker, selection.COSTLY)):
             item.add_marker(pytest.mark.timeout(COSTLY_SECONDS))
@@ -86,14 +85,32 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             item.add_marker(pytest.mark.skip(reason=f"not installed: {', '.join(missing)}"))
 
 
-def _check_complete(node_ids: list[str], passed: set[str]) -> None:
+def _read_passed(path: Path | None) -> set[str]:
+    """Return the ids in a file whose lines are `SECONDS ID`."""
+    if path is None or not path.exists():
+        return set()
+    return {line.split(maxsplit=1)[1] for line in path.read_text().splitlines()}
+
+
+def _check_complete(items: list[pytest.Item], passed: set[str]) -> None:
     """End the session: with a failure if a test function has no case that has passed."""
-    functions = set(map(selection.function_of, node_ids))
+    functions = {selection.function_of(item.nodeid) for item in items}
+    required = {selection.function_of(item.nodeid) for item in items if not item.get_closest_marker("heavy")}
     missing = functions - set(map(selection.function_of, passed))
-    heavy = set(filter(selection.is_heavy, missing))
     lines = [f"{len(functions - missing)} of {len(functions)} test functions have passed"]
-    lines += [f"{'left to test-all' if name in heavy else 'NOT PASSED'}: {name}" for name in sorted(missing)]
-    pytest.exit("\n".join(lines), int(missing != heavy))
+    lines += [f"{'NOT PASSED' if name in required else 'left to test-all'}: {name}" for name in sorted(missing)]
+    pytest.exit("\n".join(lines), int(bool(missing & required)))
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_protocol() -> bool | None:
+    """Start no test once the time of a search is up."""
+    return True if seeds.is_time_up() else None
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if item.get_closest_marker("sample") and not selection.step_of(item):
+        pytest.fail("the marker `sample` takes one whole number above 0, as in sample(4)", pytrace=False)
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -106,9 +123,18 @@ def pytest_terminal_summary(terminalreporter, config: pytest.Config):
         )
     if skipped := terminalreporter.stats.get("skipped"):
         terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))
-    if path := config.getoption("passed"):
-        with path.open("a") as file:
-            file.writelines(f"{report.nodeid}\n" for report in terminalreporter.stats.get("passed", ()))
+    if seeds.is_time_up():
+        terminalreporter.write_line("The time of the search is up. Tests that are not counted above have not run.")
+    if (path := config.getoption("passed")) and not hasattr(config, "workerinput"):  # xdist's workers get here too
+        _add_passed(path, terminalreporter.stats)
+
+
+def _add_passed(path: Path, reports: dict[str, list[pytest.TestReport]]) -> None:
+    seconds = Counter()
+    for report in (*reports.get("passed", ()), *reports.get("", ())):  # the nameless ones are set-ups and tear-downs
+        seconds[report.nodeid] += report.duration
+    with path.open("a") as file:
+        file.write("".join(f"{seconds[report.nodeid]:.2f} {report.nodeid}\n" for report in reports.get("passed", ())))
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -116,7 +142,8 @@ def _own_environment():
     """Keep the programs that inherit the environment out of the user's history, and away from this run's options."""
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as state, pytest.MonkeyPatch.context() as patch:
         patch.setenv("XDG_STATE_HOME", state)
-        patch.delenv("PYTEST_ADDOPTS", raising=False)
+        for name in "PYTEST_ADDOPTS", "PYPLAY_DEADLINE", "PYTHONDONTWRITEBYTECODE":  # make removes the last one, too
+            patch.delenv(name, raising=False)
         yield
 
 

@@ -36,7 +36,7 @@ jobs:
       - run: make demo
       - run: make test-long
 
-  # Many tests drive Linux's own programs, so macOS runs the demo and the pure tests.
+  # Many tests drive Linux's own programs, so macOS runs the demo and the tests that need no host or server.
   macos:
     runs-on: macos-latest
     timeout-minutes: 30
@@ -51,4 +51,4 @@ jobs:
           python-version: ${{ matrix.python }}
           allow-prereleases: true
       - run: make demo
-      - run: make pure
+      - run: make test TESTS="$(echo tests/{base,scheduler,language/{inventory,playbook,variables},planning/{model,file,render,snapshot}})"

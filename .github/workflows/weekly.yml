@@ -21,5 +21,5 @@ jobs:
   search:
     uses: ./.github/workflows/debian.yml
     with:
-      arguments: search --seed ${{ inputs.seed || github.run_number }}
+      arguments: search --seed ${{ inputs.seed || github.run_number }} --minutes 150
       parts: '["long", "modules", "hosts", "lab-modules", "collections"]'

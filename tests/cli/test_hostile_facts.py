@@ -94,7 +94,7 @@ PWN = "#!/bin/sh\ntouch pwned\n"
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("way", WAYS)
 def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way: str) -> None:
     pyplay.write({"pwn": PWN})
@@ -104,7 +104,7 @@ def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("way", WAYS)
 def test_set_fact_with_names_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
     """The host chooses the names and values of `set_fact`, which may set only what playbooks may set from data."""
@@ -260,7 +260,7 @@ INVENTORIES = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("kind", INVENTORIES)
 def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind: str) -> None:
     files = INVENTORIES[kind]

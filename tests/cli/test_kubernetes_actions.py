@@ -83,7 +83,7 @@ def test_an_invalid_template_fails_the_task(tree: CommandLine, options: str, mes
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("task", "key", "place"),
     [

@@ -44,7 +44,6 @@ def test_tasks_that_never_run_are_left_out_of_a_plain_task_list(pyplay: CommandL
     assert pyplay("-i", "h,", "--list-tasks", "--list-tags", "site.yml").out.count("debug") == 3
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "keyword", ["hosts", "name", "serial", "order", "strategy", "max_fail_percentage", "gather_facts", "force_handlers"]
 )

@@ -20,7 +20,7 @@ def reading(lookup):
     return {"vars": {"db": f"{{{{ query({lookup}) }}}}"}}
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("keywords", "arguments", "code", "message"),
     [
@@ -43,7 +43,6 @@ def test_nothing_runs(pyplay, keywords, arguments, code, message):
     assert message in done.out + done.err
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("keywords", "arguments", "message"),
     [

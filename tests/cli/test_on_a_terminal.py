@@ -158,7 +158,7 @@ def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: st
     assert "PLAY RECAP" in written
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("key", "code", "message"),
     [("\x03c", 0, "Paused for"), ("\x03a", 2, "user requested abort"), ("typed\n", 0, "typed")],

@@ -215,7 +215,7 @@ def seen(spelling: str, everything: str) -> list[str]:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("sink", SINKS)
 def test_no_spelling_of_a_secret_is_shown(pyplay: CommandLine, sink: str) -> None:
     told = "\n".join(SPELLINGS.values())

@@ -214,7 +214,6 @@ def test_a_localhost_that_no_inventory_names_is_grouped_too(pyplay: CommandLine)
     assert "ok=3    changed=1 " in done.out
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("words", "environment", "told"),
     [

@@ -34,7 +34,6 @@ FILES = {
 }
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("written", "seen"),
     [

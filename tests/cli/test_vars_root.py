@@ -39,7 +39,6 @@ def tree(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("root", "playbooks", "shown"),
     [

@@ -159,6 +159,7 @@ def test_an_install_from_the_stand_in(name, stand_ins, files, tmp_path):
 
 @pytest.mark.parity
 @pytest.mark.parametrize("name", INSTALLS)
+@pytest.mark.heavy
 def test_an_install_from_pulp_leaves_the_same_files(name, hubs, theirs, files, tmp_path):
     scenario = INSTALLS[name]
     for side, program in ("theirs", theirs), ("ours", OURS):
@@ -168,6 +169,7 @@ def test_an_install_from_pulp_leaves_the_same_files(name, hubs, theirs, files, t
 
 
 @pytest.mark.parity
+@pytest.mark.heavy
 def test_a_mirror_and_a_lock_of_pulp_give_what_ansible_galaxy_gets_from_it(hubs, theirs, tmp_path):
     requirements = "{collections: [acme.app], roles: [{src: acme.web, name: vendor/web}]}"
     steps = {

@@ -74,7 +74,6 @@ CLAIMS = {  # the reports of each run; then ownership, attributes, original and 
 }  # fmt: skip
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("together", [True, False], ids=["one batch", "one by one"])
 @pytest.mark.parametrize("case", CLAIMS)
 def test_reports_decide_ownership_attributes_and_claims(ledger: Ledger, case: str, *, together: bool) -> None:

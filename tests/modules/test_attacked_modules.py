@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from conftest import RunModule
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-SECONDS = float(os.environ.get("PYPLAY_ATTACK_SECONDS", "1.5"))
+SECONDS = 1.5
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ9cZ0000000000000000000000000000000000000000000 c"
 FILE, SUB = "mine|link|file", "sub|sublink|directory"
 

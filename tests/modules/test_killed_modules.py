@@ -1,8 +1,4 @@
-"""A file module that is killed at any moment leaves each file old or new, and the next run finishes the work.
-
-`PYPLAY_KILLS` is the number of kills for each case that hit a module at work; `PYPLAY_KILLS_REPORT` a file to which the
-figures are added.
-"""
+"""A file module that is killed at any moment leaves each file old or new, and the next run finishes the work."""
 
 from __future__ import annotations
 
@@ -26,8 +22,7 @@ from tests.support.killing import Killer
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-KILLS = int(os.environ.get("PYPLAY_KILLS", "6"))
-REPORT = os.environ.get("PYPLAY_KILLS_REPORT")
+KILLS = 6  # for each case, that hit the module at work
 LEFT = re.compile(r"\.pyplay-(unpacked-)?[0-9a-f]{12}$")
 
 LONG = "line\n" * 50000
@@ -73,7 +68,7 @@ CASES = [
 
 @pytest.fixture
 def place() -> Iterator[Path]:
-    with tempfile.TemporaryDirectory(dir=os.environ.get("PYPLAY_KILLS_DIRECTORY")) as folder:
+    with tempfile.TemporaryDirectory() as folder:
         yield Path(folder)
 
 
@@ -147,7 +142,7 @@ def test_each_file_is_old_or_new_and_the_next_run_finishes(place: Path, case: Ca
         assert first.result["changed"], first.result
         after = without_backups(content(top / "d"))
         assert before != after
-        killed, tries, midst, leavings, took = 0, 0, 0, 0, first.took
+        killed, tries, took = 0, 0, first.took
         while killed < KILLS and tries < KILLS * 20:
             tries += 1
             args = prepare(top, case)
@@ -156,8 +151,6 @@ def test_each_file_is_old_or_new_and_the_next_run_finishes(place: Path, case: Ca
             killed += end.killed
             now = content(top / "d")
             assert_old_or_new(now, before, after)
-            midst += end.killed and without_backups(now) not in (before, after)
-            leavings += bool(left(top / "d"))
             again = killer.call(args)
             assert not again.result.get("failed"), again.result
             now = content(top / "d")
@@ -165,8 +158,3 @@ def test_each_file_is_old_or_new_and_the_next_run_finishes(place: Path, case: Ca
             assert_old_or_new(now, before, after)
             assert left(top / "d") == []
     assert killed == KILLS
-    if REPORT:
-        with Path(REPORT).open("a") as stream:
-            stream.write(
-                f"{case.module} {case.label}: {killed} kills, {leavings} left something, {midst} in the midst\n"
-            )

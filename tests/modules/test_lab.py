@@ -14,7 +14,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 LAB = os.environ.get("PYPLAY_LAB", "")
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h1")
+HOST = "h1"
 
 pytestmark = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="PYPLAY_LAB names no lab command")]
 

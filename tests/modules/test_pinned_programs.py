@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 MAY_MOUNT = bool(shutil.which("unshare")) and subprocess.run(["unshare", "-m", "true"], check=False).returncode == 0
 pytestmark = pytest.mark.skipif(os.geteuid() != 0 or not MAY_MOUNT, reason="needs root, and mount namespaces")
-SECONDS = float(os.environ.get("PYPLAY_ATTACK_SECONDS", "1.5"))
+SECONDS = 1.5
 PROGRAMS = {"git": "git", "subversion": "svn", "synchronize": "rsync"}
 
 
@@ -97,7 +97,7 @@ def site(request: pytest.FixtureRequest, place: Path) -> Site:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(8)
 @pytest.mark.parametrize("dest", ["app", "new/app", "alias/app", "real/../app", "."])
 def test_ordinary_work_in_a_users_directory_is_done(
     module: RunModule, site: Site, dest: str, monkeypatch: pytest.MonkeyPatch

@@ -87,7 +87,7 @@ def compare(world, tmp_path, core, ours, theirs):
     return ours, differences(ours, theirs), f"{they_said}\n{we_said}"
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(32)
 @pytest.mark.parametrize("core", CORES)
 @pytest.mark.parametrize(("plugin", "number"), CONFIGURATIONS)
 def test_a_configuration(world, home, tmp_path, plugin, number, core):
@@ -102,7 +102,7 @@ def test_a_configuration(world, home, tmp_path, plugin, number, core):
 
 
 @pytest.mark.sweep
-@pytest.mark.sample(64)
+@pytest.mark.sample(500)
 @pytest.mark.parametrize("core", CORES)
 @pytest.mark.parametrize("form", ["template", "vaulted"])
 @pytest.mark.parametrize(("plugin", "option"), OPTIONS)

@@ -11,6 +11,7 @@ import pytest
 from random_projects.compare import first_difference, read
 from random_projects.file_tasks import file_project
 from random_projects.runs import Server
+from seeds import seeds
 from test_parity import CASES, command_lines, files, prepare, run, without
 
 if TYPE_CHECKING:
@@ -41,11 +42,11 @@ def test_graph_does_what_linear_does(case: Path, tmp_path: Path) -> None:
     assert results(case, tmp_path / "case", "graph") == results(case, tmp_path / "case", "linear")
 
 
-@pytest.mark.long
-def test_random_tasks_on_few_paths_end_as_under_linear(tmp_path: Path) -> None:
+@pytest.mark.parametrize("batch", seeds(range(5), fresh=10))
+def test_random_tasks_on_few_paths_end_as_under_linear(batch: int, tmp_path: Path) -> None:
     linear, graph = (Server(sys.executable, "pyplay", tmp_path, {"ANSIBLE_STRATEGY": s}) for s in ("linear", "graph"))
     with closing(linear), closing(graph):
-        for seed in range(10):
+        for seed in 2 * batch, 2 * batch + 1:
             expected, actual = (read(*server.run(file_project(seed))) for server in (linear, graph))
             assert expected.code == 0
             assert first_difference(expected, actual) is None, f"seed {seed}"

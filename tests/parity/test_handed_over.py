@@ -74,18 +74,23 @@ def test_random_projects(core: str, batch: int, tmp_path: Path) -> None:
         pair.close()
 
 
+SCRIPT = {"script": "param($Word) $Ansible.Result = $Word.ToUpper()", "parameters": {"Word": "{{ item }}"}}
+WINDOWS_TASKS = {
+    "ping": [{"ansible.windows.win_ping": {"data": "{{ inventory_hostname }}"}}],
+    "script": [
+        {"ansible.windows.win_powershell": SCRIPT, "loop": ["x", "y"], "register": "said"},
+        {"assert": {"that": "said.results | map(attribute='result') | list == ['X', 'Y']"}},
+    ],
+    "stat": [{"ansible.windows.win_stat": {"path": "/nowhere"}}],
+    "crash": [{"ansible.windows.win_ping": {"data": "crash"}, "ignore_errors": True}],
+}
+
+
 @needs_new
 @pytest.mark.needs("pwsh")
 @pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_ORACLE_COLLECTIONS names no collections")
-def test_modules_for_windows_under_powershell(tmp_path: Path) -> None:
-    script = {"script": "param($Word) $Ansible.Result = $Word.ToUpper()", "parameters": {"Word": "{{ item }}"}}
-    tasks = [
-        {"ansible.windows.win_ping": {"data": "{{ inventory_hostname }}"}},
-        {"ansible.windows.win_powershell": script, "loop": ["x", "y"], "register": "said"},
-        {"ansible.windows.win_stat": {"path": "/nowhere"}},
-        {"ansible.windows.win_ping": {"data": "crash"}, "ignore_errors": True},
-        {"assert": {"that": "said.results | map(attribute='result') | list == ['X', 'Y']"}},
-    ]
+@pytest.mark.parametrize("tasks", WINDOWS_TASKS.values(), ids=WINDOWS_TASKS)
+def test_modules_for_windows_under_powershell(tasks: list[dict], tmp_path: Path) -> None:
     made = {
         "ansible.cfg": f"[defaults]\ncollections_path = {COLLECTIONS}\n",
         "inventory.ini": f"a ansible_connection=local ansible_pwsh_interpreter={shutil.which('pwsh')}\n",

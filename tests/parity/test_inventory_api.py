@@ -58,7 +58,7 @@ def _vaulted(match):
     return f"!vault {json.dumps(vault.encrypt(match[1].encode(), PASSWORD))}"
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(32)
 @pytest.mark.parametrize(("name", "core"), CASES)
 def test_a_case(world, tmp_path, name, core):
     case, compat = TABLE[name], core if core == "2.16" else ""

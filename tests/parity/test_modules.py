@@ -1,10 +1,9 @@
 """Each module gives the same results, diffs and files under ansible-core and under pyplay.
 
-The cases are files of `modules/`; `module_cases` describes their format. Three environment variables apply:
+The cases are files of `modules/`; `module_cases` describes their format. Two environment variables apply:
 
 - PYPLAY_ORACLE: the directory of ansible-playbook
 - PYPLAY_ORACLE_COLLECTIONS: the directory that holds its collection ansible.posix
-- PYPLAY_PARITY_HOSTS: two lab hosts, by default h1,h2
 """
 
 from __future__ import annotations
@@ -36,7 +35,7 @@ if TYPE_CHECKING:
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
-HOSTS = os.environ.get("PYPLAY_PARITY_HOSTS", "h1,h2").split(",")
+HOSTS = ["h1", "h2"]
 POSIX = SHORT_NAMES.keys() - BUILTIN
 LAB_DIRECTORY = "/var/tmp/parity"
 

@@ -6,7 +6,6 @@ Each kind of task and outcome is compared with ansible-core by keys, types and f
 from __future__ import annotations
 
 import json
-import subprocess
 import sys
 from typing import TYPE_CHECKING, Any
 
@@ -14,6 +13,7 @@ import projects
 import pytest
 from outcome import RESULT
 from projects import LOCAL, needs_oracle, play, write
+from starts import run_command
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -37,6 +37,8 @@ KINDS: dict[str, tuple[str, Any, Any]] = {
     "assert": ("assert", {"that": "true", "quiet": True}, {"that": ["1 == 2"]}),
     "gathering": ("setup", {"gather_subset": ["!all", "!min"], "filter": "none"}, {"no": 1}),
 }
+NEEDS = {"link": ["template"], "lineinfile": ["template"]}
+"""The kinds that must run first, since they make the file."""
 LOST = {
     "vars": {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1, "ansible_ssh_timeout": 3},
     "ignore_unreachable": True,
@@ -96,10 +98,8 @@ def run(command: str, directory: Path, tasks: list[dict[str, Any]], callback: st
     environment |= {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_STDOUT_CALLBACK": callback, "LC_ALL": "C.UTF-8"}
     environment |= {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3", "ANSIBLE_HOST_KEY_CHECKING": "0"}
     arguments = ["-v"] if callback == "default" else []
-    done = subprocess.run(
-        [*command.split(), "-i", "inventory.ini", *arguments, "site.yml"],
-        cwd=directory, env=environment, capture_output=True, text=True, timeout=500, check=False, stdin=subprocess.DEVNULL,
-    )  # fmt: skip
+    argv = [*command.split(), "-i", "inventory.ini", *arguments, "site.yml"]
+    done = run_command(argv, cwd=directory, env=environment, timeout=500)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 
@@ -139,10 +139,13 @@ def documented(text: str) -> dict[str, Any]:
     return {name: shape(record) for name, record in records.items()}
 
 
-@pytest.mark.parametrize("private", [pytest.param(False, id="open"), pytest.param(True, id="no_log")])
-def test_results_have_the_keys_of_core(private: bool, tmp_path: Path) -> None:  # noqa: FBT001  # a column of the table
-    kinds = {name: KINDS[name] for name in ("command", "directory", "debug")} if private else KINDS
-    tasks = tasks_of(kinds, private=private)
+@pytest.mark.parametrize(
+    ("kind", "output"),
+    [*((kind, "open") for kind in KINDS), *((kind, "no_log") for kind in ("command", "directory", "debug"))],
+)
+def test_results_have_the_keys_of_core(kind: str, output: str, tmp_path: Path) -> None:
+    kinds = {name: KINDS[name] for name in (*NEEDS.get(kind, ()), kind)}
+    tasks = tasks_of(kinds, private=output == "no_log")
     core, ours = (
         shown(run(command, tmp_path / name, tasks, "default"))
         for name, command in (("core", f"{projects.ORACLE}/ansible-playbook"), ("ours", f"{sys.executable} -m pyplay"))

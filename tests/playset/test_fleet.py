@@ -11,7 +11,7 @@ from hosts import LAB, LAB_DIR, lab_exec
 from playset_site import read_until
 from seeds import SEED
 
-REGIONS = 20 if SEED else 2
+REGIONS = 6 if SEED else 2  # with more, this test alone would outlast a short search
 RINGS = {"dev": "canary", "staging": "early", "prod": "late"}
 FLEET = LAB_DIR / "fleet.ini"
 PLAYBOOK = """
@@ -39,6 +39,7 @@ def synced(output):
     return re.findall(r"shop-(\S+): syncing", output)
 
 
+@pytest.mark.generated
 def test_applications_roll_out_ring_by_ring(site, root):
     def define(name="shop-{{ env }}-{{ name }}", groups="region_*"):
         site.define(

@@ -176,7 +176,7 @@ def read_gitea(server):
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("provider", "read"), [("github", read_github), ("gitlab", read_gitlab), ("gitea", read_gitea)]
 )

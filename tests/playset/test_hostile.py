@@ -129,7 +129,6 @@ def test_a_plugin_cannot_fill_the_disk(site, script):
         site.generate({"plugin": {"command": ["sh", "-c", script]}})
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("text", "message"), [
     pytest.param("a: !vault abc", "vault value", id="vault"),
     pytest.param(f"a: 0x{'f' * 5000}", "too large", id="number"),

@@ -94,7 +94,6 @@ def test_a_generator_overrides_the_template_and_vars_wait_for_the_run(site):
     )
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("template", "data", "message"), [
     ({"name": "{{ v }}"}, {"v": "../x"}, "not a valid application name"),
     ({"name": "{{ v }}"}, {"v": "--check"}, "not a valid application name"),

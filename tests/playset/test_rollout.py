@@ -413,6 +413,7 @@ class Model(RuleBasedStateMachine):
 
 
 @pytest.mark.long
+@pytest.mark.generated
 def test_the_state_machine_agrees_with_the_model():
     examples = 60 + len(fresh_seeds(1000))
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=30, deadline=None))

@@ -141,7 +141,6 @@ def ran(output: str) -> str:
     return " ".join(re.findall(r'"msg": "ran-(\w+)"', output))
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("plugin", "option", "expected"), TAGGINGS.values(), ids=TAGGINGS)
 def test_the_tags_of_a_callback_select_tasks(pyplay, plugin, option, expected) -> None:
     pyplay.write(TAGGED | plugin)
@@ -207,7 +206,6 @@ def test_a_callback_gets_the_play_context(pyplay) -> None:
     assert "context True False al " in pyplay.play("- debug:", "--check", "-u", "al").out
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("method", ["__init__", PLAY, "v2_playbook_on_task_start", "v2_playbook_on_stats"])
 def test_a_callback_that_exits_stops_the_run(pyplay, method) -> None:
     pyplay.write(hook(method, "sys.exit(7)"))

@@ -74,7 +74,7 @@ def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> 
     assert result["invocation"]["module_args"]["name"] == "x"
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("given", "word"),
     [

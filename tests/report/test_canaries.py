@@ -145,11 +145,11 @@ def projects():
     fresh = fresh_seeds(300)
     for number, start in enumerate(range(0, len(fresh), PER_PROJECT)):
         last = "run" if number % 3 == 1 else "apply"
-        yield pytest.param(fresh[start : start + PER_PROJECT], last, id=str(fresh[start]))
+        yield pytest.param(fresh[start : start + PER_PROJECT], last, id=str(fresh[start]), marks=pytest.mark.generated)
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("seeds", "last"), list(projects()))
 def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seeds, last):
     examples = [Example(seed) for seed in seeds]

@@ -50,7 +50,6 @@ def test_warnings_point_into_the_arguments(pyplay: CommandLine) -> None:
     assert "1 | dest=/nowhere src=nope.txt\n  |               ^^^\n" in done.err
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("callback", ["debug", "unixy", "json", "profile_tasks", "minimal"])
 @pytest.mark.parametrize("words", [("debug", "-a", "msg={{ nope }}"), ("command", "-a", "echo"), ("copy",)])
 def test_the_implicit_play_is_never_shown(pyplay: CommandLine, callback: str, words: list[str]) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -12,7 +11,7 @@ from hosts import PYTHONS
 if TYPE_CHECKING:
     from command_line import CommandLine
 
-FAKETIME = os.environ.get("PYPLAY_FAKETIME") or next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
+FAKETIME = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
 TASKS = """
 - {shell: "echo +2h > new; mv new clock; sleep 1", timeout: 100}
 - {shell: "sleep 1; echo +4h > new; mv new clock; sleep 2", async: 100, poll: 1}
@@ -26,7 +25,7 @@ TASKS = """
 
 
 @pytest.mark.long
-@pytest.mark.skipif(FAKETIME is None, reason="libfaketime is not installed, and PYPLAY_FAKETIME does not name it")
+@pytest.mark.skipif(FAKETIME is None, reason="libfaketime is not installed")
 @pytest.mark.skipif(
     not any(path.parts[-3].startswith("3.6.") for path in PYTHONS),
     reason="the host needs an old Python: libfaketime breaks time.sleep from 3.11 on",

@@ -41,7 +41,6 @@ def files(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("words", "length"),
     [

@@ -12,7 +12,6 @@ if TYPE_CHECKING:
     from command_line import CommandLine
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("path", "told"),
     [

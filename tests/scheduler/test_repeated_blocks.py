@@ -175,6 +175,7 @@ def test_tags_select_and_list_the_tasks_in_the_block(pyplay, run):
     assert "matches no task" not in done.err
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("strategy", STRATEGIES)
 @pytest.mark.parametrize("lists", [("yz", "xyz"), ("xyz", "zyx"), ("xyx", "yxxy")])
 def test_each_host_keeps_the_order_of_its_items(pyplay, run, lists, strategy):
@@ -327,6 +328,7 @@ def test_an_attempt_of_an_apply_runs_its_lookups_afresh(pyplay, run):
     assert (done.code, logs(pyplay)[1]) == (0, "x x x"), done
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("when", "items", "left"), [("true", "[x]", ["x"]), ("path is not exists", "[x, y]", ["x", "y"])]
 )

@@ -4,7 +4,7 @@ ansible-core is pinned, so the same outcome of the same case would agree again, 
 kept: of core's version, the case, pyplay's outcome and the rules of the comparison. If any of them changes, core runs.
 A search (PYPLAY_SEED) always runs it.
 
-New digests go to the file that PYPLAY_AGREED names. `make agreed` adds them to `KEPT`.
+New digests go to the file that PYPLAY_AGREED names. They count only after `make agreed` has added them to `KEPT`.
 """
 
 from __future__ import annotations
@@ -23,8 +23,7 @@ NEW = os.environ.get("PYPLAY_AGREED")
 
 @cache
 def _known() -> frozenset[str]:
-    files = [] if SEED else [KEPT, *([Path(NEW)] if NEW else [])]
-    return frozenset(word for path in files if path.exists() for word in path.read_text().split())
+    return frozenset(() if SEED else KEPT.read_text().split())
 
 
 @cache

@@ -6,7 +6,6 @@ It takes every EVERY-th module that matches PATTERN, and writes `report.json` in
 PATTERN may begin with another collection than that of NETWORK_OS.
 The examples name outside addresses, so it refuses to run unless loopback is the only interface.
 `tests/plugins/network/test_sweep.py` starts it that way.
-PYPLAY_ORACLE_LIBRARIES may name a directory with ncclient, jxmlease and xmltodict, if ansible-core lacks them.
 """
 
 from __future__ import annotations
@@ -121,7 +120,7 @@ def differing_crashes(project, crashes):
     tasks = [task | {"register": f"r{number}"} for number, task in enumerate(crashes.values())]
     results = "{{ [" + ", ".join(task["register"] for task in tasks) + "] | to_json }}"
     keep = {"copy": {"content": results, "dest": f"{project.root}/core.json"}, "delegate_to": "localhost"}
-    done = project.run([*tasks, keep], program, PYTHONPATH=os.environ.get("PYPLAY_ORACLE_LIBRARIES", ""))
+    done = project.run([*tasks, keep], program)
     assert done.returncode == 0, done.stdout + done.stderr
     for (message, task), result in zip(
         crashes.items(), json.loads((project.root / "core.json").read_text()), strict=True

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
 FOLDER = Path(__file__).parents[1] / "ledger" / "resources"
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h2")
+HOST = "h2"
 ADDRESS = f"198.18.0.{10 + int(HOST[1:])}"
 BUILDER = ModuleBuilder(ModuleSearch(None, [str(FOLDER)]))
 ACCESS = SimpleNamespace(builder=BUILDER, declarations=Declarations.load([str(FOLDER)]))

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
 from typing import Any
 
 import pytest
 
 pytestmark = pytest.mark.lab
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 PUBLIC_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl"
 PLAY = f"""
 - hosts: all

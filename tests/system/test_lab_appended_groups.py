@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import os
-
 import pytest
 
 pytestmark = pytest.mark.lab
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 SITE = """
 - hosts: all
   become: true

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from conftest import Lab
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h1")
+HOST = "h1"
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEiLVIzMFrGHk4RCLtyzC2QmG6RZ5TzUpDaBkFjz7qZB a@b"
 UNIT = "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n"
 

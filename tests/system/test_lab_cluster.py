@@ -55,7 +55,7 @@ def test_a_worker_reaches_hosts_that_the_controller_cannot(lab):
     assert lab.exec("h2", "cat /run/through-a-worker") == f"h2 {os.getpid()}"
 
 
-@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
+@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_nginx_converges_while_the_broker_restarts_and_each_task_runs_once(lab, broker):
     lab("reset", "h1", "h2")
     shutil.copytree(EXAMPLES / "nginx", lab.directory / "nginx")

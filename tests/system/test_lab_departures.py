@@ -10,7 +10,7 @@ import pytest
 if TYPE_CHECKING:
     from conftest import Lab
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h1")
+HOST = "h1"
 UNDO = "umount /mnt/m9; pkill -u t9; userdel -r t9; groupdel g9; rm -rf /mnt/m9 /root/fstab9 /home/t9*"
 
 pytestmark = [pytest.mark.lab, pytest.mark.skipif(not os.environ.get("PYPLAY_LAB"), reason="PYPLAY_LAB names no lab")]

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 import sys
 
 import pytest
 
 pytestmark = pytest.mark.lab
-VICTIM, OTHER = os.environ.get("PYPLAY_LAB_HOST", "h3"), os.environ.get("PYPLAY_LAB_OTHER_HOST", "h1")
+VICTIM, OTHER = "h3", "h1"
 SIZE = 100 << 20
 RELAY = """
 import os, socket, subprocess, sys, threading

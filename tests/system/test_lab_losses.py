@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import os
 from typing import Any
 
 import pytest
 
 pytestmark = pytest.mark.lab
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 PREPARE = """set -e; cd /srv; git init -qb main repo; echo a >repo/a; git -C repo add a
 commit() { git -C repo -c user.name=a -c user.email=a@b commit -qm c --allow-empty; }
 commit; git clone -q repo behind; commit; git clone -q repo level; echo mine | tee behind/a level/a

@@ -4,16 +4,15 @@ A service copies its configuration when it starts or reloads, so its state shows
 """
 
 import json
-import os
 import random
 import re
 
 import pytest
-from seeds import fresh_seeds
+from seeds import seeds
 
 pytestmark = pytest.mark.lab
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 NAMES = [f"drawn{number}" for number in range(8)]
 UNIT = """[Unit]
 StartLimitIntervalSec=0
@@ -60,7 +59,7 @@ def draw(rng, name):
     return "\n".join(script if exists else []), [{"name": name} | task for task in tasks]
 
 
-@pytest.mark.parametrize("seed", [0, *fresh_seeds(10)])
+@pytest.mark.parametrize("seed", seeds([0], fresh=10))
 def test_an_undo_names_each_service_that_it_leaves_different(lab, seed):
     def state():
         return dict(zip(NAMES, lab.exec(HOST, STATE).splitlines(), strict=True))
@@ -155,7 +154,7 @@ def draw_packages(rng):
     return tasks
 
 
-@pytest.mark.parametrize("seed", [0, 80002, 5130003, *fresh_seeds(10)])
+@pytest.mark.parametrize("seed", seeds([0, 80002, 5130003], fresh=10))
 def test_the_earlier_project_leaves_the_earlier_packages_after_an_undo(lab, seed):
     def apply(tasks, *words, code=0):
         play = {"hosts": "all", "gather_facts": False, "tasks": tasks, "handlers": handlers}

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import os
 from typing import Any
 
 import pytest
 
 pytestmark = pytest.mark.lab
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl"
 PREPARE = """set -e; mkdir -p /srv/in/tree/sub /srv/in/parts /srv/out; cd /srv/in
 echo a >tree/sub/a; echo b >parts/b; tar cf tree.tar tree; printf 'one\\ntwo\\n' >../out/text; echo old >../out/old

@@ -13,6 +13,7 @@ import pytest
 ORACLE, COLLECTIONS = os.environ.get("PYPLAY_ORACLE"), os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
 pytestmark = [
     pytest.mark.selinux,
+    pytest.mark.heavy,
     pytest.mark.skipif(not (ORACLE and COLLECTIONS) or os.geteuid() != 0, reason="needs root and PYPLAY_ORACLE"),
 ]
 LAB, TASKS = Path(__file__).parents[2] / "lab/lab", Path(__file__).with_name("selinux")

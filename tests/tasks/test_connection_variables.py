@@ -116,7 +116,6 @@ def found(where: Destination, path: str) -> Any:
     return getattr(getattr(where, part), name)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("option", "kind", "name"), spellings())
 def test_a_name_takes_effect(bench: Bench, option: str, kind: str, name: str) -> None:
     text, path, expected = EFFECTS[option]

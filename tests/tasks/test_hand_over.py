@@ -22,7 +22,6 @@ def cores(pyplay) -> str:
     return ":".join([*(f"{pyplay.root}/{version}" for version in ("2.15.1", "2.22.0", "2.16.9")), SYSTEM_PATH])
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("task", "version"),
     [

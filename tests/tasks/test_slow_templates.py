@@ -81,7 +81,6 @@ def stoppable(text: str) -> tuple[Callable[[], Any], Callable[[], Awaitable[None
     return call, lambda: asyncio.wait_for(ended(), 20)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("text", ENDLESS.values(), ids=ENDLESS)
 def test_an_endless_template_leaves_the_loop_and_is_stopped(text: str) -> None:
     call, ended = stoppable(text)

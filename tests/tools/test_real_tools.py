@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-pytestmark = [pytest.mark.tools, pytest.mark.skipif(not os.environ.get("PYPLAY_TOOLS"), reason="run `make test-tools`")]
+pytestmark = [pytest.mark.tools, pytest.mark.skipif(not os.environ.get("PYPLAY_TOOLS"), reason="run `.ci/run tools`")]
 
 CONVERGE = """---
 - name: Converge

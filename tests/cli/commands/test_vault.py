@@ -203,7 +203,6 @@ WAYS = {
 TYPED = {"another confirmation": "first\nother\n", "nothing": "\n\n", "no confirmation": "first\n", "no input": ""}
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("typed", TYPED)
 @pytest.mark.parametrize("way", WAYS)
 @pytest.mark.parametrize("configured", ["option", "setting", "identity list"])

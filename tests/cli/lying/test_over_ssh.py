@@ -225,18 +225,22 @@ def test_an_unchanged_delegate_is_not_taken_for_a_former_name(site: Site) -> Non
 
 @pytest.mark.long
 @pytest.mark.parametrize("key", ["_resources", "_machine"])
-def test_a_malformed_answer_to_a_recorded_call_harms_no_other_host(site: Site, key: str) -> None:
+@pytest.mark.parametrize(
+    "value",
+    [None, 1, "not run", "as approved", {"a": 1}, [], [None], [[], {}, 3], [{"kind": []}], ["\ud800"]],
+    ids=ascii,
+)
+def test_a_malformed_answer_to_a_recorded_call_harms_no_other_host(site: Site, key: str, value: object) -> None:
     site.tasks("""
     - file: {path: /etc, state: directory}
     - {file: {path: "{{ item }}", state: directory}, loop: [/usr, /var], until: true}
     """)
     site.lie("pass")
     site("site.yml", PYPLAY_LEDGER="always")
-    for value in (None, 1, "not run", "as approved", {"a": 1}, [], [None], [[], {}, 3], [{"kind": []}], ["\ud800"]):
-        site.lie(f"result[{key!r}] = {value!a}")
-        done = site("site.yml -v", PYPLAY_LEDGER="always")
-        assert done.code in (0, 2)
-        assert done.out.count("ok: [demo2]") == 3
+    site.lie(f"result[{key!r}] = {value!a}")
+    done = site("site.yml -v", PYPLAY_LEDGER="always")
+    assert done.code in (0, 2)
+    assert done.out.count("ok: [demo2]") == 3
     assert site("ledger list").out.count("demo2:path:") == 3
 
 

@@ -64,7 +64,7 @@ def test_a_computed_name_cannot_turn_an_option_off(value: Any) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "task",
     [
@@ -130,7 +130,7 @@ def test_a_variable_may_have_the_name_of_a_key_that_reporters_read(pyplay: Comma
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("said", "task", "message"),
     [

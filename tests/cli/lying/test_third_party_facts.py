@@ -41,7 +41,7 @@ def run(pyplay: CommandLine, code: str, task: str, **environment: str) -> str:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "task",
     [

@@ -64,7 +64,7 @@ def tree(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("words", "shown"),
     [

@@ -28,7 +28,6 @@ def write(pyplay, play: str) -> None:
     pyplay.write({"site.yml": site, "inner.yml": "- {ping: {}, depends_on: []}", "library/own.py": OWN_MODULE})
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("advice", CASES)
 def test_each_finding_has_its_portable_form(pyplay, advice) -> None:
     write(pyplay, CASES[advice])

@@ -134,7 +134,7 @@ PROJECT = {
 }
 
 
-@pytest.fixture(params=["pool", "cluster", pytest.param("rabbitmq", marks=pytest.mark.long)])
+@pytest.fixture(params=["pool", "cluster", pytest.param("rabbitmq", marks=[pytest.mark.long, pytest.mark.heavy])])
 def run(request, pyplay, inventory):
     """The command line, with the executor and the SSH hosts selected."""
     executor = "local" if request.param == "pool" else request.getfixturevalue(request.param).url

@@ -35,7 +35,7 @@ def test_a_redis_that_refuses_messages_is_named(run, tmp_path):
             client.config_set(setting, 0)
 
 
-@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
+@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_a_broker_that_fills_up_is_blamed_and_not_the_worker(run, broker, tmp_path):
     run.write({"site.yml": play({"shell": f"touch {run.root}/waiting; {shell_wait(run.root / 'go')}"})})
     with cluster_with(tmp_path, broker=broker, w="default") as cluster:

@@ -147,7 +147,7 @@ def test_tasks_go_elsewhere_if_their_worker_went_before_it_got_any(run, cluster,
     assert "on w2" in printed
 
 
-@pytest.mark.parametrize("broker", ["cluster", "rabbitmq"])
+@pytest.mark.parametrize("broker", ["cluster", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_a_restart_of_the_broker_loses_and_repeats_nothing(run, logged, broker, request):
     cluster = request.getfixturevalue(broker)
     run.environ |= {"PYPLAY_EXECUTOR": cluster.url, "PYPLAY_EXECUTOR_TIMEOUT": "30" if broker == "cluster" else "120"}
@@ -197,7 +197,7 @@ def firewall(port, rate=math.inf):
                     each.shutdown(socket.SHUT_RDWR)
 
 
-@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
+@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_connections_that_die_in_silence_lose_nothing(run, logged, broker, tmp_path):
     with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port) as (port, forget):
         worker_url = cluster.url_of("worker").replace(f":{cluster.port}?", f":{port}?")
@@ -213,7 +213,7 @@ def test_connections_that_die_in_silence_lose_nothing(run, logged, broker, tmp_p
         assert logged("demo1") == logged("demo2") == ONCE
 
 
-@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
+@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_an_idle_worker_replaces_all_its_dead_connections(run, broker, tmp_path):
     with cluster_with(tmp_path, broker=broker) as cluster, firewall(cluster.port) as (port, forget):
         start_worker(
@@ -241,7 +241,7 @@ def test_a_worker_lets_go_if_the_controller_falls_silent(run):
     assert "lost the worker w1@local" in printed
 
 
-@pytest.mark.parametrize("broker", ["redis", "rabbitmq"])
+@pytest.mark.parametrize("broker", ["redis", pytest.param("rabbitmq", marks=pytest.mark.heavy)])
 def test_a_narrow_line_carries_files_both_ways_and_repeats_no_task(run, broker, tmp_path):
     tasks = [
         {"copy": {"src": "large", "dest": "~/narrow"}},

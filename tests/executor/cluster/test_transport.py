@@ -51,7 +51,7 @@ def test_a_bad_url_is_explained(url, message):
         Server.of(url).check()
 
 
-@pytest.mark.parametrize("broker", ["bare", pytest.param("rabbitmq", marks=pytest.mark.long)])
+@pytest.mark.parametrize("broker", ["bare", pytest.param("rabbitmq", marks=[pytest.mark.long, pytest.mark.heavy])])
 @pytest.mark.long
 def test_both_sides_must_prove_who_they_are(broker, request, tmp_path, monkeypatch):
     bare = request.getfixturevalue(broker)

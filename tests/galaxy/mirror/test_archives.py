@@ -94,7 +94,6 @@ def test_h1_does_not_depend_on_how_files_are_packed(
             assert archive_hashes(path)[0] == expected
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("method", METHODS.values(), ids=METHODS)
 def test_a_damaged_archive_is_reported_in_one_line(tmp_path: Path, method: int) -> None:
     chance = random.Random(method)

@@ -251,7 +251,7 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
         registry(origin.site).versions(DEMO)
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("changes", "why"),
     [

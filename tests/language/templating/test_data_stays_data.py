@@ -67,7 +67,6 @@ def test_methods_and_statements(make_templar: Callable[..., Templar], kind: type
     assert templar.resolve(Trusted("{{ own.format(data) }}")) == DATA + "x%s"
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("call", ["own | {}(data)", "data | {}(own)", "own | {}('x', data)", "mine | {}(theirs)"])
 def test_no_filter_makes_a_template_of_data(make_templar: Callable[..., Templar], call: str) -> None:
     own = Trusted("{}x%s")

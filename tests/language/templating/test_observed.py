@@ -63,7 +63,6 @@ def rows() -> list[Any]:
     return found
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("expression", "outcome", "variables"), rows())
 def test_an_expression_gives_what_core_gave(
     expression: str, outcome: dict[str, Any], variables: dict[str, Any], monkeypatch: pytest.MonkeyPatch

@@ -93,7 +93,6 @@ def test_a_by_id_table_matches_the_published_modules(wheel: zipfile.ZipFile, mod
     assert {*table.read_args, *table.connection} <= spellings(table.read)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize("module", [name for name in SHIPPED if not name.startswith("ansible.mysql.")])
 def test_a_declaration_matches_the_published_module(wheel: zipfile.ZipFile, module: str) -> None:
     assert sorted(set(mismatches(SHIPPED[module], documented_options(wheel, "modules", module)))) == EXPECTED.get(

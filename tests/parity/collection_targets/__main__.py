@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import random
 import shlex
 import shutil
 import subprocess
@@ -19,6 +20,7 @@ from collections import Counter
 from pathlib import Path
 
 import yaml
+from seeds import SEED, is_time_up
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[2]
@@ -145,6 +147,8 @@ def main() -> int:
     ]
     if unknown := set(options.names).difference(*chosen):
         parser.error(f"not in targets.yml: {', '.join(sorted(unknown))}")
+    if SEED:  # so that searches whose time runs out try different targets
+        random.Random(SEED).shuffle(chosen)
     logs = options.work / "logs" / ("core" if options.core else "pyplay")
     logs.mkdir(parents=True, exist_ok=True)
     download(options.work, list(expected))
@@ -152,6 +156,9 @@ def main() -> int:
     counts = Counter()
     with Host(options.work, options.core) as host:
         for collection, target, outcome in chosen:
+            if is_time_up():
+                counts["not run in the time of the search"] += 1
+                continue
             log, began = logs / f"{collection}.{target}.log", time.monotonic()
             passes = host.passes(collection, target, options.seconds, log)
             should_pass = outcome != "both fail" if options.core else outcome == "passes"

@@ -15,7 +15,7 @@ The cache keeps ansible-core's record and trace of each case, and several proces
 or `observe` makes all cases of that table new, and changed values give other random cases. Chosen cases stay.
 The figures in README.md are those of the default seeds.
 
-PYPLAY_ORACLE, PYPLAY_ORACLE_COLLECTIONS and PYPLAY_PARITY_HOSTS apply as in test_modules.py.
+PYPLAY_ORACLE and PYPLAY_ORACLE_COLLECTIONS apply as in test_modules.py, and PYPLAY_DEADLINE as in seeds.py.
 Without names, it takes all modules that can run: some need PYPLAY_LAB, or the collection ansible.posix.
 """
 
@@ -24,6 +24,7 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import random
 import re
 import sys
 import tempfile
@@ -42,6 +43,7 @@ from random_modules.reach import Reach, listing, measure, measure_ours, summary
 from random_modules.runs import Pair, environment, keep
 from random_modules.surroundings import WRITERS, chosen, surrounded
 from random_modules.written import written_trace
+from seeds import SEED, is_time_up
 from web import web
 
 if TYPE_CHECKING:
@@ -94,7 +96,14 @@ def _batches(cases: list[Draw]) -> Iterator[list[Draw]]:
 
 def _compare(pair: Pair, cases: list[Draw], *, show: bool) -> int:
     totals = defaultdict[str, Counter[str]](Counter)
-    for batch in _batches(cases):
+    batches = list(_batches(cases))
+    if SEED:  # so that searches whose time runs out try different modules
+        random.Random(SEED).shuffle(batches)
+    for batch in batches:
+        if is_time_up():
+            compared = sum(counts["cases"] for counts in totals.values())
+            sys.stdout.write(f"The time of the search is up, after {compared} of {len(cases)} cases.\n")
+            break
         for case, (word, lines) in zip(batch, judge(pair, batch), strict=True):
             totals[case.module].update(["cases", word])
             for core in pair.core_records([case]) if show else ():
@@ -136,8 +145,7 @@ def main() -> int:
     has_posix = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
     names = options.modules or sorted(path.stem for path in CASES.glob("*.yml") if has_posix or path.stem not in POSIX)
     with tempfile.TemporaryDirectory(prefix="random-modules-") as top, web(Path(top)) as servers:
-        hosts = os.environ.get("PYPLAY_PARITY_HOSTS", "h1,h2").split(",")
-        pair = Pair(Path(top), os.environ["PYPLAY_ORACLE"], servers, (hosts[0], hosts[1]), options.cache)
+        pair = Pair(Path(top), os.environ["PYPLAY_ORACLE"], servers, ("h1", "h2"), options.cache)
         cases = _cases(pair, names, options)
         if options.measure and options.ours:
             return _report(_measure_ours(pair, names, cases), lines=options.lines)

@@ -16,7 +16,7 @@ def write(pyplay: Any, *tasks: Any, **play: Any) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("before", "option", "code", "content"),
     [

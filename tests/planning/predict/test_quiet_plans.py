@@ -201,7 +201,7 @@ COUNTED = {
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("title", [*LISTED, *COUNTED])
 def test_a_step_is_left_out_only_if_present_values_speak_for_that(pyplay, title):
     files = {

@@ -10,14 +10,14 @@ from typing import Any
 
 import killed_applies
 import pytest
-from seeds import fresh_seeds
+from seeds import seeds
 
 
-@pytest.mark.long
+@pytest.mark.parametrize("seed", seeds([0], fresh=50))
 @pytest.mark.skipif(not Path("/proc/thread-self/children").exists(), reason="needs Linux's list of child processes")
-def test_kills_at_random_moments(pyplay: Any) -> None:
-    rounds = 4 + len(fresh_seeds(200))
-    argv = [sys.executable, killed_applies.__file__, str(rounds)]
+def test_kills_at_random_moments(pyplay: Any, seed: int) -> None:
+    rounds = 4
+    argv = [sys.executable, killed_applies.__file__, str(rounds), str(seed)]
     done = subprocess.run(
         argv, cwd=pyplay.root, env=pyplay.environ, capture_output=True, text=True, check=False, timeout=60 * rounds
     )

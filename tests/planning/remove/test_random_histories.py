@@ -2,8 +2,6 @@
 
 Any one source that an apply has read may be withheld from a prune. Older checkouts prune, and saved plans come late.
 The model fails if something wanted is lost, and also if something that was dropped on purpose stays.
-
-PYPLAY_EXAMPLES sets the number of examples of the slow test; `--hypothesis-profile=explore` draws new ones.
 """
 
 from __future__ import annotations
@@ -24,10 +22,10 @@ from pathlib import Path
 import pytest
 from command_line import CommandLine
 from edited_project import EDITS, HOSTS, KINDS, PLAYBOOKS, Project
-from hypothesis import HealthCheck, Phase, note, settings
+from hypothesis import HealthCheck, Phase, note, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
-from seeds import fresh_seeds
+from seeds import SEED, seeds
 
 ACCIDENTS = ("source", "limit", "dead", "kill")
 NUMBERS = st.integers(0, 20)
@@ -312,14 +310,13 @@ class History(RuleBasedStateMachine):
         self.check_nothing_is_left(stack, set())
 
 
-@pytest.mark.long
-def test_random_histories():
-    more = len(fresh_seeds(30))
+@pytest.mark.parametrize("number", seeds(range(2), fresh=15))
+def test_random_histories(number):
     limits = settings(
-        max_examples=4 + more,
-        stateful_step_count=8 if more else 6,
+        max_examples=2,
+        stateful_step_count=8 if SEED else 6,
         deadline=None,
         phases=[Phase.generate],  # shrinking would take hours
         suppress_health_check=list(HealthCheck),
     )
-    run_state_machine_as_test(History, settings=limits)
+    run_state_machine_as_test(seed(number)(History), settings=limits)

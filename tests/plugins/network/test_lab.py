@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 
 import pytest
@@ -15,7 +14,7 @@ pytestmark = [
     pytest.mark.skipif(not COLLECTIONS, reason="PYPLAY_NETWORK_COLLECTIONS names no collections"),
 ]
 
-HOST = os.environ.get("PYPLAY_LAB_HOST", "h3")
+HOST = "h3"
 SET_UP = """
     mkdir /run/debs && tar x -C /run/debs && DEBIAN_FRONTEND=noninteractive dpkg -i /run/debs/*.deb
     useradd --create-home --shell /usr/bin/vtysh --groups frr,frrvty --password '*' operator1

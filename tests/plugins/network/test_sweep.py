@@ -44,12 +44,15 @@ SAMPLE = [
 ]
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "row",
     [
         *(pytest.param(row, id=f"{row[0]} {row[1]}") for row in SAMPLE),
-        *(pytest.param(row, id=f"whole collection {row[0]} {row[1]}", marks=pytest.mark.sweep) for row in WHOLE),
+        *(
+            pytest.param(row, id=f"whole collection {row[0]} {row[1]}", marks=[pytest.mark.sweep, pytest.mark.heavy])
+            for row in WHOLE
+        ),
     ],
 )
 def test_a_plan_of_the_documented_examples_writes_nothing(tmp_path, row):

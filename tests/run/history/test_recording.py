@@ -72,7 +72,6 @@ def test_a_run_is_recorded_without_its_secrets(pyplay, state, runs, monkeypatch)
     assert "encrypted with another key" in runs("show").out
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("words", "environ", "kept"),
     [

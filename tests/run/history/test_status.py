@@ -331,7 +331,7 @@ def test_drift_plans_and_undos_stay_with_their_playbook(pyplay, rows) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("deleted", "command", "expected"),
     [

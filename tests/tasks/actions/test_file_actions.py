@@ -162,7 +162,6 @@ def test_template_sees_its_own_variables(bench: Bench, tmp_path: Path, there: Pa
     assert (there / "t.j2").read_text() == "# Ansible managed\n5 t.j2\n"
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("options", "source", "expected"),
     [

@@ -47,7 +47,7 @@ def processes_in(directory: Path) -> list[str]:
     return found
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(2)
 @both
 def test_files_keywords_and_variables_arrive_and_data_stays_data(pyplay, core, tmp_path_factory) -> None:
     pyplay.write({
@@ -165,7 +165,7 @@ def test_all_hosts_share_one_core(pyplay) -> None:
     assert processes_in(pyplay.root) == []
 
 
-@pytest.mark.sample(1)
+@pytest.mark.sample(2)
 @both
 def test_core_gets_options_settings_and_plugins_and_its_words_are_shown(pyplay, core) -> None:
     pyplay.write({

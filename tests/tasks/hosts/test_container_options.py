@@ -315,7 +315,6 @@ def test_the_names_cover_every_supported_plugin_of_ansible() -> None:
     assert {engine_of(row).name for row in KNOWN} == {engine.name for engine in ALL_ENGINES} - {"nspawn", "machinectl"}
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("plugin", "way", "name"), named())
 def test_every_name_takes_effect_or_says_why_not(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, plugin: str, way: str, name: str

@@ -135,7 +135,7 @@ def test_a_missing_program_gives_an_exit_status(over: Any) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 def test_programs_run_concurrently(over: Any) -> None:
     async def check(connection: Connection) -> None:
         started = [await connection.start(["sh", "-c", f"read x; echo ${{x}}{n}"]) for n in range(5)]

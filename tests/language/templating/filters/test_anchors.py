@@ -14,7 +14,6 @@ TABLE = load_file(Path(__file__).with_name("anchors.yml"))
 FILTER = "to_yaml(width=999, default_flow_style=true) | trim"
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("template", "expected"), [tuple(map(str, row)) for row in TABLE["rows"]])
 def test_anchors_in_files_and_in_values(make_templar, template: str, expected: str) -> None:
     templar, text = make_templar("{}", **TABLE["vars"]), template.replace("FILTER", FILTER)

@@ -41,7 +41,6 @@ def rows() -> list[Any]:
     return found
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(("expression", "outcome", "variables"), rows())
 def test_a_lookup_gives_what_core_gave(expression: str, outcome: dict[str, Any], variables: dict[str, Any]) -> None:
     expected = OURS[expression]["ours"] if expression in OURS else outcome

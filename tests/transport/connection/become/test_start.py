@@ -110,7 +110,7 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.sample(1)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("body", "password", "reason"),
     [

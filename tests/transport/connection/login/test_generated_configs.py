@@ -102,6 +102,7 @@ def resolved_by_us(path, host):
 
 @pytest.mark.long
 @pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
+@pytest.mark.generated
 def test_a_generated_config_resolves_as_in_ssh(tmp_path):
     for seed in (*range(150), *fresh_seeds(850)):
         choose = random.Random(seed)

@@ -122,7 +122,6 @@ def site(keys, tmp_path):
     return Site(keys, tmp_path)
 
 
-@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("lines", "client"),
     [
