@@ -97,6 +97,7 @@ nav:
   - Internals:
       - internals/architecture.md
       - internals/code-paths.md
+      - internals/adding.md
       - internals/glossary.md
       - internals/scheduler.md
       - internals/workers.md

@@ -1,4 +1,4 @@
-"""The examples of CONTRIBUTING.md work when they are applied to a copy of the source."""
+"""The examples of docs/internals/adding.md work when they are applied to a copy of the source."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ PLAYBOOK = """
 
 
 def apply_examples(copy: Path) -> None:
-    for name, anchor, text in EXAMPLE.findall((ROOT / "CONTRIBUTING.md").read_text()):
+    for name, anchor, text in EXAMPLE.findall((ROOT / "docs/internals/adding.md").read_text()):
         lines = (copy / name).read_text().splitlines(keepends=True) if anchor else [""]
         (position,) = [number for number, line in enumerate(lines) if line.lstrip().startswith(anchor)]
         (copy / name).write_text("".join([*lines[:position], text, *lines[position:]]))
