@@ -29,7 +29,7 @@ def run(request: RunRequest, caller: Caller) -> int:
         history.expect(request, "run")
         project, console = open_project(request, caller)
         history.watch(project, console, "run")
-        with console.logging_errors():
+        with console.reporting():
             return history.ended(_run(project, console))
 
 

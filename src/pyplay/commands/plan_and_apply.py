@@ -93,7 +93,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
     if request.out is None:  # a plan that is never applied needs no snapshot
         project, console = open_for_planning(replace(request.run, only_shown=True), caller)
         watch(project, console)
-        with console.logging_errors():
+        with console.reporting():
             made = _make(project, console, destroy=request.destroy)
             document = making.describe(project, made, brief=request.brief and not project.options.verbosity)
             return Planned(document, console, _check_key(project, made))
@@ -215,7 +215,7 @@ def propose(
         reads.use_vault(project.vault)
         if watch is not None:
             watch(project, console)
-        with console.logging_errors():
+        with console.reporting():
             made = _make(project, console, early_locks, destroy=destroy)
             document = making.describe(project, made)
             snapshot = taking.take_snapshot(reads, project, made)
@@ -269,7 +269,7 @@ def carry_out(
     )
     with (
         reopened(proposal, lambda: open_project(run, caller, earlier=earlier)) as (project, console),
-        console.logging_errors(),
+        console.reporting(),
     ):
         watch(project, console)
         if proposal.plan.destroys and proposal.plan.ledger is not None:

@@ -81,7 +81,7 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
     restored = file.configuration and restore(file.configuration, file.checkpoint(VaultSecrets()).environment)
     caller = replace(caller, live=caller.live or file.options["live"], settings=restored and restored.settings)
     project, console = open_project(run, caller)
-    with console.logging_errors():
+    with console.reporting():
         checkpoint = file.checkpoint(project.vault)
         for text in checkpoint.secrets:
             project.secrets.add(text)

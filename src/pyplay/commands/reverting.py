@@ -57,7 +57,7 @@ def open_command(
     if not request.check and not auto_approve:
         check_can_ask(request.playbooks, "add --auto-approve, or use --check to preview the changes")
     project, console = open_quietly(request, caller)
-    with Remembering() as history, console.logging_errors(), closing(open_ledger(project)) as ledger:
+    with Remembering() as history, console.reporting(), closing(open_ledger(project)) as ledger:
         history.watch(project, console, command, (command, *arguments, *request.playbooks))
         project.check_limit()
         try:

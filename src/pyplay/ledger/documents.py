@@ -55,6 +55,9 @@ SUPERSEDED = "superseded"
 WANTED = "wanted"
 """One document per stack. By host, it has the `latest` run, and the `earlier` run of each claim it did not want."""
 
+STEPS = "steps"
+"""One document per stack and host, with the keyed digests of the actions of its last successful apply."""
+
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""
 

@@ -14,6 +14,8 @@ from pyplay.tasks.contract.events import Reporter, RunEnd
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.report.repeated_warnings import RepeatedWarnings
+
 
 @dataclass(frozen=True, slots=True)
 class Output:
@@ -34,6 +36,7 @@ class Output:
         diff_context: The number of unchanged lines around each change in a diff.
         core_form: Whether warnings start with ansible-core's prefix, `[WARNING]:`.
         warned: The warnings shown so far. Reporters that are created later do not repeat them.
+        repeats: Counts the warnings of a kind that was shown already. With None, each is shown.
     """
 
     out: Callable[[str], object]
@@ -51,6 +54,7 @@ class Output:
     diff_context: int = 3
     core_form: bool = False
     warned: set[tuple[str, str]] = field(default_factory=set[tuple[str, str]])
+    repeats: RepeatedWarnings | None = None
 
     def on_stderr(self) -> Output:
         """Return this output with standard error in place of standard output, which a program reads."""

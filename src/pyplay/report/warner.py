@@ -1,11 +1,12 @@
-"""Print warnings and deprecations, without repeating any within a run."""
+"""Print warnings and deprecations, without repeating any within a run. Further ones of a kind are only counted."""
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.deprecated import ONCE_PER_LOCATION, ONCE_PER_RUN
+from pyplay.base.diagnostics.deprecated import OLD_FORMS, ONCE_PER_LOCATION, ONCE_PER_RUN, SPELLINGS
 from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.report.places import origin_at, without_password
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 
 _COLOURS = {Severity.DEPRECATION: "deprecate", Severity.NOTE: "verbose"}
 _NO_LOG_NOTICE = "this task's warnings are hidden by no_log"
+_PARTICULARS = re.compile(r"""(?<!\w)'[^'\n]*'|"[^"\n]*"|`[^`\n]*`|\(\S+:\d+:\d+\)""")  # quoted words, and places
 
 
 def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
@@ -57,7 +59,11 @@ class Warner:
             self._output.warned.add(key)
         colour = _COLOURS.get(diagnostic.severity, "warn")
         text = warning_text(diagnostic, core_form=self._output.core_form)
-        self._output.error(self._output.safe_error(text), colour)
+        repeats = self._output.repeats
+        if repeats is not None and (kind := _kind_of(diagnostic)) and repeats.is_repeat(kind):
+            repeats.log(self._output.mask(self._output.safe_error(text)) + "\n")
+        else:
+            self._output.error(self._output.safe_error(text), colour)
 
     def of_result(self, result: ResultView, path: str, *, private: bool) -> None:
         """Write the warnings in `result`, which comes from the task at `path`.
@@ -74,6 +80,15 @@ class Warner:
             self.warn(Diagnostic("task-warning", str(text), origin_at(path), severity=Severity.WARNING))
         for entry in result.get("deprecations") or ():
             self.warn(_deprecation(entry, path))
+
+
+def _kind_of(diagnostic: Diagnostic) -> tuple[str, str] | None:
+    """Return the heading of a warning and its message without particulars. None if it has no place to count."""
+    if diagnostic.origin is None or diagnostic.severity not in (Severity.WARNING, Severity.DEPRECATION):
+        return None
+    has_one_meaning = diagnostic.code in SPELLINGS or diagnostic.code in OLD_FORMS
+    message = "" if has_one_meaning else _PARTICULARS.sub("…", diagnostic.message)
+    return f"{diagnostic.severity}[{diagnostic.code}]", message
 
 
 def _deprecation(entry: Any, path: str) -> Diagnostic:

@@ -11,6 +11,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.fork_safety import cached_property
+from pyplay.report.repeated_warnings import RepeatedWarnings
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Mapping, Sequence
@@ -68,6 +69,7 @@ class Console:
         self._settings, self._options, self._choose = settings, options, choose
         self._secrets, self._mask = secrets, secrets.mask
         self._reporters: dict[str, Sequence[Reporter]] = {}
+        self._repeats = RepeatedWarnings(self.log)
         self._later: list[Callable[[], Reporter]] = []
         self.history: Callable[[], HistoryRecorder] | None = None
         self.before_dying: Callable[[], None] = lambda: None  # called if a signal is about to end the process
@@ -113,10 +115,11 @@ class Console:
         name = self.choice.stdout
         if not (self._explains_failures or (self._is_for_person and name == "minimal")):
             return [factory.make(name)]
+        self._repeats.log = lambda _text: None  # the log has a reporter of its own
         on_terminal = replace(factory, output=self.unlogged_output).for_terminal(name)
         if self._log is None:
             return [on_terminal]
-        log_only = replace(self.output, out=self.log, err=self.log, warned=set(self._warned))
+        log_only = replace(self.output, out=self.log, err=self.log, warned=set(self._warned), repeats=None)
         return [on_terminal, replace(factory, output=log_only).make(name)]
 
     @property
@@ -210,6 +213,8 @@ class Console:
             diff_context=max(0, self._settings.diff_context),
             core_form=self._core_form,
             warned=self._warned,
+            # Programs that call ansible-playbook read each warning.
+            repeats=None if self._options.verbosity or self._core_form else self._repeats,
         )
 
     def write(self, text: str) -> None:
@@ -231,8 +236,12 @@ class Console:
         return self.choice.stdout in MACHINE_READABLE or self._options.planning
 
     @contextmanager
-    def logging_errors(self) -> Generator[None]:
-        """If the block raises a pyplay error, log it and re-raise it with its secrets masked. `cli.edge` prints it."""
+    def reporting(self) -> Generator[None]:
+        """Run the work of a command. At its end, say how many warnings were only counted.
+
+        If it raises a pyplay error, log that and re-raise it with its secrets masked. `cli.edge` prints it.
+        """
+        was_counting, self._repeats.is_counting = self._repeats.is_counting, True
         try:
             yield
         except AuthorError as error:
@@ -243,6 +252,14 @@ class Console:
         except PyplayError as error:
             self._log_diagnostic(Diagnostic("error", str(error)))
             raise
+        finally:
+            self._repeats.is_counting = was_counting
+            self._count_warnings()
+
+    def _count_warnings(self) -> None:
+        for line in self._repeats.take_counts():
+            output = self.unlogged_output  # the log has each of them
+            output.error(output.safe_error(line), "warn")
 
     def _log_diagnostic(self, diagnostic: Diagnostic) -> None:
         """Write a diagnostic into the log."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.keywords import TASK_FIELDS
 from pyplay.language.playbook.model import Repeat
@@ -223,7 +224,7 @@ class Results:
             self._context.reporter.result_withheld(result, action=result.action or task.resolved_action)
             raise error
         for diagnostic in error.diagnostics:
-            self._context.reporter.warn(diagnostic)
+            self._context.reporter.warn(replace(diagnostic, severity=Severity.WARNING))
 
     def _remember_notifier(self, name: str, handlers: Sequence[Task], result: TaskResult) -> None:
         by_host = self._notifiers.setdefault(name, {})

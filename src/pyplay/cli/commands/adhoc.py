@@ -60,7 +60,7 @@ def command(**params: Any) -> int:
     reporters = partial(adhoc.reporters, one_line=params["one_line"])
     project, console = opening.open_project(o.request(params), o.caller(params), choose_reporters=reporters)
     if params["list_hosts"]:
-        with console.logging_errors():
+        with console.reporting():
             console.write(adhoc.list_hosts(project, params["pattern"]))
         return 0
     return remembered(project, console, "adhoc", lambda: adhoc.run(project, console, mode_of(project)))

@@ -56,7 +56,7 @@ def report_drift(params: Mapping[str, Any], *, accepts: bool) -> int:
 
     output_format = format_of(params)
     project, console = open_quietly(o.request(params), o.caller(params))
-    with Remembering() as history, console.logging_errors():
+    with Remembering() as history, console.reporting():
         history.watch(project, console, "drift")
         document = masked_drift(project, accepts=accepts, diffs=not params["no_diff"])
         hosts = select_names(project.inventory, "all", limit=project.options.limit)

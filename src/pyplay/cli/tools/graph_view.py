@@ -62,7 +62,7 @@ def show_graphs(params: Mapping[str, Any]) -> int:
 
 def _print_graphs(project: Project, console: Console, params: Mapping[str, Any], plan: Plan | None) -> int:
     only_host, audits = params["host"], params["audit"]
-    with console.logging_errors():
+    with console.reporting():
         analyses = analyses_of(project, [play for _, plays in project.load_plays() for play in plays])
         project.check_limit()
         hosts = {host for play in analyses.plays for host in analyses.hosts(play)}.union(plan.hosts if plan else ())

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 def print_listing(params: Mapping[str, Any]) -> int:
     """Write the listing that `params` ask for. Raises AuthorError."""
     project, console = open_project(o.request(params), o.caller(params))
-    with console.logging_errors():
+    with console.reporting():
         playbooks = load(project, run=False)
         if project.request.flush_cache:
             project.open_fact_cache()

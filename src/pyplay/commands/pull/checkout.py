@@ -89,7 +89,7 @@ def check_out(repository: Repository, directory: str, caller: Caller, verbosity:
     )
     if login := _LOGIN.match(repository.url):  # a token may stand in place of the user
         project.secrets.add(login[1].rpartition(":")[2])
-    with console.logging_errors():
+    with console.reporting():
         if repository.module == "hg":
             project.search.find("hg")  # raises if its collection is missing, and says how to install it
         code = adhoc.run(project, console, plain_mode)

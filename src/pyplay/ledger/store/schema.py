@@ -32,6 +32,7 @@ MIGRATIONS = (
     (),  # entries may have only ended claims and have a `layout`, and removals are recorded as changes
     (),  # a run's changes list its actions, and a document has the digests of secrets
     (),  # what a host is owed includes debts, and claims may have a `place`
+    (),  # documents have the actions of each host's last apply; an older pyplay would leave them out of date
 )
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
 

@@ -115,6 +115,7 @@ class Applier(Observer):
         self.unshown: defaultdict[str, list[str]] = defaultdict(list)
         self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by host and address: steps that ran
+        self._items_run: defaultdict[tuple[str, str], set[int]] = defaultdict(set)  # by host and address
 
         # For `may_have_acted`.
         self._has_acted = False
@@ -247,6 +248,13 @@ class Applier(Observer):
                 self.failed_steps.add((result.host, stable_address(step.address)))
             if has_run:
                 self._done[result.host][stable_address(step.address)] += 1
+                if step.arguments is not None:  # only a step that the ledger had already has none
+                    self._items_run[result.host, step.address].add(step.item)
+
+    def has_run(self, host: str, planned: Step) -> bool:
+        """Whether the `planned` action or undecided step has run on `host`."""
+        items = self._items_run.get((host, planned.address), ())
+        return bool(items) if planned.item == WHOLE_TASK else planned.item in items
 
     def _count_changes(self, host: str, step: Step) -> None:
         # Under `create_before_destroy`, the old resource is removed later, if at all. So only the new one counts here.

@@ -26,9 +26,11 @@ from pyplay.planning.apply.debts import ApplyDebts
 from pyplay.planning.apply.task_checks import OWN_WORK
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
+from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import by_scope
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
+from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import loads_among
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, stored_handlers
 from pyplay.planning.record.task_reads import ReadLoggingMode
@@ -151,6 +153,7 @@ def apply_plan(
             code = _run_removals(new_remover, playbooks, recording, applier, code=code)
             # This comes last, because a removal refuses an entry that has changed since the plan.
             recording.recorder.taint_watchers(applier.reached_watchers)
+            AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
         if recording is not None:
@@ -359,6 +362,7 @@ class ApplyProgress(PendingNotifications):
         self.plays: list[tuple[Play, Sequence[str]]] = []
         self.batch: Batch | None = None
         self.batched: set[str] = set()  # the hosts of the current play that have been in a batch
+        self.succeeded: list[str] = []  # the planned hosts that have come through all their tasks
         self._history = console.history() if console.history else None
         if self._history is not None:
             self._history.intend()
@@ -405,8 +409,10 @@ class ApplyProgress(PendingNotifications):
     def tracking(self, context: RunContext) -> Generator[RunContext]:
         """After the scheduler's run, record the hosts that it has left unfinished."""
         yield context
+        unfinished = unfinished_hosts(self, context)
+        self.succeeded = [host for host, _ in planned_hosts(self._plan) if host not in unfinished]
         if self._history is not None:
-            self._history.concluded(unfinished_hosts(self, context))
+            self._history.concluded(unfinished)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Remember the play and its playbook."""

@@ -66,6 +66,12 @@ def _has_prediction(step: Step) -> bool:
     return COMMANDS in _prediction(step.diffs)
 
 
+def _is_shown_as_work(step: Step) -> bool:
+    """Whether the plan has told its reader that `step` may send more than reads."""
+    is_unlisted = step.harmless or step.is_quiet
+    return not is_unlisted and step.verdict not in (Verdict.NONE, Verdict.READ, Verdict.FAILURE)
+
+
 def _prediction(diffs: Diffs) -> Mapping[str, Any]:
     return diffs[-1] if diffs else {}
 
@@ -95,7 +101,7 @@ class DeviceCheck:
             return await proceed(call)
         device = self._device = cast("Device | None", await cast("TaskRemote", call.remote).device())
         predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]
-        is_read = not predictions and all(step.verdict in (Verdict.NONE, Verdict.READ) for step in self.steps)
+        is_read = not predictions and not any(map(_is_shown_as_work, self.steps))
         if device is not None and not predictions and not is_read:
             await self._recorder.item.context.evaluator.run(self._check_source, call)
         if device is None or not (is_read or any(REQUESTS in prediction for prediction in predictions)):

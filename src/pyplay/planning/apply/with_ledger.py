@@ -24,6 +24,7 @@ from pyplay.ledger.locks import Locks, now, scope_lock
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.store.trimming import trim
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
+from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import tasks_to_load
 from pyplay.planning.record.hosts import hosts_of, settle_intents
 from pyplay.planning.record.last_wanted import outdated_removals
@@ -123,6 +124,7 @@ def record_apply(
         recording.begin((step.name for step in steps if step.lasting or step.unseen), tasks_to_load(plan.debts))
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
+        AppliedSteps(ledger, stack).begin(plan)
         if plan.ledger is not None:
             recording.expect_machines(plan.ledger)
         if fingerprint:

@@ -27,7 +27,7 @@ from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionErro
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-FORMAT, FORMAT_VERSION = "pyplay-plan", 6
+FORMAT, FORMAT_VERSION = "pyplay-plan", 7
 MANIFEST, SIGNATURE = "manifest.json", "signature"
 UPGRADE = "upgrade pyplay, or make a new plan"
 

@@ -185,9 +185,9 @@ class Forecast:
         return self._written
 
     @property
-    def has_marks(self) -> bool:
-        """Whether any effect has a mark."""
-        return bool(self._marks)
+    def marks(self) -> Mapping[str, str]:
+        """Maps each mark to the first task that has it."""
+        return self._marks
 
     def task_with_mark(self, *marks: str) -> str:
         """Return the first task whose effect has one of `marks`."""

@@ -85,6 +85,8 @@ class Step:
         action: The full name of the task's module.
         scope: The machine on which the step runs: a delegate or `CONTROLLER`. Empty for the host itself.
         arguments: The rendered arguments, with `values.Pending` for unknown values. None if all are unknown.
+        shown_arguments: If `arguments` is None, those that can be rendered one by one, and the others as written.
+        no_log_options: For a third-party module, what its source says of the `no_log` of its options, by their names.
         calls: The module calls that the step makes.
         probes: The check-mode calls that looked at the files of an undecided step. They predict nothing: only the
             state that they found counts.
@@ -128,6 +130,9 @@ class Step:
             reuses it.
         unexpected_facts: The facts in `answer` or `result` that must not replace the user's variables.
         notify: The handlers and topics that a change notifies. It is set only for the ledger.
+        on_device: The step may send a network device commands that the plan could not list.
+        signature: A digest of all that decides what the step does (see `predict.signatures`), or "" if there is none.
+        standing: The step is just as in the last successful apply on its host.
     """
 
     address: str
@@ -139,6 +144,8 @@ class Step:
     action: str = ""
     scope: str = ""
     arguments: ModuleOptions | None = None
+    shown_arguments: ModuleOptions | None = None
+    no_log_options: Mapping[str, bool] = field(default_factory=dict[str, bool])
     calls: tuple[Call, ...] = ()
     probes: tuple[Call, ...] = ()
     preview: tuple[Resource, ...] = ()
@@ -178,6 +185,9 @@ class Step:
     result: ResultView | None = None
     unexpected_facts: tuple[str, ...] = ()
     notify: tuple[str, ...] = ()
+    on_device: bool = False
+    signature: str = ""
+    standing: bool = False
 
     @property
     def resources(self) -> Iterator[Resource]:
@@ -216,7 +226,16 @@ class Step:
     @property
     def is_quiet(self) -> bool:
         """Whether the text of a plan only counts the step. What may remove something or run unchecked is listed."""
-        return self.is_expected_idle and not (self.removes or self.replacement or self.open_ended)
+        return self.is_expected_idle and not (self.removes or self.replacement or self.open_ended or self.on_device)
+
+    @property
+    def is_new(self) -> bool:
+        """Whether the step is expected to do something, or may, that the last apply on its host has not done."""
+        if self.standing or self.is_quiet or self.verdict in (Verdict.READ, Verdict.CONTINGENT):
+            return False
+        if self.verdict is Verdict.NONE:
+            return not self.settled or self.replacement is not None
+        return self.verdict is Verdict.ACTION or self.unseen or not self.harmless
 
     @property
     def rests_on_answer(self) -> bool:

@@ -68,16 +68,17 @@ class ExpectedItem:
         """Return the step with its expectation and preview. `cause` is the task that has unsettled its probe."""
         assumptions = Assumptions()
         shown = self._outcomes = await self._reevaluation.outcomes(assumptions)
-        expected = self._expectation()
-        if expected is Expectation.RUNS:
-            self._add_to_forecast()
-        step = replace(self._step, expected=expected)
+        step = replace(self._step, expected=self._expectation())
         may_change = not (step.is_expected_idle or step.harmless)
         if may_change and Doubt.OUTDATED in assumptions.refused:
             # A present value is outdated if the plan expects to change it. Such a value must not hide a step, so the
-            # expectation was made without it. But a preview with it tells more than none.
+            # expectation was made without it. But a change that is previewed with it tells more than no preview.
             assumptions = Assumptions(Doubt.OUTDATED)
-            shown = await self._reevaluation.outcomes(assumptions) or shown
+            with_outdated = await self._reevaluation.outcomes(assumptions)
+            if with_outdated and any(each.preview.changes is not False for each in with_outdated):
+                shown = with_outdated
+        if step.expected is Expectation.RUNS:
+            self._add_to_forecast()  # after all previews, which would take the item's own change for an earlier one
         if step.is_uncertain or assumptions.is_used or self._probe.outlook.revised:
             step = _with_previews(step, [each.preview for each in shown or ()])
         if shown is None and self._task.args.get("state") == "absent":  # its entry has no arguments that say so
@@ -185,6 +186,9 @@ class ExpectedItem:
 
 def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:
     resources = tuple(each for preview in previews for each in preview.resources)
+    if step.is_uncertain and any(preview.changes is not False for preview in previews):
+        # A resource that looks right says nothing if the preview lacks an option, or an earlier task's work.
+        resources = tuple(each for each in resources if each.changes)
     diffs = tuple(each for preview in previews for each in preview.diffs)
     # Without a new diff the old one stays, since an apply shows from it how a file was edited after the plan.
     return replace(step, preview=resources, diffs=diffs or step.diffs)

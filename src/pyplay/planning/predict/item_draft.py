@@ -87,6 +87,8 @@ class ItemDraft:
 
     def is_harmless(self, args: ModuleOptions) -> bool:
         """Whether running the task counts as no change, as for a command with `changed_when: false`."""
+        if self.probe.writes_to_device:
+            return False
         if traits.is_temporary(self.item.task, args) and self.probe.temporary_paths.may_lead_out(args):
             return False
         task = self.item.task

@@ -37,6 +37,8 @@ from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.lookups import planned_in_scheduler
 from pyplay.planning.predict.modes import plan_mode
 from pyplay.planning.predict.planner import Planner
+from pyplay.planning.predict.standing import StandingSteps, without_standing
+from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import ended_units, loads_among
 from pyplay.planning.record.hosts import review_machines, settle_intents
 from pyplay.planning.record.ledger_recorder import MachineTracker
@@ -90,13 +92,14 @@ def _run_planning(
     owed: Mapping[str, Any],
     *,
     trace: Trace | None = None,
+    standing: StandingSteps | None = None,
 ) -> Plan:
     """Run the playbooks in planning mode. `owed` holds the handlers that earlier runs notified but did not run.
 
     `tracker` gets the machines that are contacted, and `trace` the tasks that are evaluated.
     """
     builder = PlanBuilder()
-    planner = Planner(builder, trace)
+    planner = Planner(builder, trace, standing)
     with (
         tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file,
         closing(ForecastLog(file.name)) as journal,
@@ -133,7 +136,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
 
     The ledger adds:
 
-    - the cause of each change;
+    - the cause of each change, and which actions are just as in the last apply;
     - the replacements, and the orphans (resources that no task manages any more);
     - the versions of the ledger's entries, which the apply checks to detect a stale plan.
     """
@@ -155,7 +158,12 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         tracker.ledger_view.loads = loads_among(debts)
         trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
         has_entries = bool(ledger.scopes(stack))
-        plan = _run_planning(project, console, playbooks, tracker, owed, trace=trace if has_entries else None)
+        applied = AppliedSteps(ledger, stack)
+        tracker.ledger_view.signs_steps = not (request.only_shown and applied.is_empty)
+        standing = StandingSteps(applied) if tracker.ledger_view.signs_steps else None
+        plan = _run_planning(
+            project, console, playbooks, tracker, owed, trace=trace if has_entries else None, standing=standing
+        )
         debts = {host: debts[host] for host in plan.hosts if host in debts}
         ended = ended_units(project, ledger, debts)
         plan = replace(plan, debts={host: tuple(each for each in debts[host] if each not in ended) for host in debts})
@@ -165,6 +173,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
         # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
+        plan = without_standing(plan, void)
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
         OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
         plan = with_secret_diffs_marked(plan, project.secret_files, ledger)

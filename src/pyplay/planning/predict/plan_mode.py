@@ -40,7 +40,7 @@ from pyplay.planning.predict.planned_item import PlannedItem, uncertainty_about
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.predict.present_values import with_loop_variables
 from pyplay.planning.predict.probed_item import ItemProbe
-from pyplay.planning.record.attachments import steps_of
+from pyplay.planning.record.attachments import Attachments, steps_of
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.record.task_recorder import TaskRecorder
 from pyplay.tasks.contract import outcome
@@ -154,6 +154,7 @@ class _PlannedTask(TaskHooks):
         self._guarded = work.guarded  # a `rescue` section would handle its failure
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
         self._items_known = True
+        self._items: dict[int, PlannedItem] = {}  # by loop position; look-ahead may start one a second time
         # By loop position, the events on which items wait until the earlier items are planned.
         self._positions: dict[int, asyncio.Event] = {}
         self._failure_vars: dict[str, Any] = {}
@@ -168,7 +169,7 @@ class _PlannedTask(TaskHooks):
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
         self._guessed_after = ""  # a task that may have made a variable wrong which this one has read
         self._variables = setup.journal.forecast(variables_of(run.host))
-        if self._variables.has_marks:
+        if self._variables.marks:
             run.base = watched(run.base, self._note_read)
 
     def _note_read(self, _scope: Scope, name: str, _raw: object) -> None:
@@ -179,7 +180,13 @@ class _PlannedTask(TaskHooks):
 
     async def run(self) -> TaskResult:
         with self._recorder.replay_key():  # stores what lookups return, so that the apply gets the same
-            return self.skipped() or self._for_controller(await self._recorder.run_items(self))
+            return self.skipped() or self._with_signatures(self._for_controller(await self._recorder.run_items(self)))
+
+    def _with_signatures(self, finished: TaskResult) -> TaskResult:
+        signatures = tuple(item.signature for item in self._items.values() if item.signature)
+        if not signatures:
+            return finished
+        return replace(finished, attachments=(finished.attachments or Attachments())._replace(signatures=signatures))
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
         setup, recorder = self._setup, self._recorder.recorder_of(item)
@@ -192,9 +199,10 @@ class _PlannedTask(TaskHooks):
         reach = Reach(is_certain=uncertainty is None, expected=is_expected)
         guarded, action_run = self._guarded, setup.action_run
         retry = None if self._renewed is None else self._retry_block
-        return PlannedItem(
+        planned = self._items[recorder.position] = PlannedItem(
             probe, uncertainty, reach, lambda: self._guessed_after, guarded=guarded, action_run=action_run, retry=retry
-        ).run()
+        )
+        return planned.run()
 
     def _retry_block(self, reason: str) -> None:
         """Make the variables unknown that a later attempt of the block may set to other values."""

@@ -47,6 +47,8 @@ from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.predict.present_values import with_present_values
 from pyplay.planning.predict.probed_step import conclude_probe
 from pyplay.planning.predict.probes import Judgement, judge
+from pyplay.planning.predict.shown_arguments import with_shown_arguments
+from pyplay.planning.predict.signatures import signature_of
 from pyplay.planning.predict.undecided_probes import with_probes
 from pyplay.planning.predict.undecided_step import leave_undecided, undecided_step
 from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
@@ -69,6 +71,7 @@ if TYPE_CHECKING:
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.predict.expectation import Reach
     from pyplay.planning.predict.probed_item import ItemProbe
+    from pyplay.planning.record.attachments import Signature
     from pyplay.tasks.contract.messages import IncludeCall
     from pyplay.tasks.item_outcome import ItemOutcome
     from pyplay.tasks.remote import TaskRemote
@@ -82,6 +85,8 @@ class PlannedItem:
     lifecycle rules; it is None if the item needs no lifecycle handling. `guessed_after` names an `UNSEEN` task that may
     have made a variable wrong which the item has read so far. `retry` is set if a failure would begin a block again,
     and is then called in its place.
+
+    Once the item is planned, `signature` sums up what decides what it does, if the plan needs that.
     """
 
     def __init__(
@@ -99,6 +104,8 @@ class PlannedItem:
         self._draft = ItemDraft(probe, guarded=guarded)
         self._conditions = PlannedConditions(uncertainty)  # an unknown `when` sets its `uncertainty`, too
         self._reach, self._guessed_after, self._retry = reach, guessed_after, retry
+        self.signature: Signature | None = None
+        self._remote: TaskRemote | None = None  # that of its probe
         self._lifecycle: PlannedLifecycle | None = None
         if action_run is not None:
             self._lifecycle = PlannedLifecycle(probe, self._conditions, action_run, lambda: self._draft.step)
@@ -165,6 +172,10 @@ class PlannedItem:
             self._draft.effects.add_unlisted_files(step, args)
             self._probe.temporary_paths.add_work(self._item.task, args)
             self._draft.step = replace(step, lasting=self._is_lasting(step, args))
+        if self._draft.step is not None:
+            self._draft.step = with_shown_arguments(self._draft.step, self._item)
+        if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
+            self.signature = await signature_of(self._recorder, self._draft.step, self._remote)
         return result
 
     def _pass_on_guess(self, result: Result) -> None:
@@ -298,7 +309,7 @@ class PlannedItem:
         """Probe the action instead of running it, make the item's step, and return the predicted result."""
         if not contacts_host(call.task):
             return await self._compute(call)
-        args = dict(call.args)
+        args, self._remote = dict(call.args), cast("TaskRemote", call.remote)
         try:
             if await self._probe.needs_no_probe(call):
                 return self._conclude(args, {"skipped": True}, Judgement(Verdict.ACTION))
@@ -307,9 +318,9 @@ class PlannedItem:
             self._probe.defer_if_fixable(error)
             raise
         resources, forecast, probe = self._recorder.resources, self._probe.forecast, self._probe
-        judgement = judge(
-            call.task, args, answer, resources, forecast, read_only=probe.is_read_only_run, unsure=probe.unsure
-        )
+        is_read = probe.is_read_only_run or (traits.is_read(call.task) and not answer.get("skipped"))
+        read_only = is_read and not probe.writes_to_device
+        judgement = judge(call.task, args, answer, resources, forecast, read_only=read_only, unsure=probe.unsure)
         answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `judge` needs that
         answer = self._conclude(args, self._recorder.with_owed_change(answer), judgement)
         # Drop the stored answer, so that the apply runs the task again. A stored answer would not set the variables of

@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.planning.predict.builder import PlanBuilder
+    from pyplay.planning.predict.standing import StandingSteps
     from pyplay.planning.remove.trace import Trace
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
@@ -46,10 +47,13 @@ _EARLIER_FAILURE = Uncertainty("whether an earlier task fails", contingent=True)
 
 
 class Planner(Observer):
-    """Observes the planning run, and adds its steps to `builder`, and what it evaluates to `trace`."""
+    """Observes the planning run, and adds its steps to `builder`, and what it evaluates to `trace`.
 
-    def __init__(self, builder: PlanBuilder, trace: Trace | None = None) -> None:
-        self._builder, self._trace = builder, trace
+    With a ledger, `standing` marks the steps that are just as in the last apply.
+    """
+
+    def __init__(self, builder: PlanBuilder, trace: Trace | None = None, standing: StandingSteps | None = None) -> None:
+        self._builder, self._trace, self._standing = builder, trace, standing
         self._uncertainties = Uncertainties()
         self._titles: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host: rendered names of tasks
         self._unknown_inventory = ""  # what is unknown, once an undecided task may have changed the inventory
@@ -181,7 +185,7 @@ class Planner(Observer):
     def _add_to_plan(self, task: Task, result: TaskResult) -> None:
         """Add the steps of `result`, and the variables that it sets to unknown values. A failure always gets a step."""
         host = result.host
-        for step in steps_of(result):
+        for step in self._standing.steps_of(task, result) if self._standing else steps_of(result):
             self._builder.add(host, _with_titles(step, self._titles[host]) if host in self._titles else step)
             if step.verdict is Verdict.ACTION and (step.scope or host) == CONTROLLER:
                 self._local_action = self._local_action or step.name
@@ -201,6 +205,8 @@ class Planner(Observer):
             uncertainty = _uncertainty_of(result) or Uncertainty(reason)
             uncertainty = replace(uncertainty, expected=result.result.get(EXPECTS_CHANGE))
         self._uncertainties.notify(result.host, handlers, uncertainty)
+        if self._standing is not None:
+            self._standing.notified(result, handlers)
 
     def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
         """Record the hosts that have failed or are unreachable."""

@@ -36,13 +36,14 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.controller_files import ControllerFiles
 from pyplay.planning.predict.in_turn import InTurn, in_turn
 from pyplay.planning.predict.probes import content_diffs
+from pyplay.planning.predict.removed_lines import RemovedLines
 from pyplay.planning.record.item_recorder import ItemRecorder, uses_result
 from pyplay.tasks.actions import fetch
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content
 from pyplay.tasks.actions.registry import action_of
-from pyplay.tasks.contract.comparison import UNWRITTEN_BACKUP
+from pyplay.tasks.contract.comparison import COMMANDS, REQUESTS, UNWRITTEN_BACKUP
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.parts import ActionOptions, RemoteCall, SendCall
@@ -73,6 +74,7 @@ class ItemProbe:
 
     Attributes:
         is_read_only_run: Whether the real run would do no more than the probe does.
+        writes_to_device: Whether it would send a network device more than reads, whatever the task says of itself.
         unsure: Whether the real run would first change something that the answer depends on, like apt's package lists.
         source_paths: What the action has read on the controller, such as its `src`.
         unknown_content: Set if the content of the file to write is unknown.
@@ -89,7 +91,7 @@ class ItemProbe:
     ) -> None:
         self.recorder, self.journal, self._item = recorder, journal, recorder.item
         self._wait_for_turn, self._routes = turn, routes
-        self.is_read_only_run = self.unsure = False
+        self.is_read_only_run = self.writes_to_device = self.unsure = False
         self.source_paths = set[str]()
         self.unknown_content: Unknown | None = None
         self.transfer: Transfer | None = None
@@ -258,8 +260,11 @@ class ItemProbe:
         """Run the action of a network device, whose plugin reads and writes the controller's files by itself."""
         answer, _ = await run_with_known_content(call)
         device = cast("Device", await cast("TaskRemote", call.remote).device())
+        if device.has_held_back and not self.recorder.is_check_mode:
+            self.writes_to_device, self.is_read_only_run = True, False
         self._defer_if_commands_unknown(device, call, answer)
         self._defer_if_source_changes(call, answer)
+        self._defer_if_lines_removed(answer)
         # With `backup: true`, the real run saves the device's configuration to a file, which a later task may read.
         if backup_path := answer.pop(UNWRITTEN_BACKUP, None):
             self.journal.add(CONTROLLER, Effect(task=call.task.label, paths=(backup_path,)))
@@ -271,7 +276,7 @@ class ItemProbe:
         A plan lets `show running-config` through, but *holds back* a request that may change the device. The plugin
         then goes on without the device's real answer.
         """
-        is_read = self.is_read_only_run or traits.is_read(call.task)
+        is_read = not self.writes_to_device and (self.is_read_only_run or traits.is_read(call.task))
         # A step can show such requests only as the diff of a single module call.
         can_be_shown = not is_read and len(self.recorder.calls) == 1 and answer.get("diff")
         if device.has_held_back and not can_be_shown:
@@ -279,6 +284,21 @@ class ItemProbe:
         # The plugin has used the connection without any module, so there is no call to show its change.
         if device.was_called_directly and answer.get("changed") and not (is_read or self.recorder.calls):
             Unknown("what the action plugin sends outside check mode").refuse()
+
+    def _defer_if_lines_removed(self, answer: Result) -> None:
+        """Leave a device's item undecided if it may add back what an earlier one removes. Note what it removes."""
+        diffs = content_diffs(answer.get("diff"))
+        if not diffs or REQUESTS not in diffs[-1]:  # its module only reads
+            return
+        # The arguments of the module have the text of a `src`, too.
+        if remover := self.removed_lines.remover_of([each.args for each in self.recorder.calls]):
+            Unknown(f"what '{remover}' removes, which this task may add back").refuse()
+        self.removed_lines.add(self._item.task.label, [diffs[-1][REQUESTS], diffs[-1][COMMANDS]])
+
+    @property
+    def removed_lines(self) -> RemovedLines:
+        """What the earlier steps remove from the item's network device."""
+        return RemovedLines(self.journal, self._item.target)
 
     def _defer_if_source_changes(self, call: ActionCall, answer: Result) -> None:
         """Leave a device's item undecided if an earlier task may write its `src`, as a `template` on localhost does."""

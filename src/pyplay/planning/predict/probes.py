@@ -23,7 +23,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Forecast, first_cause
 from pyplay.planning.model.steps import Verdict
-from pyplay.planning.model.traits import interfering_task, is_read, is_really_skipped, is_reloading_handler
+from pyplay.planning.model.traits import interfering_task, is_really_skipped, is_reloading_handler
 from pyplay.planning.model.values import to_stored
 from pyplay.tasks.predictions import LACKS, PossibleObjects
 
@@ -72,7 +72,7 @@ def judge(
     if not cause and answer.get("failed"):
         cause = _task_that_provides(answer.get(LACKS), forecast)
 
-    if read_only or (is_read(task) and not answer.get("skipped")):
+    if read_only:
         return Judgement(Verdict.READ, cause)
     if answer.get("failed") and not cause:
         # A third party's module does not say what it lacks for its file, such as the directory or a key.

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import Unknown
@@ -21,6 +22,7 @@ from pyplay.planning.model import traits
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
 from pyplay.planning.model.read_only_tasks import is_declared
 from pyplay.planning.model.steps import CONTROLLER, Step, Verdict
+from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY, altered_facts
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.tasks.keywords import notifications_of
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pyplay.base.source.shapes import ModuleOptions, Result
+    from pyplay.language.playbook.model import Task
     from pyplay.planning.predict.item_draft import ItemDraft
     from pyplay.planning.predict.planned_lifecycle import PlannedLifecycle
     from pyplay.tasks.contract.uncertainty import Uncertainty
@@ -58,6 +61,11 @@ def leave_undecided(
     open_ended = variables is None and (action.is_include_or_meta or action.is_set_fact or action.is_include_vars)
     affects_later_tasks = open_ended or action.regroups  # `add_host` and `group_by` change the inventory
     harmless = not affects_later_tasks and (not contacts_host(task) or draft.is_harmless(args))
+    # An apply lets a harmless step only read from a device. So what may send more must be listed.
+    on_device = draft.recorder.may_reach_device() and not (harmless and _only_reads_device(task, args))
+    if on_device:
+        harmless = False
+        draft.probe.removed_lines.add(task.label, to_stored(args or task.args))
 
     unknown = Unknown(uncertainty.reason, uncertainty.decided_by)
     if action.gathers_facts:  # of the facts that the host has, only those that earlier tasks may change
@@ -65,7 +73,9 @@ def leave_undecided(
     draft.set_unknown([*(variables or ()), *traits.fact_names(task, args)], unknown)
 
     draft.recorder.calls.clear()
-    draft.step = undecided_step(draft, lifecycle, uncertainty, harmless=harmless, open_ended=open_ended)
+    draft.step = undecided_step(
+        draft, lifecycle, uncertainty, harmless=harmless, open_ended=open_ended, on_device=on_device
+    )
 
     # Tell later tasks what this one may do. Of a host that does not exist yet, not even the facts' names are known.
     if open_ended or (action.gathers_facts and draft.probe.forecast.task_with_mark(ABSENT)):
@@ -101,6 +111,17 @@ def undecided_step(
     return draft.new_step(
         verdict, settled=False, reason=uncertainty.reason, decided_by=uncertainty.decided_by, **fields
     )
+
+
+def _only_reads_device(task: Task, args: ModuleOptions) -> bool:
+    """Whether the module of `task` is one that reads, or all its commands are known to."""
+    if traits.is_read(task) or task.check_mode is True:
+        return True
+    from pyplay.plugins.network.commands import only_shows  # noqa: PLC0415  # only for devices
+
+    given = args.get("commands") or args.get("command")
+    commands = given if is_list(given) else [given]
+    return all(isinstance(command, str) and only_shows(command) for command in commands)
 
 
 def _may_report_change(draft: ItemDraft, args: ModuleOptions, *, harmless: bool) -> bool:

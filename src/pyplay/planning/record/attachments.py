@@ -89,6 +89,24 @@ class TaskReads(NamedTuple):
 NO_READS = TaskReads()
 
 
+class Signature(NamedTuple):
+    """What decides what one item of a planned task does. See `predict.signatures`.
+
+    Attributes:
+        item: The item's position in its loop.
+        digest: The digest of all that is known of it. Empty if something could not be read, such as a lookup.
+        may_stand: Whether its step may be a standing one. Otherwise it only passes values on to other steps.
+        names: The variables that its templates and conditions may read.
+        unknown_names: Those on which `digest` would depend, if their values were known before the apply.
+    """
+
+    item: int
+    digest: str
+    may_stand: bool = False
+    names: frozenset[str] = frozenset()
+    unknown_names: frozenset[str] = frozenset()
+
+
 class Attachments(NamedTuple):
     """The value of `ItemOutcome.attachments` and `TaskResult.attachments`.
 
@@ -96,11 +114,13 @@ class Attachments(NamedTuple):
         steps: The plan's entries. A task's result has them only if a plan is made or applied.
         notes: For a task, the updates for the ledger.
         reads: For a task in a run with a ledger, what it has read.
+        signatures: For a task in a plan with a ledger, those of its items that have one.
     """
 
     steps: tuple[Step, ...] = ()
     notes: LedgerNotes | None = None
     reads: TaskReads = NO_READS
+    signatures: tuple[Signature, ...] = ()
 
 
 def steps_of(result: TaskResult | ItemOutcome) -> tuple[Step, ...]:

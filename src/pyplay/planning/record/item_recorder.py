@@ -233,16 +233,25 @@ class ItemRecorder:
 
     def _machine_of(self, target: str) -> str:
         """Work out the machine from the variables of `target`, for an item whose connection is not known yet."""
+        kind, action = self._connection_kind(target), traits_of(self.item.task.resolved_action)
+        # A network device runs no Python, so an ordinary module runs on the controller instead.
+        runs_on_controller = kind in DEVICE_KINDS and action.name not in DEVICE_ACTIONS
+        return CONTROLLER if kind == "local" or runs_on_controller else str.__str__(target)
+
+    def may_reach_device(self) -> bool:
+        """Whether the item's module may talk to a network device."""
+        is_third_party = traits_of(self.item.task.resolved_action).is_third_party
+        return is_third_party and self._connection_kind(self.item.target) in DEVICE_KINDS
+
+    def _connection_kind(self, target: str) -> str:
+        """Return the kind of connection that the variables of `target` ask for, or "" if they cannot be read."""
         context, task = self.item.context, self.item.task
         try:
             templar = context.variables.templar(target, self.item.play, task)
             kind = variable(templar, "ansible_connection") or templar.resolve(task.connection)
         except AuthorError:
-            return str.__str__(target)
-        kind = short_name(str(kind or context.options.connection or context.settings.transport))
-        # A network device runs no Python, so an ordinary module runs on the controller instead.
-        runs_on_controller = kind in DEVICE_KINDS and traits_of(task.resolved_action).name not in DEVICE_ACTIONS
-        return CONTROLLER if kind == "local" or runs_on_controller else str.__str__(target)
+            return ""
+        return short_name(str(kind or context.options.connection or context.settings.transport))
 
     # -- its calls -----------------------------------------------------------------------------------------------
 

@@ -63,6 +63,7 @@ class LedgerView:
         self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
         self.run, self.sources = run, sources
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
+        self.signs_steps = False  # in a plan, whether steps need their signatures (see `predict.signatures`)
         self.loads: Mapping[str, set[str]] = {}  # by host, the subjects of the debts of the kind `Owing.LOAD`
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
         self.machines = SeenMachines(ledger, records=records)  # who has answered this worker

@@ -1,7 +1,10 @@
 """Decide which of a task's arguments its entry shows: all those that the rest of the entry does not.
 
 The title, the attributes and the diff usually say everything. But a request has no resource, a download has no diff,
-and `recurse` is no attribute. Only built-in modules are covered, since only their secret options are known here.
+and `recurse` is no attribute.
+
+The table of a built-in module says which of its options are secret. For a third-party module, the step has what its
+source says of `no_log`. Any other option of such a module is hidden if its name or its value looks like a secret.
 """
 
 from __future__ import annotations
@@ -18,7 +21,7 @@ from pyplay.ledger.resources.model import DIGESTS
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import Pending, is_known
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.remote.module_utils.secret_names import may_be_secret
+from pyplay.remote.module_utils.secret_names import may_be_secret, names_secret
 from pyplay.report.places import without_password_in
 from pyplay.tasks.actions.spec import options_in
 from pyplay.tasks.actions.tables import builtin_table
@@ -37,6 +40,8 @@ _LOGIN = re.compile(r"(?<=://)[^/\s]{1,2000}(?=@)")
 _NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # of a query or a form
 _NAME = re.compile(r"""(?<![\w./@%\[\]-])([\w.%\[\]-]++)\\?["']? *+[=:>] *+""")
 _SCHEME = re.compile(r"\b((?:Bearer|Basic) )\S+")  # of HTTP authentication
+_ABOUT_SECRET = re.compile(r"^update_|_(path|file|dir|size|length|type|usage|method|plugin|algorithm|name)$")
+_TOKEN = re.compile(r"[\w+=.-][\w+/=.-]*")  # one word that is no path
 _LONG_WORD = re.compile(r"[A-Za-z0-9]{20,}")
 
 
@@ -47,18 +52,20 @@ class ShownArguments:
         self._step, self._hide = step, hide
         self._traits = traits_of(step.action)
         self._table = builtin_table(self._traits.name)
-        self._given = step.arguments or {}
+        self._given = step.arguments or step.shown_arguments or {}
         required = (name for name in self._given if self._option(name).get("required"))
         candidates = (*SUBJECTS, *sorted(required, key=self._position)) if self._traits.contacts_host else SUBJECTS
-        self._subject = next((name for name in candidates if self._given.get(name)), "")
+        aliases = (name for name in self._given if self._table.names.get(name) in SUBJECTS)
+        self._subject = next((name for name in (*candidates, *aliases) if self._given.get(name)), "")
 
     def subject(self) -> str:
         """Return a short description of what the task acts on, such as `nginx (present)`."""
         if not self._subject:  # such as apt with update_cache
             return self._hide(", ".join(self._in_subject()))
-        value = (
-            _with_known_parts(self._given[self._subject]) if self._subject in SUBJECTS else self._shown(self._subject)
-        )
+        if self._subject in SUBJECTS and not self._step.no_log_options.get(self._subject):
+            value = _with_known_parts(self._given[self._subject])
+        else:
+            value = self._shown(self._subject)
         words = list(value) if is_list(value) else [value]
         if "state" in self._in_subject()[1:]:
             words.append(f"({self._given['state']})")
@@ -75,7 +82,9 @@ class ShownArguments:
         step, traits = self._step, self._traits
         may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
         is_idle = step.verdict is Verdict.NONE and (step.settled or step.is_expected_idle)
-        if not (may_change and self._table.options) or is_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
+        if not may_change or is_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
+            return {}
+        if traits.is_third_party and step.diffs:  # it has said what it does, as with the commands of a device
             return {}
         has_own_title = step.verdict not in (Verdict.CHANGE, Verdict.NONE)
         listed = step.preview or (() if has_own_title else step.resources)
@@ -90,7 +99,7 @@ class ShownArguments:
 
     def _in_subject(self) -> list[str]:
         if not self._subject:
-            return [name for name, flag in self._given.items() if flag is True]
+            return [name for name, flag in self._given.items() if flag is True and not self._traits.is_third_party]
         has_state = self._subject != "state" and isinstance(self._given.get("state"), str)
         return [self._subject, "state"] if has_state else [self._subject]
 
@@ -141,10 +150,33 @@ class ShownArguments:
     def _shown(self, name: str) -> Any:
         """Return the value of an argument without its secrets."""
         option, value = self._option(name), self._hide(self._value(name))
+        if self._traits.is_third_party:
+            return self._third_party_value(name, value, self._given)
         is_secret = option.get("no_log") if option else may_be_secret(name)
         if is_secret or self._table.names.get(name) in self._traits.confidential:
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         return without_credentials(value)
+
+    def _third_party_value(self, name: str, value: Any, siblings: Mapping[str, Any]) -> Any:
+        """Return the `value` of the option `name` without its secrets. `siblings` are the options beside it."""
+        if isinstance(value, bool):
+            return value
+        if self._step.no_log_options.get(name, _looks_secret(name, siblings)):
+            return dict.fromkeys(value, MASK) if is_map(value) else MASK
+        if is_map(value):
+            return {key: self._third_party_value(str(key), member, value) for key, member in value.items()}
+        if is_list(value):
+            return [self._third_party_value("", each, {}) for each in _member(value)]
+        if isinstance(value, str) and ("PRIVATE KEY" in value or (_TOKEN.fullmatch(value) and _looks_random(value))):
+            return MASK
+        return without_credentials(value)
+
+
+def _looks_secret(name: str, siblings: Mapping[str, Any]) -> bool:
+    """Whether an option that does not say so is likely to be a secret."""
+    if name == "value":  # as beside `option: password`
+        return any(isinstance(each, str) and names_secret(each) for each in siblings.values())
+    return "header" in name or (may_be_secret(name) and not _ABOUT_SECRET.search(name))
 
 
 def _keeps_content(resource: Resource) -> bool:

@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.planning.render.lines import Line, detail, diff_lines, title
 from pyplay.planning.render.merging import HostLines
-from pyplay.planning.render.plan_text import format_value, pluralize
+from pyplay.planning.render.plan_text import pluralize
+from pyplay.planning.render.resource_text import format_value
 from pyplay.planning.render.sections import Sections
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import one_line

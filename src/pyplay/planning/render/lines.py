@@ -60,16 +60,21 @@ def remark(text: str) -> Line:
     return Line(INDENT + text, Kind.CONTEXT)
 
 
-def diff_lines(text: str, resources: int = 1) -> Iterator[Line]:
-    """Yield the lines of a unified diff, which stands below the titles of so many `resources`."""
+def diff_lines(text: str, resources: int = 1, *, is_brief: bool = False) -> Iterator[Line]:
+    """Yield the lines of a unified diff, which stands below the titles of so many `resources`.
+
+    If it `is_brief`, a file that is new or was empty has only its text.
+    """
     lines = text.rstrip("\n").split("\n") if text.strip() else []
     file_count = sum(line.startswith("--- before") for line in lines)
     if resources <= 1 and file_count == 1 and lines[0].startswith("--- before"):
         lines = lines[2:]  # drop the diff's header: the resource's line already names the file
     is_new_file = False
     for line in lines:
-        if not line.startswith("+"):
+        if not line.startswith(("+", "\\")):
             is_new_file = line.startswith("@@ -0,0 ")
+        if is_brief and is_new_file and not line.startswith("+"):
+            continue
         if line.startswith("@@ "):
             kind = Kind.POSITION
         elif line.startswith(" "):

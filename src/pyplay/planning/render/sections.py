@@ -6,8 +6,9 @@
             +port=81  ← web except web07 (39 hosts)
             +port=99  ← only web07
 
-Without -v, long new files are folded, and so are lines in which many hosts each have a value of their own. A line in
-which a host departs from the rest is never folded.
+Without -v, long new files are folded, and so are lines in which many hosts each have a value of their own. Where there
+are many new files, as in a first installation, their lines are only counted. A line in which a host departs from the
+rest is never folded.
 """
 
 from __future__ import annotations
@@ -30,6 +31,7 @@ if TYPE_CHECKING:
 
 ARROW = "  ← "
 _MAX_NEW_LINES, _FIRST_NEW_LINES = 20, 5
+_MANY_NEW_FILES, _FEW_NEW_LINES = 10, 3  # among more new files, only the text of such short ones is shown
 _EXAMPLES = 2
 _LONG = 50  # lines
 _WORD = re.compile(r"[\w.-]+|.")
@@ -43,6 +45,7 @@ class Sections:
         self.names = HostNames(document, output)
         self._line_count = 0
         self._odd_entries: Counter[str] = Counter()  # by host
+        self.counts_new_text = False  # whether the text of a new file was left out
 
     @property
     def is_long(self) -> bool:
@@ -52,11 +55,15 @@ class Sections:
     def write(self, texts: Sequence[HostLines], *, heading: str = "", closing: str = "") -> None:
         """Write the entries of `texts`. Each section has `heading` before its hosts, and ends with `closing`."""
         positions = {host: number for number, host in enumerate(host for text in texts for host in text.hosts)}
-        entries = merged(texts, abridges_names=not self._output.verbosity)
+        entries = list(merged(texts, abridges_names=not self._output.verbosity))
+        new_files = sum(any(_is_all(row, Kind.NEW_TEXT) for row in entry.rows) for entry in entries)
         for hosts, adjacent in groupby(entries, lambda entry: sorted(entry.hosts, key=positions.__getitem__)):
             lines: list[str] = []
             for entry in adjacent:
-                lines += self._entry_lines(entry)
+                rows = entry.rows
+                if new_files > _MANY_NEW_FILES and not self._output.verbosity:
+                    rows = self._with_new_text_counted(rows, len(entry.hosts))
+                lines += self._entry_lines(rows, len(entry.hosts))
                 self._odd_entries.update(_odd_hosts(entry, positions))
             self.write_section(hosts, [*lines, closing] if closing else lines, heading)
 
@@ -75,9 +82,23 @@ class Sections:
         hosts = [f"{host} ({count} {'entry' if count == 1 else 'entries'})" for host, count in counts]
         return [one_line(f"Unlike most hosts: {join_names(hosts)}.")]
 
-    def _entry_lines(self, entry: MergedEntry) -> Iterator[str]:
-        total = len(entry.hosts)
-        for is_new_file, adjacent in groupby(entry.rows, lambda row: _is_all(row, Kind.NEW_TEXT)):
+    def _with_new_text_counted(self, rows: Sequence[Row], total: int) -> list[Row]:
+        """Return the `rows` of an entry for `total` hosts. The size of a new file that all get replaces its text."""
+        kept: list[Row] = []
+        for is_new_file, adjacent in groupby(rows, lambda row: _is_all(row, Kind.NEW_TEXT)):
+            text = list(adjacent)
+            if not is_new_file or len(text) <= _FEW_NEW_LINES or not all(_is_common(row, total) for row in text):
+                kept += text
+                continue
+            self.counts_new_text = True
+            # It follows the name of its file, which is in a header of the diff if the entry has several.
+            name = len(kept) - 1 if all(line.text.startswith(f"{INDENT}+++ ") for line in kept[-1]) else 0
+            size = f", {len(text):,} lines"
+            kept[name] = {line._replace(text=line.text + size): hosts for line, hosts in kept[name].items()}
+        return kept
+
+    def _entry_lines(self, all_rows: Sequence[Row], total: int) -> Iterator[str]:
+        for is_new_file, adjacent in groupby(all_rows, lambda row: _is_all(row, Kind.NEW_TEXT)):
             rows = list(adjacent)
             folds = is_new_file and len(rows) > _MAX_NEW_LINES and not self._output.verbosity
             shown = _FIRST_NEW_LINES if folds else len(rows)

@@ -28,7 +28,7 @@ class DisplayWarnings(QuietReporter):
         def write(text: str) -> None:
             display.display(text, stderr=True)
 
-        super().__init__(replace(output, err=write, exact_err=True))
+        super().__init__(replace(output, err=write, exact_err=True, repeats=None))
         self._display, self.active = display, False
 
     def activate(self) -> None:

@@ -48,7 +48,7 @@ def remembered(
 
     `Remembering.watch` explains `words` and `only`.
     """
-    with Remembering() as run, console.logging_errors():
+    with Remembering() as run, console.reporting():
         run.watch(project, console, kind, words, only)
         return run.ended(work())
 

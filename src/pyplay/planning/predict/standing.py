@@ -1,0 +1,123 @@
+"""In the controller, find the *standing* steps of a plan: those that are just as in their host's last apply.
+
+A mail role may run twenty `postconf` commands in every apply. The plan's text counts them in one line, so that the one
+which a commit has changed stands out. The evidence is each step's signature (see `signatures`), which the last
+successful apply has left in the ledger.
+
+A step is also new if it follows from a new one. The restart after a changed file is listed, although the last apply
+has restarted that service, too. So this module follows variables, notifications and includes from step to step.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.model import TaskKind
+from pyplay.planning.model.steps import Verdict
+from pyplay.planning.record.attachments import steps_of
+from pyplay.run.resume.journal import names_set_by
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.planning.model.steps import Plan, Step
+    from pyplay.planning.record.applied_steps import AppliedSteps
+    from pyplay.planning.record.attachments import Signature
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class _Origin(NamedTuple):
+    """The task behind a variable, a notification or an include: its signatures, and whether it does anything new."""
+
+    digest: str = ""
+    is_new: bool = False
+
+
+class _Host:
+    """What the tasks of one host have passed on so far."""
+
+    def __init__(self) -> None:
+        self.variables: dict[str, _Origin] = {}
+        self.includes: dict[str, _Origin] = {}  # the undecided ones, by how the addresses of their tasks begin
+        self.handlers: dict[str, bool] = {}  # by address: whether a new step has notified it
+        self.latest = _Origin()  # that of the result whose handlers are notified next
+        self.occurrences = Counter[str]()  # by digest
+
+
+class StandingSteps:
+    """Follows the results of a plan, and compares their steps with the `applied` ones."""
+
+    def __init__(self, applied: AppliedSteps) -> None:
+        self._applied = applied
+        self._hosts: defaultdict[str, _Host] = defaultdict(_Host)
+        self._shared: dict[str, _Origin] = {}  # the variables that a task sets for other hosts, as with `run_once`
+
+    def steps_of(self, task: Task, result: TaskResult) -> list[Step]:
+        """Return the steps of `result` with their signatures, and with the standing ones marked."""
+        host = self._hosts[result.host]
+        signatures = result.attachments.signatures if result.attachments else ()
+        by_item = {signature.item: self._completed(task, host, signature) for signature in signatures}
+        candidates = {signature.item for signature in signatures if signature.may_stand}
+        steps = [
+            self._marked(result.host, step, by_item[step.item]) if step.item in candidates else step
+            for step in steps_of(result)
+        ]
+
+        is_new = any(step.is_new for step in steps) or any(each.is_new for each in by_item.values())
+        origin = host.latest = _Origin(_digest([each.digest for each in by_item.values()]), is_new)
+        variables = self._shared if task.run_once or task.delegate_facts else host.variables
+        variables.update(dict.fromkeys(names_set_by(result), origin))
+        if result.includes and steps:
+            host.includes[stable_address(task.address + SEPARATOR)] = origin
+        return steps
+
+    def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
+        """Note that the latest result of its host notifies `handlers`."""
+        host = self._hosts[result.host]
+        for handler in handlers:
+            host.handlers[handler.address] = host.handlers.get(handler.address, False) or host.latest.is_new
+
+    def _completed(self, task: Task, host: _Host, signature: Signature) -> _Origin:
+        """Return `signature` with those of the tasks that it depends on, and whether one of these is new."""
+        if not signature.digest:
+            return _Origin(is_new=True)
+        address = stable_address(task.address)
+        includes = [origin for start, origin in host.includes.items() if address.startswith(start)]
+        sources = [*includes, *self._origins(host, signature.unknown_names)]
+        digest = _digest([address, signature.digest, *(each.digest for each in sources if each.digest)])
+        host.occurrences[digest] += 1  # a loop may have got one item a second time
+
+        is_new = any(each.is_new for each in (*includes, *self._origins(host, signature.names)))
+        if task.kind is TaskKind.HANDLER:
+            is_new = is_new or host.handlers.get(task.address, True)  # without a notification, it is still owed
+        return _Origin(_digest([digest, host.occurrences[digest]]), is_new)
+
+    def _origins(self, host: _Host, names: Collection[str]) -> list[_Origin]:
+        tables = host.variables, self._shared
+        return [table[name] for name in sorted(names) for table in tables if name in table]
+
+    def _marked(self, host: str, step: Step, origin: _Origin) -> Step:
+        if step.verdict is Verdict.FAILURE:  # its `failed_when` holds, for example
+            return step
+        step = replace(step, signature=origin.digest)
+        return replace(step, standing=not origin.is_new and self._applied.has(host, step))
+
+
+def _digest(parts: Sequence[object]) -> str:
+    return hashlib.sha256(ascii(parts).encode()).hexdigest()[:24] if parts else ""
+
+
+def without_standing(plan: Plan, machines: Collection[str]) -> Plan:
+    """Return `plan` without standing steps on `machines`, which are not those that the last apply has reached."""
+    if not machines:
+        return plan
+    hosts = dict(plan.hosts)
+    for name, host in plan.hosts.items():
+        steps = (replace(step, standing=False) if (step.scope or name) in machines else step for step in host.steps)
+        hosts[name] = replace(host, steps=tuple(steps))
+    return replace(plan, hosts=hosts)

@@ -1,0 +1,107 @@
+"""Record the actions and undecided steps of each host's last successful apply, so that a plan can tell what is new.
+
+A step is known by its signature (see `predict.signatures`). Its arguments may be secret, so the ledger has only a keyed
+digest of that. Each host has one document, with two lists:
+
+    "ran"       the steps that have run
+    "shown"     the undecided steps that the plan has listed, but the apply has skipped
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import STEPS, update
+from pyplay.ledger.model import Document, Transaction
+from pyplay.planning.model.basis import planned_hosts
+from pyplay.planning.model.steps import Expectation, Verdict
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Mapping
+
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.model.steps import Plan, Step
+
+
+class AppliedSteps:
+    """The steps that `ledger` has for the hosts of `stack`."""
+
+    def __init__(self, ledger: Ledger, stack: str) -> None:
+        self._ledger, self._stack = ledger, stack
+        self._digests: dict[str, str] = {}  # by signature; hosts share most of them
+
+    @cached_property
+    def _documents(self) -> Mapping[str, Document]:
+        return self._read()
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether no step is recorded for any host."""
+        return not self._documents
+
+    def has(self, host: str, step: Step) -> bool:
+        """Whether the last apply on `host` has run `step`, or has skipped it while it is no more likely to run now."""
+        document = self._documents.get(self._name_of(host))
+        if document is None:
+            return False
+        digest = self._digest_of(step)
+        is_likely = step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS
+        return digest in document.body["ran"] or (not is_likely and digest in document.body["shown"])
+
+    def begin(self, plan: Plan) -> None:
+        """Forget the steps that `plan` lacks, and the hosts that are other machines now. Raises LedgerError.
+
+        If its apply fails, it may yet have run their successors. To go back to an earlier command is then new again.
+        """
+        void = plan.ledger.void if plan.ledger else ()
+
+        def remaining(host: str, recorded: Any) -> dict[str, list[str]]:
+            steps = (step for step in plan.hosts[host].steps if step.signature and (step.scope or host) not in void)
+            digests = set(map(self._digest_of, steps))
+            return {name: sorted(digests.intersection(listed)) for name, listed in recorded.items()}
+
+        self._write([name for name, _ in planned_hosts(plan)], remaining)
+
+    def end(self, plan: Plan, hosts: Collection[str], has_run: Callable[[str, Step], bool]) -> None:
+        """Record the steps of the `hosts` on which the apply of `plan` has succeeded. Raises LedgerError."""
+
+        def applied(host: str, _recorded: Any) -> dict[str, list[str]]:
+            ran, shown = set[str](), set[str]()
+            for step in plan.hosts[host].steps:
+                if step.signature and has_run(host, step):
+                    ran.add(self._digest_of(step))
+                elif step.signature and step.is_uncertain and not step.is_quiet:
+                    shown.add(self._digest_of(step))
+            return {"ran": sorted(ran), "shown": sorted(shown)}
+
+        self._write(hosts, applied)
+
+    def _write(self, hosts: Collection[str], new_body: Callable[[str, Any], dict[str, list[str]]]) -> None:
+        def transaction() -> Transaction:
+            documents, changes = self._read(), Transaction()
+            for host in hosts:
+                name = self._name_of(host)
+                document = documents.get(name) or Document(STEPS, name)
+                body = new_body(host, document.body or {})
+                if any(body.values()) and body != document.body:
+                    changes.put.append(replace(document, body=body))
+                elif not any(body.values()) and document.version:
+                    changes.remove.append(document)
+            return changes
+
+        update(self._ledger, transaction)
+
+    def _read(self) -> dict[str, Document]:
+        start = self._name_of("").removesuffix('"]')
+        return {document.name: document for document in self._ledger.documents(STEPS, start)}
+
+    def _name_of(self, host: str) -> str:
+        return dumps([self._stack, host])
+
+    def _digest_of(self, step: Step) -> str:
+        if step.signature not in self._digests:
+            self._digests[step.signature] = self._ledger.codec.digest(step.signature, secret=True)[:20]
+        return self._digests[step.signature]

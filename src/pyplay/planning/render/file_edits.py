@@ -1,0 +1,186 @@
+"""Join the entries that edit one file, so that a reader gets one diff for it.
+
+Each `lineinfile` is probed against the file as it is now. So five of them give five diffs of the same old text, each
+with its own lines of context. `joined_edits` lays them over each other. An edit that touches the same line as an
+earlier one keeps an entry of its own. The input and the output are steps of the plan's document (see `document`).
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.report.shown import join_names
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+
+_EDITS = ("part", "ini_option", "sysctl")  # the kinds of resource whose diff says all that their names do
+_HUNK = re.compile(r"@@ -(\d+)(?:,(\d+))? \+\d+(?:,\d+)? @@")
+_MAX_TASKS = 3
+
+
+class _Patch(NamedTuple):
+    """The diff of one edit. Lines are numbered as in the old text, from 1.
+
+    Attributes:
+        old: The old lines that it shows.
+        deleted: The numbers of those that go.
+        added: The new lines, by the number of the old line that they follow.
+    """
+
+    old: dict[int, str]
+    deleted: set[int]
+    added: dict[int, list[str]]
+
+
+def joined_edits(steps: Sequence[JsonObject]) -> list[JsonObject]:
+    """Return `steps`, with one step in place of the edits of each file. It stands where the first edit does."""
+    entries: list[JsonObject | _EditedFile] = []
+    open_files: dict[tuple[str, str], _EditedFile] = {}  # by machine and path: those that may take further edits
+    for step in steps:
+        path = _edited_path(step)
+        if not path:
+            entries.append(step)
+            for resource in _changing(step):  # later edits start from what this step writes
+                open_files.pop((step["scope"], resource["id"]), None)
+            continue
+        file = open_files.get((step["scope"], path))
+        if file is None or not file.take(step):
+            file = open_files[step["scope"], path] = _EditedFile(path, step)
+            entries.append(file)
+    return [entry.as_step() if isinstance(entry, _EditedFile) else entry for entry in entries]
+
+
+def _changing(step: JsonObject) -> list[JsonObject]:
+    resources = step.get("preview", ()) if step["verdict"] == "undecided" else step["resources"]
+    return [resource for resource in resources if resource["change"] != "none"]
+
+
+def _edited_path(step: JsonObject) -> str:
+    """Return the file of which `step` changes a part, or "" if it does anything else than that and create the file."""
+    if step["verdict"] not in ("change", "undecided") or step["replacement"] or step.get("private"):
+        return ""
+    resources = _changing(step)
+    edits = [resource for resource in resources if resource["kind"] in _EDITS]
+    if len(edits) != 1 or edits[0].get("irreversible") or edits[0]["cause"] in ("drift", "both"):
+        return ""
+    path, has_selector, _ = edits[0]["id"].partition("#")
+    others = (resource for resource in resources if resource is not edits[0])
+    if not has_selector or any(resource["change"] != "create" or resource["id"] != path for resource in others):
+        return ""
+    is_told = _patch_of(step["diff"]) is not None if step["diff"] else bool(step.get("arguments"))
+    return path if is_told else ""
+
+
+def _patch_of(diff: str) -> _Patch | None:
+    """Parse the unified diff of one file. Return None if it is anything else."""
+    # "\ No newline at end of file" stays with the line before it.
+    lines = re.split(r"\n(?!\\)", diff.rstrip("\n"))
+    if len(lines) < 3 or not lines[0].startswith("--- before") or not _HUNK.fullmatch(lines[2]):
+        return None
+    patch, number = _Patch({}, set(), {}), 0  # the number of the last old line so far
+    for line in lines[2:]:
+        if hunk := _HUNK.fullmatch(line):
+            number = int(hunk[1]) if hunk[2] == "0" else int(hunk[1]) - 1
+        elif line.startswith("+"):
+            patch.added.setdefault(number, []).append(line[1:])
+        elif line.startswith((" ", "-")):
+            number += 1
+            patch.old[number] = line[1:]
+            if line.startswith("-"):
+                patch.deleted.add(number)
+        else:
+            return None
+    return patch
+
+
+class _EditedFile:
+    """The edits of the file `path` that share an entry, beginning with the step `first`."""
+
+    def __init__(self, path: str, first: JsonObject) -> None:
+        self._path = path
+        self._steps: list[JsonObject] = []
+        self._old: dict[int, str] = {}
+        self._deleted = set[int]()
+        self._added: defaultdict[int, list[list[str]]] = defaultdict(list)  # the new lines of each edit
+        self.take(first)
+
+    def take(self, step: JsonObject) -> bool:
+        """Add the edit `step` if it is as certain as the others, and does not touch their lines. Return whether."""
+        if self._steps and _certainty(step) != _certainty(self._steps[0]):
+            return False
+        patch = _patch_of(step["diff"]) or _Patch({}, set(), {})
+        has_other_text = any(self._old.get(number, line) != line for number, line in patch.old.items())
+        if has_other_text or patch.deleted & self._deleted:
+            return False
+        self._steps.append(step)
+        self._old |= patch.old
+        self._deleted |= patch.deleted
+        arguments: JsonObject = step.get("arguments", {})
+        goes_first = arguments.get("insertbefore") == "BOF" or arguments.get("insertafter", "EOF") != "EOF"
+        for number, lines in patch.added.items():
+            self._add(self._added[number], lines, goes_first=goes_first and number + 1 in patch.old)
+        return True
+
+    @staticmethod
+    def _add(blocks: list[list[str]], lines: list[str], *, goes_first: bool) -> None:
+        """Add `lines` to the `blocks` that earlier edits insert at the same place."""
+        if lines in blocks:
+            return
+        *start, last = lines
+        for block in blocks:
+            if start and start[-1].startswith("[") and block[: len(start)] == start:  # both open one ini section
+                block.append(last)
+                return
+        blocks.insert(0 if goes_first else len(blocks), lines)
+
+    def as_step(self) -> JsonObject:
+        """Return the step that stands for all edits. Those without a diff give their arguments as `edits`."""
+        first = self._steps[0]
+        if len(self._steps) == 1:
+            return first
+        created = (each for step in self._steps for each in _changing(step) if each["kind"] == "path")
+        updated: JsonObject = {"kind": "path", "id": self._path, "change": "update", "attributes": []}
+        resource = {"endpoint": "", "cause": "", "implied": False, **next(created, updated)}
+        with_diff = [step.get("arguments", {}) for step in self._steps if step["diff"]]
+        pairs = [pair for arguments in with_diff for pair in arguments.items()]
+        return {
+            **first,
+            "task": join_names(list(dict.fromkeys(step["task"] for step in self._steps)), _MAX_TASKS),
+            "tasks": [step["task"] for step in self._steps],
+            "resources": [resource],
+            "preview": [resource],
+            "arguments": {name: value for name, value in pairs if not name.startswith("insert")},
+            "edits": [step["arguments"] for step in self._steps if not step["diff"]],
+            "diff": "".join(self._diff_lines()),
+            "rechecked": sum(step["rechecked"] for step in self._steps),
+        }
+
+    def _diff_lines(self) -> Iterator[str]:
+        hunks: list[tuple[int, list[str]]] = []  # each after the number of the old line before it
+        end = -1  # the last old line of the last hunk
+        for number in sorted({*self._old, *self._added}):
+            before = number - 1 if number in self._old else number
+            if before != end:
+                hunks.append((before, []))
+            _, lines = hunks[-1]
+            if number in self._old:
+                lines.append(("-" if number in self._deleted else " ") + self._old[number])
+            lines += [f"+{line}" for block in self._added.get(number, ()) for line in block]
+            end = number
+        growth = 0
+        for before, lines in hunks:
+            old, new = (sum(not line.startswith(sign) for line in lines) for sign in "+-")
+            yield f"@@ -{before + bool(old)},{old} +{before + growth + bool(new)},{new} @@\n"
+            yield from (f"{line}\n" for line in lines)
+            growth += new - old
+
+
+def _certainty(step: JsonObject) -> tuple[object, ...]:
+    if step["verdict"] != "undecided":
+        return (step["handler"],)
+    return step["handler"], step["reason"], step.get("condition"), step.get("expected"), step.get("uncompared")
