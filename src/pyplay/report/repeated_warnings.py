@@ -35,8 +35,10 @@ class RepeatedWarnings:
         for (heading, message), count in self._repeats.items():
             if not count:
                 continue
-            example = message if len(message) <= _MAX_MESSAGE else f"{message[:_MAX_MESSAGE]}…"
+            import textwrap  # noqa: PLC0415  # every command loads this module
+
             places = "1 more place" if count == 1 else f"{count} more places"
-            lines.append(f"{heading}: {example}{': ' if example else ''}likewise in {places}; -v names them")
+            example = f' as "{textwrap.shorten(message, _MAX_MESSAGE, placeholder=" …")}"' if message else ""
+            lines.append(f"{heading}: the same{example} in {places}; -v names them")
         self._repeats = dict.fromkeys(self._repeats, 0)
         return lines

@@ -76,9 +76,16 @@ def write_tasks(pyplay, *tasks, **files):
 @pytest.fixture
 def converged(pyplay):
     pyplay.write(PROJECT)
-    done = pyplay("apply", *WORDS, "--auto-approve")
+    done = pyplay(*WORDS)
     assert done.code == 0, done.out + done.err
     return pyplay
+
+
+@pytest.mark.long
+def test_after_an_apply_only_the_removal_is_listed(pyplay):
+    pyplay.write(PROJECT)
+    assert pyplay("apply", *WORDS, "--auto-approve").code == 0
+    assert entries(pyplay("plan", *WORDS)) == ["? Tidy"]
 
 
 @pytest.mark.long
@@ -285,7 +292,7 @@ def test_the_unchanged_files_of_a_changing_tree_are_only_counted(pyplay):
 
 
 @pytest.mark.long
-def test_the_summary_counts_a_previewed_file_as_it_is_listed(pyplay):
+def test_a_file_is_not_shown_as_right_by_a_value_that_the_plan_changes(pyplay):
     write_tasks(
         pyplay,
         "{name: Source, copy: {dest: '{{ d }}/old', content: new}}",
@@ -294,8 +301,8 @@ def test_the_summary_counts_a_previewed_file_as_it_is_listed(pyplay):
         **{"d/mirror": "old"},
     )
     done = pyplay("plan", *WORDS)
-    assert entries(done) == ["~ Source", "= Mirror"]
-    assert "Plan for 1 host: 1 to update, 1 may change." in done.out
+    assert entries(done) == ["~ Source", "~ Mirror"]
+    assert "Plan for 1 host: 2 to update." in done.out
 
 
 def test_touch_is_listed_unless_it_preserves_the_times(pyplay):

@@ -87,8 +87,9 @@ def test_a_request_is_shown_without_its_credentials(arguments):
     assert "visible" in shown("uri", {"url": "https://h/", **arguments})
 
 
-def test_the_arguments_of_an_unknown_module_may_be_secret():
-    assert "acme.db.user ann" in shown("acme.db.user", {"name": "ann", "word": "hush"})
+def test_the_arguments_of_an_unknown_module_are_shown_unless_they_look_secret():
+    text = shown("acme.db.user", {"name": "ann", "role": "reader", "pw": "hush"})
+    assert ("acme.db.user ann" in text, "role: reader" in text) == (True, True)
 
 
 def test_the_known_part_of_an_unknown_attribute_is_shown():

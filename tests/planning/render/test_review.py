@@ -90,7 +90,7 @@ def test_undecided_steps_show_what_is_known(pyplay):
         "when: r.rc == 0",
         "if it ran now: + path /d/t",
         "+for shop: (known after apply)",
-        "depends on the result of 'Ask shop'",
+        "depends on the result of 'Ask shop'; shown with present values",
         "+added",
         "if it ran now: + sysctl /d/lines#a.b",
     ):
@@ -157,7 +157,7 @@ def test_a_preview_goes_as_far_as_check_mode_would(pyplay):
     )
     planned = pyplay("plan", *WORDS, "-o", "x.plan")
     previews = re.findall(r"if it ran now: (.*)", planned.out.replace(str(pyplay.root), ""))
-    assert previews == ["~ module acme", "+ path /d/got", "+ path (hidden by no_log)"], planned.out + planned.err
+    assert previews == ["~ module acme", "+ path /d/got (file)", "+ path (hidden by no_log)"], planned.out + planned.err
     assert "+theirs" in planned.out
     assert "hush" not in planned.out + pyplay("show", "x.plan", "--json").out
     assert sorted(path.name for path in (pyplay.root / "d").iterdir()) == ["bare", "diff", "old"]

@@ -152,7 +152,7 @@ def test_drift_is_grouped_by_change(write):
 
 @pytest.mark.long
 def test_a_long_plan_ends_with_its_roles_and_odd_hosts(pyplay):
-    files = "- copy: {dest: './{{ inventory_hostname }}.{{ item }}', content: '{{ n | default(1) }}'}\n  loop: [a, b, c, d, e, f]"
+    files = "- copy: {dest: './{{ inventory_hostname }}.{{ item }}', content: '{{ n | default(1) }}'}\n  loop: [a, b, c, d, e, f, g, h, i]"
     pyplay.write(
         {
             "hosts": "[web]\nw[1:3]\nw4 n=2\n",
@@ -164,7 +164,7 @@ def test_a_long_plan_ends_with_its_roles_and_odd_hosts(pyplay):
     assert text.startswith("web (4 hosts):\n")
     overview = pyplay("show", "x.plan", "--format", "markdown").out.partition("<details>")[0]
     for shown in text, overview:
-        assert re.search(r"\nrole +hosts +to create +actions\napp +4 +24 +0\n\(no role\) +4 +0 +4\n", shown), shown
-        assert "Unlike most hosts: w4 (6 entries)." in shown
+        assert re.search(r"\nrole +hosts +to create +actions\napp +4 +36 +0\n\(no role\) +4 +0 +4\n", shown), shown
+        assert "Unlike most hosts: w4 (9 entries)." in shown
     groups = json.loads(pyplay("show", "x.plan", "--json").out)["groups"]
     assert [group["hosts"] for group in groups] == [["w1"], ["w2"], ["w3"], ["w4"]]

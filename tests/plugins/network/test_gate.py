@@ -106,13 +106,53 @@ def test_a_change_that_an_action_plugin_makes_by_itself_is_undecided(rack):
 
 
 @pytest.mark.long
-def test_a_task_that_calls_itself_read_only_does_not_write_in_a_plan(rack):
+@pytest.mark.sample(2)
+@pytest.mark.parametrize(
+    "keywords",
+    [
+        "check_mode: false, changed_when: false",
+        "changed_when: false",
+        "name: Declared",
+        "changed_when: false, when: asked.rc == 0",
+        "name: Declared, when: asked.rc == 0",
+    ],
+)
+def test_a_task_that_calls_itself_read_only_writes_only_what_its_plan_has_shown(rack, keywords):
     switch = rack.add()
-    rack.write("- {cisco.ios.ios_command: {commands: write memory}, check_mode: false, changed_when: false}")
-    rack.run("plan", "site.yml", "-o", "site.plan")
-    assert "write memory" not in switch.heard
+    rack.pyplay.environ["PYPLAY_READ_ONLY_TASKS"] = "Declared"
+    rack.write(f"""
+        - {{command: "true", register: asked, changed_when: false}}
+        - {{cisco.ios.ios_command: {{commands: write memory}}, {keywords}}}
+    """)
+    plan = rack.run("plan", "site.yml", "-o", "site.plan")
+    assert ("write memory" in switch.heard, "write memory" in plan, "Nothing to do" in plan) == (False, True, False)
     rack.run("apply", "site.plan")
     assert "write memory" in switch.heard
+
+
+@pytest.mark.long
+def test_an_undecided_read_sends_only_reads(rack):
+    switch = rack.add()
+    rack.pyplay.write({"library/own_facts.py": MODULE % "device.get('write erase')"})
+    rack.write("""
+        - {command: "true", register: asked, changed_when: false}
+        - {own_facts: {}, when: asked.rc == 0}
+    """)
+    assert "did not show: write erase" in rack.run("apply", "site.yml", "--auto-approve", code=6)
+    assert "write erase" not in switch.heard
+
+
+@pytest.mark.long
+def test_a_line_that_one_task_removes_is_added_back_by_the_next(rack):
+    switch = rack.add()
+    rack.play("- cisco.ios.ios_config: {lines: [logging host one]}")
+    rack.write("""
+        - cisco.ios.ios_config: {lines: [no logging host one]}
+        - cisco.ios.ios_config: {lines: [logging host one]}
+    """)
+    assert 'lines: ["logging host one"]' in rack.run("plan", "site.yml", "-o", "site.plan")
+    rack.run("apply", "site.plan")
+    assert [line for line in switch.heard if "logging" in line][1:] == ["no logging host one", "logging host one"]
 
 
 @pytest.mark.long

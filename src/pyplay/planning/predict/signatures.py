@@ -108,22 +108,23 @@ def _may_stand(item: ItemRun, step: Step) -> bool:
 def _written_parts(item: ItemRun, step: Step | None, sources: _Sources) -> list[Any]:
     """Return the item's arguments, conditions and keywords. `sources` gets the variables of the unrendered ones."""
     task = item.task
+    is_uncertain = step is not None and step.is_uncertain
+    when = task.when if is_uncertain else ()  # a condition that is known to hold decides nothing more
+    break_when = task.loop_control.break_when if task.loop_control else ()
+    sources.add_conditions([*when, *break_when])
+    result_conditions = task.changed_when, task.failed_when, task.until
+    for conditions in result_conditions:
+        sources.add_conditions(conditions, without=task.register)  # these read the item's own result
+
     unrendered: list[Any] = [getattr(task, keyword) for keyword in _KEYWORDS]
-    conditions = [*task.changed_when, None, *task.failed_when, None, *task.until]
-    sources.add_conditions(conditions, without=task.register)  # these read the item's own result
     if item.arguments is None or unknown_in(item.arguments) is not None:
         unrendered += [task.args, task.module_defaults]
-    if step is not None and step.is_uncertain:
-        sources.add_conditions(task.when)
-        conditions += [None, step.condition, *task.when]
-        unrendered += [task.delegate_to]
-        if task.loop is not None and not item.item_vars:  # the items are unknown
-            unrendered += [task.loop_with, task.loop]
-    if task.loop_control is not None:
-        sources.add_conditions(task.loop_control.break_when)
-        conditions += [None, *task.loop_control.break_when]
+    if is_uncertain and task.delegate_to is not None:
+        unrendered.append(task.delegate_to)
+    if is_uncertain and task.loop is not None and not item.item_vars:  # the items are unknown
+        unrendered += [task.loop_with, task.loop]
     sources.add_templates(unrendered)
-    return [_plain(item.arguments), _plain(unrendered), _plain(conditions)]
+    return _plain([item.arguments, unrendered, when, break_when, result_conditions])
 
 
 async def _login_and_environment(recorder: ItemRecorder, remote: TaskRemote | None) -> list[Any]:

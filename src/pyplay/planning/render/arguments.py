@@ -41,6 +41,7 @@ _NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # of a query or a form
 _NAME = re.compile(r"""(?<![\w./@%\[\]-])([\w.%\[\]-]++)\\?["']? *+[=:>] *+""")
 _SCHEME = re.compile(r"\b((?:Bearer|Basic) )\S+")  # of HTTP authentication
 _ABOUT_SECRET = re.compile(r"^update_|_(path|file|dir|size|length|type|usage|method|plugin|algorithm|name)$")
+_KEY_OR_HASH = re.compile(r"PRIVATE KEY|\$(\d[a-z]?|y|apr1|argon2\w*)\$\S{8}|^\{S?SHA\d*\}")
 _TOKEN = re.compile(r"[\w+=.-][\w+/=.-]*")  # one word that is no path
 _LONG_WORD = re.compile(r"[A-Za-z0-9]{20,}")
 
@@ -161,18 +162,23 @@ class ShownArguments:
         """Return the `value` of the option `name` without its secrets. `siblings` are the options beside it."""
         if isinstance(value, bool):
             return value
-        if self._step.no_log_options.get(name, _looks_secret(name, siblings)):
+        if self._step.no_log_options.get(name, _is_named_like_secret(name, siblings)):
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         if is_map(value):
             return {key: self._third_party_value(str(key), member, value) for key, member in value.items()}
         if is_list(value):
             return [self._third_party_value("", each, {}) for each in _member(value)]
-        if isinstance(value, str) and ("PRIVATE KEY" in value or (_TOKEN.fullmatch(value) and _looks_random(value))):
+        if isinstance(value, str) and _is_like_secret(value):
             return MASK
         return without_credentials(value)
 
 
-def _looks_secret(name: str, siblings: Mapping[str, Any]) -> bool:
+def _is_like_secret(text: str) -> bool:
+    """Whether `text` is like a private key, the hash of a password, or a token."""
+    return bool(_KEY_OR_HASH.search(text) or (_TOKEN.fullmatch(text) and _looks_random(text)))
+
+
+def _is_named_like_secret(name: str, siblings: Mapping[str, Any]) -> bool:
     """Whether an option that does not say so is likely to be a secret."""
     if name == "value":  # as beside `option: password`
         return any(isinstance(each, str) and names_secret(each) for each in siblings.values())

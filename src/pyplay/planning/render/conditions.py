@@ -18,18 +18,24 @@ _AND = " and "
 
 
 def by_shared_condition(steps: Iterable[JsonObject]) -> Iterator[tuple[str, list[JsonObject]]]:
-    """Yield `steps` in stretches, each after the condition that they share, or "". They keep only their others."""
+    """Yield `steps` in stretches, each after the condition that they share, or "". They keep only their others.
+
+    If all steps of a stretch are expected to run, they get the key `is_said_to_run`.
+    """
     for condition, adjacent in groupby(steps, lambda step: _parts(step)[0]):
         stretch = list(adjacent)
         if not condition or len(stretch) < _MANY:
             yield "", stretch
         else:
-            yield condition, [{**step, "condition": _joined(_parts(step)[1:])} for step in stretch]
+            said = {"is_said_to_run": all(step.get("expected") == "runs" for step in stretch)}
+            yield condition, [{**step, **said, "condition": _joined(_parts(step)[1:])} for step in stretch]
 
 
 def _parts(step: JsonObject) -> list[str]:
     """Return the conditions of `step`, the outermost first. A document has several as `(a) and (b)`."""
-    text: str = step.get("condition", "") if step["verdict"] == "undecided" else ""
+    if step["verdict"] != "undecided" or step.get("private"):  # hidden conditions only look alike
+        return [""]
+    text: str = step.get("condition", "")
     parts: list[str] = []
     depth = start = 0
     for position, character in enumerate(text):

@@ -64,6 +64,7 @@ class Entries:
         self._output, self._used_signs = output, used_signs
         self._is_brief = not output.verbosity
         self._told = set[str]()  # the reasons that an earlier entry has given
+        self._details: dict[Line, list[Line]] = {}  # by title, those of the last entry that has it
 
     def of_group(self, group: JsonObject) -> Iterator[Line]:
         """Yield the entries of `group`. If its hosts were not planned to the end, show what stopped them."""
@@ -107,19 +108,35 @@ class Entries:
         doubts = {step["reason"] for step in listed if step["verdict"] in ("none", "change")}
         for condition, stretch in by_shared_condition(folded(joined_edits(listed))):
             if condition:
-                yield self.title("undecided", f"the next {len(stretch)} entries only when: {condition}")
+                yield self._condition_title(condition, stretch)
             for is_contingent, adjacent in groupby(stretch, _is_only_named):
                 if is_contingent:
                     names = ", ".join(dict.fromkeys(step["task"] for step in adjacent))
                     yield self.title("contingent", f"if something above fails: {names}")
                     continue
                 for step in adjacent:
-                    yield from self._step_lines(step)
+                    yield from self._unless_repeated(list(self._step_lines(step)))
                     yield from self._consequence_lines(step, doubts)
         if standing:
             yield self._standing_title(standing)
         if rechecked:
             yield self.title("none", _rechecked_text(rechecked))
+
+    def _unless_repeated(self, entry: list[Line]) -> list[Line]:
+        """Return `entry`, or only its title if its last namesake had the same details, as in a role that runs twice."""
+        head, *below = entry
+        details = [line for line in below if not line.text.startswith(f"{INDENT}depends on ")]
+        is_repeated = bool(details) and self._details.get(head) == details
+        self._details[head] = details
+        if not is_repeated or any(line.exact for line in entry):
+            return entry
+        return [head._replace(text=f"{head.text}, as above"), *(line for line in below if line not in details)]
+
+    def _condition_title(self, condition: str, steps: Sequence[JsonObject]) -> Line:
+        text = f"the next {len(steps)} entries run only when: {condition}"
+        if all(step.get("is_said_to_run") for step in steps):
+            text += "; as the host is now, they run"
+        return self.title("undecided", text)
 
     def _consequence_lines(self, step: JsonObject, doubts: set[str]) -> Iterator[Line]:
         """Yield what `step` means for later ones. `doubts` are the reasons why listed steps are not settled."""
@@ -157,7 +174,8 @@ class Entries:
             is_third_party = traits_of(step["module"]).is_third_party
             if step.get("irreversible") and is_third_party and "preview" not in step:
                 yield detail(f"cannot be undone: {NO_WAY_BACK}")
-        yield from (detail(", ".join(self._argument_texts(arguments))) for arguments in step.get("edits", ()))
+        edits = (", ".join(self._argument_texts(arguments)) for arguments in step.get("edits", ()))
+        yield from map(detail, dict.fromkeys(edits))
         # A part is in the file that its task creates with it, so the diff can only be about that one.
         files = {resource["id"].partition("#")[0] for resource in resources if not resource["implied"]}
         yield from diff_lines(step["diff"], len(files) if self._is_brief else len(resources), is_brief=self._is_brief)
@@ -216,7 +234,7 @@ class Entries:
         outlook = [f"when: {step['condition']}"] if step.get("condition") else []
         if step.get("expected") == "skipped":
             outlook.append("as the host is now, it is skipped")
-        elif step.get("expected") == "runs" and "condition" in step:
+        elif step.get("expected") == "runs" and "condition" in step and not step.get("is_said_to_run"):
             outlook.append("as the host is now, it runs")
         if outlook:
             yield from map(detail, ["; ".join(outlook)] if self._is_brief else outlook)

@@ -69,10 +69,11 @@ class PlanText:
             self._output.line("New files of more than a few lines are shown without their text; -v shows it.")
         if document.get("hides_old_text"):
             self._output.line(HOW_TO_REVEAL)
-        # What the last apply has done as well was said in its plan.
-        steps = [step for group in document["groups"] if group["status"] == "planned" for step in group["steps"]]
-        steps = [step for step in steps if self._output.verbosity or not step.get("standing")]
-        for line in _advice_lines(steps):
+        all_steps = [step for group in document["groups"] if group["status"] == "planned" for step in group["steps"]]
+        # Of the standing steps, the plan of the last apply has said all that follows.
+        steps = [step for step in all_steps if self._output.verbosity or not step.get("standing")]
+        lists_undecided = any(step["verdict"] == "undecided" and step.get("new") for step in steps)
+        for line in _advice_lines(all_steps if lists_undecided else steps):
             self._output.line(line)
         table = _role_table(document) if sections.is_long else []
         causes = [*owed_lines(document.get("owed", ())), *cause_lines(self._output, orphans)]

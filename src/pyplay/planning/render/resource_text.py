@@ -24,9 +24,10 @@ def described(resource: JsonObject, step: JsonObject, *, is_brief: bool) -> tupl
     has_text = bool(step["diff"] or "content" in step.get("arguments", ()))
     attributes = [each for each in resource["attributes"] if each["name"] != "content" or not has_text]
     lines = list(_loss_lines(resource))
-    if is_brief and resource["change"] == "create" and resource["kind"] in ("path", "package"):
-        words = ", ".join(filter(None, (_in_few_words(each, has_text=has_text) for each in attributes)))
-        return f"{name} ({words})" if words else name, lines
+    if is_brief and resource["change"] == "create":
+        attributes = [each for each in attributes if _tells_of_new(each, has_text=has_text)]
+        if attributes and resource["kind"] in ("path", "package"):
+            return f"{name} ({', '.join(map(_in_few_words, attributes))})", lines
     return name, [*lines, *(detail(_format_attribute(each)) for each in attributes)]
 
 
@@ -45,14 +46,19 @@ def format_loss(loss: JsonObject) -> str:
     return f"{what}; {'can' if loss['undoable'] else 'cannot'} be undone"
 
 
-def _in_few_words(attribute: JsonObject, *, has_text: bool) -> str:
-    """Return an attribute of a new resource, or "" if it tells a reader nothing."""
-    name = attribute["name"]
-    if attribute["unknown"] and name != "content" and "requested" not in attribute:
-        return ""
-    if name != "type":
-        return _format_attribute(attribute).replace(": ", " ", 1)
-    return "" if has_text and attribute["after"] == "file" else format_value(attribute["after"])
+def _tells_of_new(attribute: JsonObject, *, has_text: bool) -> bool:
+    """Whether an attribute of a new resource tells a reader anything. That its uid is unknown does not."""
+    if attribute["name"] == "content":
+        return attribute["unknown"]
+    if attribute["name"] == "type" and attribute["after"] == "file":
+        return not has_text
+    return not attribute["unknown"] or "requested" in attribute
+
+
+def _in_few_words(attribute: JsonObject) -> str:
+    if attribute["name"] == "type":
+        return format_value(attribute["after"])
+    return _format_attribute(attribute).replace(": ", " ", 1)
 
 
 def _format_attribute(attribute: JsonObject) -> str:

@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 ARROW = "  ← "
 _MAX_NEW_LINES, _FIRST_NEW_LINES = 20, 5
 _MANY_NEW_FILES, _FEW_NEW_LINES = 10, 3  # among more new files, only the text of such short ones is shown
+_NAMING_LINES = f"{INDENT}+++ ", f"{INDENT}if it ran now: "
 _EXAMPLES = 2
 _LONG = 50  # lines
 _WORD = re.compile(r"[\w.-]+|.")
@@ -91,8 +92,8 @@ class Sections:
                 kept += text
                 continue
             self.counts_new_text = True
-            # It follows the name of its file, which is in a header of the diff if the entry has several.
-            name = len(kept) - 1 if all(line.text.startswith(f"{INDENT}+++ ") for line in kept[-1]) else 0
+            # It follows the name of its file, which is in the title unless a preview or the diff has it.
+            name = len(kept) - 1 if all(line.text.startswith(_NAMING_LINES) for line in kept[-1]) else 0
             size = f", {len(text):,} lines"
             kept[name] = {line._replace(text=line.text + size): hosts for line, hosts in kept[name].items()}
         return kept
