@@ -14,6 +14,7 @@ from pyplay.report.warner import Warner
     ("messages", "has_place", "shown"),
     [
         (["the name 'a' is taken", "the name 'b' is taken", "the name 'a' is taken"], True, 1),
+        (["the condition 'x | search('a')' is a list", "the condition 'y' is a list"], True, 1),
         (["it isn't a", "it isn't b", "the disk is full"], True, 3),
         (["the name 'a' is taken", "the name 'b' is taken"], False, 2),
     ],

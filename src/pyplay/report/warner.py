@@ -19,7 +19,8 @@ if TYPE_CHECKING:
 
 _COLOURS = {Severity.DEPRECATION: "deprecate", Severity.NOTE: "verbose"}
 _NO_LOG_NOTICE = "this task's warnings are hidden by no_log"
-_PARTICULARS = re.compile(r"""(?<!\w)'[^'\n]*'|"[^"\n]*"|`[^`\n]*`|\(\S+:\d+:\d+\)""")  # quoted words, and places
+# Quoted words, and places. A quoted condition may have quotes of its own, as in 'name | search('a')'.
+_PARTICULARS = re.compile(r"""(?<!\w)'.*?'(?=[\s.,:;]|$)|"[^"\n]*"|`[^`\n]*`|\(\S+:\d+:\d+\)""")
 
 
 def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:

@@ -59,7 +59,8 @@ def test_what_is_as_in_the_last_apply_takes_one_line(applied):
     assert (text.code, line in text.out, "echo" in text.out, "No undo" in text.out) == (2, True, False, False), text.out
     assert line in applied("show", "site.plan").out
     assert line[2:] in applied("show", "site.plan", "--format", "markdown").out
-    assert applied("show", "site.plan", "-v").out.count("as in the last apply") == 10
+    verbose = applied("show", "site.plan", "-v").out
+    assert verbose.count("as in the last apply") == 12  # with Load and Restart, which are expected to be skipped
     assert "canary" not in applied("ledger", "pull").out
 
 
@@ -106,3 +107,22 @@ def test_a_removal_and_a_command_whose_file_is_missing_are_always_listed(pyplay)
     assert pyplay("apply", *WORDS, "--auto-approve").code == 0
     text = pyplay("plan", *WORDS).out
     assert [name for name in ("Ask", "Remove", "Create", "Look up") if f"[{name}," not in text] == ["Ask"]
+
+
+def test_a_listed_action_shows_its_user_and_its_environment_without_secrets(pyplay):
+    tasks = """
+        - hosts: all
+          gather_facts: false
+          vars: {account: backup, licence: canary-1}
+          tasks:
+            - {command: "true", become: true, become_user: "{{ account }}"}
+            - {command: "true", become: true, become_user: root}
+            - {command: "true", environment: {TZ: UTC, LICENCE: "{{ licence }}", MYSQL_PWD: canary-2}}
+    """
+    pyplay.write({"site.yml": tasks})
+    (group,) = json.loads(pyplay("plan", *WORDS, "--json").out)["groups"]
+    assert [step.get("arguments") for step in group["steps"]] == [
+        {"become_user": "backup"},
+        None,
+        {"environment": {"TZ": "UTC", "LICENCE": "{{ licence }}", "MYSQL_PWD": "********"}},
+    ]

@@ -86,6 +86,7 @@ class Step:
         scope: The machine on which the step runs: a delegate or `CONTROLLER`. Empty for the host itself.
         arguments: The rendered arguments, with `values.Pending` for unknown values. None if all are unknown.
         shown_arguments: If `arguments` is None, those that can be rendered one by one, and the others as written.
+        shown_keywords: For an action or an undecided step, its `become_user` and a command's `environment`, if set.
         no_log_options: For a third-party module, what its source says of the `no_log` of its options, by their names.
         calls: The module calls that the step makes.
         probes: The check-mode calls that looked at the files of an undecided step. They predict nothing: only the
@@ -145,6 +146,7 @@ class Step:
     scope: str = ""
     arguments: ModuleOptions | None = None
     shown_arguments: ModuleOptions | None = None
+    shown_keywords: JsonObject = field(default_factory=dict[str, Any])
     no_log_options: Mapping[str, bool] = field(default_factory=dict[str, bool])
     calls: tuple[Call, ...] = ()
     probes: tuple[Call, ...] = ()

@@ -30,18 +30,40 @@ if TYPE_CHECKING:
 
 
 def with_shown_arguments(step: Step, item: ItemRun) -> Step:
-    """Return the finished `step` of `item` with its `shown_arguments` and `no_log_options`."""
+    """Return the finished `step` of `item` with its `shown_arguments`, `shown_keywords` and `no_log_options`."""
     is_idle = step.settled and step.verdict in (Verdict.NONE, Verdict.READ)
     if step.private or is_idle:
         return step
     task = item.task
     if step.is_uncertain and step.arguments is None:
         step = replace(step, shown_arguments={str(name): _shown(item, raw) for name, raw in task.args.items()})
+    if step.verdict in (Verdict.ACTION, Verdict.UNDECIDED) and (keywords := _shown_keywords(item)):
+        step = replace(step, shown_keywords=keywords)
     if traits_of(task.resolved_action).is_third_party:
         with suppress(AuthorError, OSError):
             module = item.context.names.find(task.action, roles=task.role_paths, collections=task.collections)
             step = replace(step, no_log_options=no_log_options(inputs.read_bytes(module.place)))
     return step
+
+
+def _shown_keywords(item: ItemRun) -> dict[str, Any]:
+    """Return the user of the item unless that is root, and the environment of a command.
+
+    The environment stays as it is written, since that is how a secret is usually given to a command.
+    """
+    task, traits = item.task, traits_of(item.task.resolved_action)
+    keywords: dict[str, Any] = {}
+    if task.become_user and task.become is not False and (user := _shown(item, task.become_user)) != "root":
+        keywords["become_user"] = user
+    if traits.runs_command and (layers := [_as_written(layer) for layer in task.environment if layer]):
+        keywords["environment"] = layers[0] if len(layers) == 1 else layers
+    return keywords
+
+
+def _as_written(raw: Any) -> Any:
+    if is_map(raw):
+        return {str(name): _as_written(member) for name, member in raw.items()}
+    return MASK if isinstance(raw, VaultText) else to_stored(raw)
 
 
 def _shown(item: ItemRun, raw: Any) -> Any:

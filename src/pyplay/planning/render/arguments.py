@@ -92,11 +92,13 @@ class ShownArguments:
         resources = [resource for resource in listed if not resource.implied]
         said = {*self._said_by(resources), *(self._in_subject() if has_own_title else ())}
         with_text = with_text and not (resources and all(map(_keeps_content, resources)))
-        return {
+        arguments = {
             self._hide(name): self._shown(name)
             for name in self._given
             if name not in said and not self._is_default(name) and (with_text or not self._may_be_text(name))
         }
+        keywords = {name: self._guessed(name, self._hide(value), {}) for name, value in step.shown_keywords.items()}
+        return keywords | arguments
 
     def _in_subject(self) -> list[str]:
         if not self._subject:
@@ -152,22 +154,22 @@ class ShownArguments:
         """Return the value of an argument without its secrets."""
         option, value = self._option(name), self._hide(self._value(name))
         if self._traits.is_third_party:
-            return self._third_party_value(name, value, self._given)
+            return self._guessed(name, value, self._given)
         is_secret = option.get("no_log") if option else may_be_secret(name)
         if is_secret or self._table.names.get(name) in self._traits.confidential:
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         return without_credentials(value)
 
-    def _third_party_value(self, name: str, value: Any, siblings: Mapping[str, Any]) -> Any:
-        """Return the `value` of the option `name` without its secrets. `siblings` are the options beside it."""
+    def _guessed(self, name: str, value: Any, siblings: Mapping[str, Any]) -> Any:
+        """Return the `value` of the option `name` without what may be secret. `siblings` stand beside it."""
         if isinstance(value, bool):
             return value
         if self._step.no_log_options.get(name, _is_named_like_secret(name, siblings)):
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         if is_map(value):
-            return {key: self._third_party_value(str(key), member, value) for key, member in value.items()}
+            return {key: self._guessed(str(key), member, value) for key, member in value.items()}
         if is_list(value):
-            return [self._third_party_value("", each, {}) for each in _member(value)]
+            return [self._guessed("", each, {}) for each in _member(value)]
         if isinstance(value, str) and _is_like_secret(value):
             return MASK
         return without_credentials(value)
