@@ -126,3 +126,21 @@ def test_a_listed_action_shows_its_user_and_its_environment_without_secrets(pypl
         None,
         {"environment": {"TZ": "UTC", "LICENCE": "{{ licence }}", "MYSQL_PWD": "********"}},
     ]
+
+
+def test_a_moved_action_is_new_and_so_is_a_skipped_task_that_a_change_may_wake(pyplay):
+    site = """
+        - hosts: all
+          gather_facts: false
+          tasks:
+            - {name: Write, shell: "echo {{ item }} > last", loop: "{{ words }}"}
+            - {name: Conf, copy: {dest: "{{ playbook_dir }}/conf", content: "{{ text }}"}}
+            - {name: Ask, shell: "test $(cat conf) = b", register: asked, changed_when: false, failed_when: false}
+            - {name: Wipe, command: rm -f data, when: asked.rc == 0}
+    """
+    pyplay.write({"site.yml": site})
+    write(pyplay)
+    assert pyplay("apply", *WORDS, "--auto-approve").code == 0
+    assert new_tasks(pyplay) == []
+    assert new_tasks(pyplay, "-e", "text=b") == ["Conf", "Wipe"]
+    assert new_tasks(pyplay, "-e", '{"words": ["b", "a"]}') == ["Write", "Wipe"]

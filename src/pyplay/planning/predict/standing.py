@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.model import TaskKind
-from pyplay.planning.model.steps import Verdict
+from pyplay.planning.model.steps import Expectation, Verdict
 from pyplay.planning.record.attachments import steps_of
 from pyplay.run.resume.journal import names_set_by
 
@@ -47,6 +47,8 @@ class _Host:
         self.handlers: dict[str, bool] = {}  # by address: whether a new step has notified it
         self.latest = _Origin()  # that of the result whose handlers are notified next
         self.occurrences = Counter[str]()  # by digest
+        self.position = -1  # that of the latest standing step, among the steps that the last apply has run
+        self.has_new_step = False
 
 
 class StandingSteps:
@@ -69,6 +71,7 @@ class StandingSteps:
         ]
 
         is_new = any(step.is_new for step in steps) or any(each.is_new for each in by_item.values())
+        host.has_new_step = host.has_new_step or any(step.is_new for step in steps)
         origin = host.latest = _Origin(_digest([each.digest for each in by_item.values()]), is_new)
         variables = self._shared if task.run_once or task.delegate_facts else host.variables
         variables.update(dict.fromkeys(names_set_by(result), origin))
@@ -105,7 +108,21 @@ class StandingSteps:
         if step.verdict is Verdict.FAILURE:  # its `failed_when` holds, for example
             return step
         step = replace(step, signature=origin.digest)
-        return replace(step, standing=not origin.is_new and self._applied.has(host, step))
+        return replace(step, standing=not origin.is_new and self._is_as_before(host, step))
+
+    def _is_as_before(self, name: str, step: Step) -> bool:
+        """Whether the last apply has run `step` in the same order, or has skipped it and nothing says it runs now."""
+        host = self._hosts[name]
+        position = self._applied.position(name, step)
+        if position is not None:
+            is_in_order = position > host.position  # of two commands that write one file, the later one counts
+            host.position = max(host.position, position)
+            return is_in_order
+        if step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS:
+            return False
+        if step.expected is None and host.has_new_step:  # that may change what a command tells its condition
+            return False
+        return self._applied.was_skipped(name, step)
 
 
 def _digest(parts: Sequence[object]) -> str:

@@ -3,7 +3,7 @@
 A step is known by its signature (see `predict.signatures`). Its arguments may be secret, so the ledger has only a keyed
 digest of that. Each host has one document, with two lists:
 
-    "ran"       the steps that have run
+    "ran"       the steps that have run, in their order
     "shown"     the undecided steps that the plan has listed, but the apply has skipped
 """
 
@@ -17,7 +17,6 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import STEPS, update
 from pyplay.ledger.model import Document, Transaction
 from pyplay.planning.model.basis import planned_hosts
-from pyplay.planning.model.steps import Expectation, Verdict
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
@@ -42,14 +41,17 @@ class AppliedSteps:
         """Whether no step is recorded for any host."""
         return not self._documents
 
-    def has(self, host: str, step: Step) -> bool:
-        """Whether the last apply on `host` has run `step`, or has skipped it while it is no more likely to run now."""
+    def position(self, host: str, step: Step) -> int | None:
+        """Return the position of `step` among those that the last apply on `host` has run, if it is one of them."""
         document = self._documents.get(self._name_of(host))
-        if document is None:
-            return False
+        ran: list[str] = document.body["ran"] if document else []
         digest = self._digest_of(step)
-        is_likely = step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS
-        return digest in document.body["ran"] or (not is_likely and digest in document.body["shown"])
+        return ran.index(digest) if digest in ran else None
+
+    def was_skipped(self, host: str, step: Step) -> bool:
+        """Whether the last apply on `host` has skipped `step`, after its plan had listed it."""
+        document = self._documents.get(self._name_of(host))
+        return document is not None and self._digest_of(step) in document.body["shown"]
 
     def begin(self, plan: Plan) -> None:
         """Forget the steps that `plan` lacks, and the hosts that are other machines now. Raises LedgerError.
@@ -61,7 +63,7 @@ class AppliedSteps:
         def remaining(host: str, recorded: Any) -> dict[str, list[str]]:
             steps = (step for step in plan.hosts[host].steps if step.signature and (step.scope or host) not in void)
             digests = set(map(self._digest_of, steps))
-            return {name: sorted(digests.intersection(listed)) for name, listed in recorded.items()}
+            return {name: [each for each in listed if each in digests] for name, listed in recorded.items()}
 
         self._write([name for name, _ in planned_hosts(plan)], remaining)
 
@@ -69,13 +71,13 @@ class AppliedSteps:
         """Record the steps of the `hosts` on which the apply of `plan` has succeeded. Raises LedgerError."""
 
         def applied(host: str, _recorded: Any) -> dict[str, list[str]]:
-            ran, shown = set[str](), set[str]()
+            ran, shown = list[str](), list[str]()
             for step in plan.hosts[host].steps:
                 if step.signature and has_run(host, step):
-                    ran.add(self._digest_of(step))
+                    ran.append(self._digest_of(step))
                 elif step.signature and step.is_uncertain and not step.is_quiet:
-                    shown.add(self._digest_of(step))
-            return {"ran": sorted(ran), "shown": sorted(shown)}
+                    shown.append(self._digest_of(step))
+            return {"ran": ran, "shown": shown}
 
         self._write(hosts, applied)
 
