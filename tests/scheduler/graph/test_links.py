@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 from profiled import calls_of
 
+from pyplay.language.playbook.uses import PATH, Use, path_key
 from pyplay.scheduler.graph import links
-from pyplay.scheduler.graph.resources import PATH, Use, path_key
 
 TASK: Any = SimpleNamespace(args={})
 

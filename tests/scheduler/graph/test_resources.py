@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from graph_plays import tasks_by_text
 
+from pyplay.language.playbook.uses import path_key, uses_of
 from pyplay.scheduler.graph.preview import Preview
-from pyplay.scheduler.graph.resources import path_key, uses_of
 
 USES = {
     "file: {path: /a/b}": "+/a/b",

@@ -21,6 +21,7 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.model import Block, Task
+from pyplay.language.playbook.uses import Use, uses_of
 from pyplay.language.playbook.walk import tasks_of, walk
 from pyplay.scheduler.graph.algorithms import sort
 from pyplay.scheduler.graph.links import Links, follow_links, links_of
@@ -32,7 +33,7 @@ from pyplay.scheduler.graph.references import (
     named_dependencies,
     variable_dependencies,
 )
-from pyplay.scheduler.graph.resources import Use, resource_dependencies, uses_of
+from pyplay.scheduler.graph.resources import resource_dependencies
 from pyplay.scheduler.graph.units import Unit, label_of, members_of, units_of
 from pyplay.scheduler.graph.validation import check_cycles
 

@@ -12,11 +12,10 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.language.playbook.footprint import PACKAGES
+from pyplay.language.playbook.footprints import footprint_of
+from pyplay.language.playbook.uses import PATH, UNKNOWN, Use, path_key
 from pyplay.scheduler.graph.algorithms import ancestors
-from pyplay.scheduler.graph.footprints import footprint_of
 from pyplay.scheduler.graph.links import Links, follow_links
-from pyplay.scheduler.graph.preview import UNKNOWN
-from pyplay.scheduler.graph.resources import PATH, Use, path_key
 from pyplay.scheduler.graph.variables import templates_in
 
 if TYPE_CHECKING:

@@ -1,7 +1,7 @@
 """Track the symbolic and hard links that tasks create, so that access through a link counts for its target.
 
 A *use* is a task's read or write of a path. Paths are represented as keys, such as `("path", "etc", "hosts")`. Both are
-defined in `resources.py`.
+defined in `language.playbook.uses`.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.arguments import RAW
-from pyplay.scheduler.graph.resources import PATH, Use, path_key
+from pyplay.language.playbook.uses import PATH, Use, path_key
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

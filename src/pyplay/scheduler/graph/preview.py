@@ -13,6 +13,7 @@ from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.source.shapes import is_list
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.playbook.places import search_path
+from pyplay.language.playbook.uses import UNKNOWN
 from pyplay.language.templating.effects import effects_by_name
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import MISSING
@@ -24,12 +25,6 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.templar import Templar
-
-UNKNOWN = "\0"
-"""The placeholder for a part of a string that is not known yet."""
-
-FACT = "<ansible_"
-"""The start of the placeholder for a fact that has not been gathered, such as `<ansible_hostname>`."""
 
 _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
 _FACT = re.compile(r"""ansible_[\w.\[\]'"]+""")

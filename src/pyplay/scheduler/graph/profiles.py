@@ -18,12 +18,13 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.arguments import RAW, VARIABLE
+from pyplay.language.playbook.footprints import footprint_of
 from pyplay.language.playbook.keywords import LOOP_CONTROL, TASK_FIELDS, Takes, When
 from pyplay.language.playbook.model import Task, TaskKind
+from pyplay.language.playbook.uses import UNKNOWN
 from pyplay.language.templating.effects import effects_by_name
 from pyplay.language.templating.syntax import has_template
-from pyplay.scheduler.graph.footprints import footprint_of
-from pyplay.scheduler.graph.preview import UNKNOWN, texts_on_any_host
+from pyplay.scheduler.graph.preview import texts_on_any_host
 from pyplay.scheduler.graph.units import is_include
 from pyplay.scheduler.graph.variables import PlayVariables, Reads, templates_in
 

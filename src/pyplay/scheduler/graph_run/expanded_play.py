@@ -13,9 +13,10 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.compile import compile_play
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
+from pyplay.language.playbook.uses import UNKNOWN
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.names import TaskNames
-from pyplay.scheduler.graph.preview import UNKNOWN, texts_on_any_host
+from pyplay.scheduler.graph.preview import texts_on_any_host
 from pyplay.scheduler.graph.profiles import names_set_by
 from pyplay.scheduler.graph.units import Unit, is_include, rewrite_tasks
 

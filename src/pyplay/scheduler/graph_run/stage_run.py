@@ -14,9 +14,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.model import LOCALHOST_NAMES
-from pyplay.language.playbook.footprint import PACKAGES
+from pyplay.language.playbook.footprints import database_of
 from pyplay.scheduler.graph.build import Draft, build
-from pyplay.scheduler.graph.footprints import footprint_of
 from pyplay.scheduler.graph.preview import Preview
 from pyplay.scheduler.graph.slots import PER_HOST, HostBarriers, Job, SlotRequest, Slots
 from pyplay.scheduler.graph.variables import HERE
@@ -242,9 +241,7 @@ class Locks:
     The graph's edges only order the tasks of one host. A lock is keyed by machine and resource, so it also covers
     different hosts that share a machine, for example through `delegate_to`.
 
-    `changing` holds the names of the variables that the stage's tasks set. `finishes` returns whether a task's module
-    is marked `finish`, which means that it must not be interrupted. A task with such a module may also need the lock on
-    the package database.
+    `changing` holds the names of the variables that the stage's tasks set. `finishes` is as in `database_of`.
     """
 
     def __init__(self, variables: PlayVariables, changing: set[str], finishes: Callable[[Task], bool]) -> None:
@@ -254,10 +251,7 @@ class Locks:
     def claims(self, task: Task, host: str, group: HostGroup) -> list[SlotRequest]:
         """Return the locks that `task` holds while it runs for `host`."""
         if task not in self._databases:
-            footprint = footprint_of(task)
-            self._databases[task] = footprint.database or (
-                PACKAGES if not footprint.independent and self._finishes(task) else ""
-            )
+            self._databases[task] = database_of(task, self._finishes)
         keys = {use.key for use in group.uses[task] if use.writes and not use.assumed}
         if self._databases[task]:
             keys.add((self._databases[task],))

@@ -14,6 +14,8 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.footprint import PACKAGES, Footprint
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.language.playbook.model import Task
 
 PACKAGE_TREES = (
@@ -21,7 +23,7 @@ PACKAGE_TREES = (
 )  # fmt: skip
 """The directories that installing a package is assumed to read and write.
 
-`resources.py` also treats the rest of /var this way, except /var/tmp.
+`uses.py` also treats the rest of /var this way, except /var/tmp.
 """
 
 NETWORK_FILES = frozenset({
@@ -53,3 +55,15 @@ def footprint_of(task: Task) -> Footprint:
     return Footprint(
         writes=("path", "dest") if short in _FILE_MODULES else (), database=PACKAGES * (short in _PACKAGE_MODULES)
     )
+
+
+def database_of(task: Task, finishes: Callable[[Task], bool]) -> str:
+    """Return the shared store that `task` must have to itself, or "".
+
+    `finishes` returns whether a task's module is marked `finish`, which means that it must not be interrupted. Such a
+    module may need the package database.
+    """
+    footprint = footprint_of(task)
+    if footprint.database:
+        return footprint.database
+    return PACKAGES if not footprint.independent and finishes(task) else ""
