@@ -19,6 +19,7 @@ _META_MESSAGES: Mapping[str, str] = {
     "clear_host_errors": "cleared host errors",
     "end_batch": "ending batch",
     "end_host": "ending play for {host}",
+    "end_loop": "ending the loop for {host}",  # the `break_when` of a block, which ansible-core lacks
     "end_play": "ending play",
     "end_role": "ending role for {host}",
     "flush_handlers": "triggered running handlers for {host}",

@@ -13,6 +13,7 @@ from pyplay.language.playbook.model import TaskKind
 from pyplay.language.playbook.tags import matches
 from pyplay.language.playbook.walk import WithEndsOfRoles, tasks_of
 from pyplay.scheduler.failed_hosts import without
+from pyplay.scheduler.hidden_values import BlockSecrecy
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.render import Renderer
 from pyplay.scheduler.state import Phase
@@ -49,6 +50,7 @@ class Batch:
     ) -> None:
         self.context, self.play, self.hosts, self.handlers = context, play, tuple(hosts), handlers
         self.renderer = Renderer(context.variables, play)
+        self.secrecy = BlockSecrecy(context.hidden_values, context.variables.templar, play, self.hosts)
         self.iterator = PlayIterator(blocks, hosts, handlers.block)
         self.live: dict[str, None] = dict.fromkeys(hosts)
         self.size = len(hosts) if size is None else size  # includes hosts that failed in earlier plays

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.base.dataclass import dataclass
 from pyplay.scheduler.failed_hosts import FailedHosts
+from pyplay.scheduler.hidden_values import HiddenValues
 from pyplay.scheduler.stats import Stats
 
 if TYPE_CHECKING:
@@ -189,3 +190,4 @@ class RunContext:
     observer: Observer = field(default_factory=Observer)
     failed_hosts: FailedHosts = field(default_factory=FailedHosts)
     stats: Stats = field(default_factory=Stats)
+    hidden_values: HiddenValues = field(default_factory=HiddenValues)

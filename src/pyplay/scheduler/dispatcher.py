@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import OrderedDict, deque
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.tasks.contract.executor import Notice, Progress, WorkerLost
 from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ResultView
     from pyplay.language.playbook.model import Task
     from pyplay.scheduler.context import RunContext
+    from pyplay.scheduler.hidden_values import BlockSecrecy
 
 LOST = "worker_lost"
 """The key that marks a result of `run_quietly` for a host whose worker has died."""
@@ -36,6 +38,7 @@ class Dispatcher:
         on_result: Callable[[Task, TaskResult], None],
         on_lost: Callable[[Task, WorkerLost, str], None],
         before_answer: Callable[[Task, str], None],
+        secrecy: BlockSecrecy,
     ) -> None:
         self._context, self._on_result, self._on_lost = context, on_result, on_lost
         self._rounds = rounds  # builds the messages that tell workers to run a task on given hosts
@@ -43,6 +46,7 @@ class Dispatcher:
         self._host_order: OrderedDict[str, None] = OrderedDict()  # answers are processed in this host order
         self._buffered: dict[str, list[TaskResult | ItemResult | JobReport]] = {}  # answers that arrived out of order
         self._before_answer = before_answer  # called before a host's answer is displayed
+        self._secrecy = secrecy
 
     def run(self, task: Task, hosts: Sequence[str], limit: int, *, ordered: bool = False) -> None:
         """Run `task` on `hosts`, at most `limit` at a time, and wait for all of them.
@@ -101,6 +105,8 @@ class Dispatcher:
         if is_final:
             self._on_result(task, answer)
         elif isinstance(answer, ItemResult):
+            if task.repeat is not None and self._secrecy.hides(task, answer.result):
+                answer = replace(answer, private=True)
             self._context.observer.item_received(task, answer)
             item = self._context.changes.take_item(answer)
             self._context.reporter.item_ended(item, action=item.action or task.resolved_action)

@@ -64,8 +64,9 @@ class _IncludeGroup:
     """The hosts that made the same include call, and the block that it loaded."""
 
     call: IncludeCall
-    label: Any  # the label of the loop item; None under no_log
+    label: Any  # what is shown of the loop item; None under no_log
     key: str  # identifies the loop item in the addresses of the included tasks
+    is_hidden: bool = False  # whether the item of a block must not be shown
     hosts: list[str] = field(default_factory=list[str])
     block: Block | None = None
     path: str = ""
@@ -135,7 +136,9 @@ class Includes:
         keys: Counter[str] = Counter()
         for host, host_calls in calls.items():
             repeats: dict[Hashable, int] = {}  # how often the host made each call: a loop may repeat an item
-            for call in host_calls:
+            numbers = iter(self._results.item_numbers(host) if task.repeat is not None else ())
+            for count, call in enumerate(host_calls, 1):
+                number = next(numbers, count)
                 label = self._batch.renderer.label(task, host, call.item_vars)
                 call_key = hashable_key((call.args, call.item_vars, call.apply, label))
                 key = call_key, repeats.get(call_key, 0)
@@ -143,6 +146,8 @@ class Includes:
                 group = groups.get(key)
                 if group is None:
                     group = groups[key] = self._new_group(task, host, call, label, keys)
+                    if call.item_vars and group.label is None and group.is_hidden:
+                        group.label = f"#{number}"
                     loaded = self._loaded_groups.get((task.id, key))
                     if loaded is not None:
                         group.block, group.path = loaded.block, loaded.path
@@ -155,12 +160,13 @@ class Includes:
 
         `keys` counts how often the task has used each loop key. A repeated key gets a suffix, such as `#2`.
         """
-        label = None if self._batch.is_no_log(task, host) else label
+        is_hidden = self._batch.is_no_log(task, host) or self._batch.secrecy.hides_items(task)
+        label = None if is_hidden else label
         if not call.item_vars:
             return _IncludeGroup(call, label, "")
         key = loop_key(label, task.role.path if task.role else self._batch.play.basedir)
         keys[key] += 1
-        return _IncludeGroup(call, label, key if keys[key] == 1 else f"{key}#{keys[key]}")
+        return _IncludeGroup(call, label, key if keys[key] == 1 else f"{key}#{keys[key]}", is_hidden or task.may_hide)
 
     def _load(self, task: Task, groups: Mapping[Hashable, _IncludeGroup]) -> None:
         missing: dict[str, list[Diagnostic]] = {}
@@ -209,7 +215,10 @@ class Includes:
         loader = self._batch.context.loader
         if task.repeat is not None:
             group.path, item = task.origin.shown, self._item_text(task, group)
-            return [loader.load_block(task, call.args, handler=handler, params=params, key=group.key, item=item)]
+            block = loader.load_block(
+                task, call.args, handler=handler, params=params, key=group.key, item=item, is_hidden=group.is_hidden
+            )
+            return [block]
         name = str(call.args.get("file") or call.args.get("_raw_params") or "")
         group.path = loader.find_tasks(name, task, handler=handler) or ""
         if not group.path:

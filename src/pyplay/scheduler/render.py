@@ -140,8 +140,11 @@ class Renderer:
         return [tag for name in flattened(value) for part in str(name).split(",") if (tag := part.strip())]
 
     def label(self, task: Task, host: str, item_vars: Variables) -> Any:
-        """Return the loop item's rendered label. If there is no label, return the item. Outside a loop, return None."""
-        item = item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
+        """Return the loop item's rendered label. If there is no label, return the item. Outside a loop, return None.
+
+        The item of a block that `may_hide` it is never returned.
+        """
+        item = None if task.may_hide else item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
         raw = task.loop_control.label if task.loop_control is not None else None
         if raw is None:
             return item

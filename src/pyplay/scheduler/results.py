@@ -61,6 +61,10 @@ class Results:
         """
         hosts = (result.host, *(host for host in sharers if host != result.host))
         result = self._context.changes.take(result)
+        if task.repeat is None:
+            self._context.hidden_values.note(result)
+        elif self._batch.secrecy.hides(task, result.result):
+            result = replace(result, private=True)
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
         is_failure = result.failed and not (result.ignored or result.halts or result.unreachable)
@@ -92,6 +96,12 @@ class Results:
         elif not shown:
             self._context.reporter.include_resolved(result, action=task.resolved_action)
         return result
+
+    def item_numbers(self, host: str) -> list[int]:
+        """Return the place in its loop, from 1, of each call of the last include of `host`."""
+        resolved = self._resolved.get(host)
+        items = resolved.result.get("results", ()) if resolved else ()
+        return [number for number, item in enumerate(items, 1) if not (item.get("skipped") or item.get("failed"))]
 
     def take_includes(self) -> dict[str, Sequence[IncludeCall]]:
         """Return the includes requested since the last call."""

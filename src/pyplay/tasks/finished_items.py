@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
@@ -21,7 +22,9 @@ if TYPE_CHECKING:
 
 
 class RepeatedWork(TaskGate):
-    """The gate of a task or item that the stopped run may have carried out in part. Network devices look for it."""
+    """The gate of a task or item that the stopped run may have carried out in part."""
+
+    is_repeated = True
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
         """Run all items of `loop`, any of which may be the one in doubt."""
@@ -50,7 +53,16 @@ class FinishedItems(TaskGate):
         return _items(run, loop, progress.finished, progress.in_doubt)
 
 
-async def _items(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult], in_doubt: Container[int]) -> Outcomes:
+def _items(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult], in_doubt: Container[int]) -> Outcomes:
+    if loop.parallel == 1:
+        return _in_turn(run, loop, finished, in_doubt)
+    from pyplay.tasks.parallel.items import ParallelLoop  # noqa: PLC0415  # few loops ask for it
+
+    recalls = {position: partial(_outcome_of, item, run) for position, item in finished.items()}
+    return ParallelLoop(run, loop, recalls, in_doubt).outcomes()
+
+
+async def _in_turn(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult], in_doubt: Container[int]) -> Outcomes:
     has_run = False
     for position, item_vars in enumerate(loop.variables()):
         if position in finished:

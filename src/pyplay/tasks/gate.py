@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.tasks.actions.base import ActionCall, Remote
     from pyplay.tasks.hosts.connection_options import Destination
     from pyplay.transport.shipping.build import BuiltModule
     from pyplay.transport.shipping.client import RunnerClient
@@ -18,7 +19,16 @@ if TYPE_CHECKING:
 
 
 class Gate:
-    """A hook that can observe, delay or stop a task's module calls."""
+    """A hook that can observe, delay or stop a task's module calls.
+
+    Attributes:
+        is_repeated: Whether a stopped run may have carried out the task or item in part. Network devices look for it.
+    """
+
+    is_repeated = False
+
+    async def before_action(self, call: ActionCall, remote: Remote) -> None:
+        """Wait until an attempt whose arguments are rendered may begin. `remote` is its own, without middleware."""
 
     def before_call(self, module: BuiltModule, destination: Destination, args: ModuleOptions) -> None:
         """Inspect a call before any connection is made for it."""

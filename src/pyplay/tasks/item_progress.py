@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, eq=False)
 class _OpenItem:
-    """An item that has begun and is not reported yet. Several are open while items are sent ahead."""
+    """An item that has begun and is not reported yet. Several are open if items are sent ahead or run at once."""
 
     variables: Variables
     sent: list[CallStatus]
@@ -58,6 +58,11 @@ class ItemProgress:
             self._emit(ended, label, sent=item.sent if item else [])
         self._reported += 1
 
+    def end_out_of_turn(self, position: int, item_vars: Variables, ended: ItemOutcome) -> None:
+        """Report the item at `position`, which has ended before an earlier one. It stays open, to count as begun."""
+        if (item := self._find(item_vars)) and not ended.was_reported:
+            self._emit(ended, None, sent=item.sent, position=position)
+
     def is_in_doubt(self, ended: ItemOutcome) -> bool:
         """Whether it is unknown how far an unreported item has got, in a task that has `ended` like this."""
         return any(_is_in_doubt(ended, item.sent) for item in self._open)
@@ -73,7 +78,13 @@ class ItemProgress:
         return self._reported + max(begun, default=0)
 
     def _emit(
-        self, ended: ItemOutcome, label: Any, *, retry: bool = False, sent: list[CallStatus] | None = None
+        self,
+        ended: ItemOutcome,
+        label: Any,
+        *,
+        retry: bool = False,
+        sent: list[CallStatus] | None = None,
+        position: int | None = None,
     ) -> None:
         self._context.emit(
             ItemResult(
@@ -88,7 +99,7 @@ class ItemProgress:
                 ignored=bool(ended.result["failed"]) and not retry and ended.ignore_errors,
                 diff=ended.diff,
                 action=ended.action,
-                index=self._reported,
+                index=self._reported if position is None else position,
                 in_doubt=sent is not None and _is_in_doubt(ended, sent),
                 uncommitted=_uncommitted(sent or []),
             )

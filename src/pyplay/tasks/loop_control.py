@@ -40,6 +40,8 @@ class LoopControl:
         If a loop variable has the name of a result key, the result's value is kept only if `_is_result_key` says so.
         """
         loop = self._loop
+        if self._task.may_hide:
+            return {**result, "ansible_loop_var": loop.loop_var}
         hidden = [] if loop.extended else ["ansible_loop"]
         if item_vars[loop.loop_var] is None and not self._context.settings.gives_old_values:  # as since 2.19
             hidden.append(loop.loop_var)
@@ -67,12 +69,13 @@ class LoopControl:
 
         return may_return(self._task, name, self._context.names)
 
-    async def label(self, ended: ItemOutcome, item_vars: Variables, register: str | None) -> Any:
+    async def label(self, ended: ItemOutcome, item_vars: Variables, register: str | None, position: int) -> Any:
         """Return the item's rendered label, or None to show the item itself.
 
         A label can read the item's own result. It cannot read the item's own facts, only those of earlier items.
+        A block that cannot know whether its items are hidden shows their numbers instead.
         """
-        item = item_vars[self._loop.loop_var]
+        item = f"#{position + 1}" if self._task.may_hide else item_vars[self._loop.loop_var]
         control = self._task.loop_control
         if control is None or control.label is None:
             return None if ended.result.get(item_vars["ansible_loop_var"]) is item else item
@@ -83,7 +86,8 @@ class LoopControl:
         try:
             label = await self._context.evaluator.run(templar.resolve, control.label)
         except AuthorError as error:
-            warning = f"the loop's label cannot be rendered: {explain(error)}"
+            reason = "the reason may quote the item, and so is hidden" if self._task.may_hide else explain(error)
+            warning = f"the loop's label cannot be rendered: {reason}"
             ended.result["warnings"] = [*(ended.result.get("warnings") or ()), warning]
             return item
         return item if label is OMIT else label

@@ -16,6 +16,7 @@ from pyplay.base.source.reads import is_data
 from pyplay.base.source.shapes import is_list
 from pyplay.base.source.text import SourceMap, TemplateKey, origin_of
 from pyplay.language.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
+from pyplay.language.playbook.keywords import PARALLEL_VARIABLE
 from pyplay.language.playbook.model import LoopControl
 from pyplay.language.templating import field_reads
 from pyplay.language.templating.atoms import Placeholder
@@ -28,7 +29,7 @@ from pyplay.language.templating.syntax import has_template
 from pyplay.language.variables.trust import run_tracking_data
 from pyplay.tasks.arguments import sets_variables_from_mapping
 from pyplay.tasks.contract.loop_progress import digest
-from pyplay.tasks.contract.values import number, resolve_keyword, truth
+from pyplay.tasks.contract.values import number, resolve_keyword, truth, variable
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -51,6 +52,7 @@ class Loop:
     index_var: str | None = None
     extended: bool = False
     allitems: bool = True
+    parallel: int = 1  # how many items may run at once
     warnings: list[str] = field(default_factory=list[str])
 
     @property
@@ -117,7 +119,9 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
     items = [_with_rendered_keys(item, templar) for item in items]
     control = task.loop_control
     if control is None:
-        return Loop(items, warnings=warnings + _shadowing_warnings("item", templar))
+        return Loop(
+            items, parallel=_parallel(task, None, templar), warnings=warnings + _shadowing_warnings("item", templar)
+        )
     control = _without_omitted(control, templar)
     loop_var = _variable_name(control, templar, control.loop_var, "loop_var")
     number(resolve_keyword(templar, control.pause, "pause"), "pause")
@@ -127,8 +131,25 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
         index_var=_variable_name(control, templar, control.index_var, "index_var") if control.index_var else None,
         extended=truth(resolve_keyword(templar, control.extended, "extended"), "extended"),
         allitems=truth(resolve_keyword(templar, control.extended_allitems, "extended_allitems"), "extended_allitems"),
+        parallel=_parallel(task, control.parallel, templar),
         warnings=warnings + _shadowing_warnings(loop_var, templar),
     )
+
+
+def _parallel(task: Task, raw: Any, templar: Templar) -> int:
+    """Return how many items may run at once. `raw` is the keyword, which outranks the variable."""
+    value = OMIT if raw is None else resolve_keyword(templar, raw, "parallel")
+    if value is OMIT:
+        value = variable(templar, PARALLEL_VARIABLE)
+    if value is None or value is OMIT:
+        return 1
+    from pyplay.language.playbook.parallel import COUNT_HINT, count_of, why_in_turn  # noqa: PLC0415  # rarely needed
+
+    count = count_of(value)
+    if count is None:
+        message = f"'parallel' and {PARALLEL_VARIABLE} take a whole number above 0"
+        raise PlaybookError.of("bad-value", message, origin_of(raw or value) or task.origin, help=COUNT_HINT)
+    return 1 if why_in_turn(task) else count  # the parser has refused a task that asks for it itself
 
 
 def _without_omitted(control: LoopControl, templar: Templar) -> LoopControl:

@@ -100,6 +100,7 @@ class TaskRun:
         base: The task's templar, without loop variables. A mode may wrap it before the task runs.
         loop_state: The state that earlier items have passed on.
         templates: The entries of a `register` mapping.
+        progress: Reports the items, and knows which have begun.
         outcomes: The outcomes of the items that have ended.
         last_item_vars: The loop variables of the item that ended last.
     """
@@ -114,7 +115,7 @@ class TaskRun:
         if self.templates or reads_own_result(task):
             self.loop_state.overlay[TASK] = {}
         self.outcomes: list[ItemOutcome] = []
-        self._began, self._progress = time(), ItemProgress(context, task, host)
+        self._began, self.progress = time(), ItemProgress(context, task, host)
         self._register: str | None = None
         self.last_item_vars: Variables = {}
         self._delegate: str | None = None  # the delegate to report if the loop cannot be evaluated
@@ -173,7 +174,7 @@ class TaskRun:
         """Run the task with the `hooks` of a mode, and without the fast path of `skipped`."""
         self._hooks = hooks
         TASK_STATE.set({})
-        self.context.items_begun[self.host, self.task.id] = self._progress.count_begun
+        self.context.items_begun[self.host, self.task.id] = self.progress.count_begun
         used_before = (quota := self.context.quota_of(self.host)).used
         try:
             self._register = self._rendered_name(self.task.register)
@@ -237,6 +238,9 @@ class TaskRun:
         if reads_results:
             self.loop_state.overlay[TASK] = task_variable(None, results)
         control = LoopControl(self.context, self.task, loop, self.base, self.loop_state.overlay)
+        if not self._hooks.is_live or len(loop.items) == 1:  # a plan predicts each item from those before it
+            loop = replace(loop, parallel=1)
+        is_in_turn = loop.parallel == 1
         async with aclosing(self._gate.items(self, loop)) as outcomes:
             if self._hooks.is_live and (
                 traits_of(self.task.resolved_action).contacts_host or self.task.kind in INCLUDES
@@ -248,18 +252,28 @@ class TaskRun:
                 self.last_item_vars = item_vars
                 if loop.warnings and not results:  # the loop's warnings are shown with the first item
                     ended.result["warnings"] = [*loop.warnings, *ended.result.get("warnings", ())]
-                label = await control.label(ended, item_vars, self._register)
-                stop = ended.halts or await control.should_break(ended, item_vars, self._hooks.conditions)
+                label = await control.label(ended, item_vars, self._register, len(results))
+                # After a halt, a parallel loop still hands back the items that were running.
+                stop = (ended.halts and is_in_turn) or await control.should_break(
+                    ended, item_vars, self._hooks.conditions
+                )
                 results.append(ended.result)
                 if reads_results:
                     self.loop_state.overlay[TASK] = task_variable(ended.result, results)
                 self._hooks.item_ended()
-                if self.context.options.reports_activity:
+                if self.context.options.reports_activity and is_in_turn:
                     self.context.emit(Activity(self.host, self.task.id, "items", len(results), len(loop.items)))
-                self._progress.end(item_vars, ended, label, is_live=self._hooks.is_live)
+                self.progress.end(item_vars, ended, label, is_live=self._hooks.is_live)
                 if stop:
                     break
         return outcome.combine_items(results)
+
+    def report_out_of_turn(self, position: int, item_vars: Variables, ended: ItemOutcome, loop: Loop) -> None:
+        """Report an item of a parallel `loop` that has ended, although an earlier one never will."""
+        control = LoopControl(self.context, self.task, loop, self.base, {})
+        self.progress.end_out_of_turn(
+            position, item_vars, replace(ended, result=control.with_item(ended.result, item_vars))
+        )
 
     async def one_by_one(self, items: Iterator[dict[str, Any]]) -> Outcomes:
         """Run an item for each of these sets of loop variables, with the loop's pause between them."""
@@ -278,8 +292,8 @@ class TaskRun:
     ) -> ItemOutcome:
         """Run one item.
 
-        By default, the item uses the task's templar and loop state. Look-ahead passes its own as `base` and
-        `loop_state`.
+        By default, the item uses the task's templar and loop state. Look-ahead and parallel loops pass their own as
+        `base` and `loop_state`.
         """
         while True:
             item = ItemRun(
@@ -291,11 +305,11 @@ class TaskRun:
                 item_vars=item_vars,
                 loop_state=loop_state or self.loop_state,
                 register=self._register,
-                on_retry=partial(self._progress.retry, item_vars),
+                on_retry=partial(self.progress.retry, item_vars),
                 gate=gate,
                 private=self._private,
             )
-            self._progress.begin(item_vars, item.sent)
+            self.progress.begin(item_vars, item.sent)
             with suppress(StartOver):  # at most once, since the item is then handed over
                 return await self._hooks.run_item(item)
 
@@ -349,8 +363,8 @@ class TaskRun:
             ended=time(),
             touched=touched_resources(self.host, changed, private=private) if changed else (),
             check_mode=bool(changed) and all(ended.check_mode for ended in changed),
-            in_doubt=self._progress.is_in_doubt(merged),
-            uncommitted=self._progress.uncommitted(),
+            in_doubt=self.progress.is_in_doubt(merged),
+            uncommitted=self.progress.uncommitted(),
         )
         if self.templates:
             finished = await self._with_projections(finished, result)

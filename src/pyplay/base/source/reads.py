@@ -144,6 +144,7 @@ READS = (
         "ansible_failed_task ansible_failed_result", "scheduler.results: the failure, for a rescue", SetBy.PLAYBOOKS
     ),
     VariableRead("pyplay_ansible", "tasks.ansible_core.programs: the ansible-playbook to run", SetBy.USERS),
+    VariableRead("pyplay_parallel", "tasks.loops: how many items of a loop run at once", SetBy.PLAYBOOKS),
     VariableRead("pyplay_zone", "executor.cluster.zones: the workers that may reach the host", SetBy.PLAYBOOKS),
     VariableRead("ansible_network_os", "plugins.network, actions.gather_facts: the platform", SetBy.USERS),
     VariableRead("ansible_group_priority", "inventory.model: read only from inventories", SetBy.USERS),

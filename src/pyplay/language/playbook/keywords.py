@@ -203,7 +203,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="A list; the task or block runs once for each of its items."),
     Keyword("loop_control", Takes.LOOP_CONTROL, BLOCKS | TASKS, When.TASK, on_include=True, allows=_IF_WAITING,
             described=False, harmless=lambda control: not (control.pause or control.break_when),
-            doc="Loop options: loop_var, index_var, label, pause, extended, break_when."),
+            doc="Loop options: loop_var, index_var, label, pause, extended, break_when; and pyplay's parallel."),
     Keyword("max_fail_percentage", Takes.NUMBER, PLAYS, When.PLAY,
             doc="End the play if more than this percentage of a batch fails."),
     Keyword("module_defaults", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL,
@@ -267,7 +267,9 @@ KEYWORDS: Mapping[str, Keyword] = {row.name: row for row in TABLE}
 SYNONYMS: Mapping[str, Mapping[str, str]] = {PLAY: {"user": "remote_user"}, ROLE: {}, BLOCK: {}, TASK: {}, HANDLER: {}}
 """Legacy spellings that are still accepted, by kind of object."""
 
-LOOP_CONTROL = ("loop_var", "index_var", "label", "pause", "extended", "extended_allitems", "break_when")
+LOOP_CONTROL = ("loop_var", "index_var", "label", "pause", "extended", "extended_allitems", "break_when", "parallel")
+PARALLEL_VARIABLE = "pyplay_parallel"
+"""`loop_control.parallel`, for a playbook that ansible-core must also run."""
 LIFECYCLE = (
     "prevent_destroy", "destroy", "create_before_destroy", "replace_triggered_by", "ignore_changes", "precondition",
     "postcondition", "action_trigger", "force_destroy",

@@ -155,12 +155,26 @@ class PlaybookLoader:
         return []
 
     def load_block(
-        self, parent: Task, args: ModuleOptions, *, handler: bool, params: Variables, key: str, item: str
+        self,
+        parent: Task,
+        args: ModuleOptions,
+        *,
+        handler: bool,
+        params: Variables,
+        key: str,
+        item: str,
+        is_hidden: bool,
     ) -> Block:
-        """Return one item or attempt of the block that `parent` repeats. See `load_tasks` and `Repeats.load`."""
+        """Return one item or attempt of the block that `parent` repeats. See `load_tasks` and `Repeats.load`.
+
+        `is_hidden` says that the item, which is in `params`, must not be shown.
+        """
         block = Block(role=parent.role)
         with self._workspace.collecting_errors():
             context = self._include_context(parent, handler=handler, params=params, key=key)
+            if is_hidden:
+                hidden = (*context.fields.get("hidden_variables", ()), *params)
+                context = replace(context, fields={**context.fields, "hidden_variables": hidden})
             block.tasks = self._tasks.repeats.load(parent, context, args, item)
         return block
 

@@ -66,6 +66,7 @@ class LoopControl:
     extended: Any = False
     extended_allitems: Any = True
     break_when: tuple[Any, ...] = ()
+    parallel: Any = None
     origin: Origin | None = None
 
 
@@ -207,6 +208,8 @@ class Task:
     body: Block | None = None  # of `Repeat.BLOCK`: the block as it is written. Its tasks never run
     passes: tuple[str, ...] = ()  # the items and attempts that the task belongs to, for its banner
     attempt: Attempt | None = None
+    may_hide: bool = False  # of a generated task: what it reads may turn out to be hidden by a task of its block
+    hidden_variables: tuple[str, ...] = ()  # the loop variables of the blocks around it whose items are not shown
     # Where relative paths are searched, nearest first. The subdirectory (files, templates, vars) is not appended yet.
     search_dirs: tuple[str, ...] = ()
 

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 LIFECYCLE_VARIABLE = "pyplay_lifecycle"
 _DEPENDS_ON = "pyplay_depends_on"
-OWN_VARIABLES = (LIFECYCLE_VARIABLE, _DEPENDS_ON)
+OWN_VARIABLES = (LIFECYCLE_VARIABLE, _DEPENDS_ON, keywords.PARALLEL_VARIABLE)
 _OWN_KEYWORDS = frozenset({"depends_on", "id", "lifecycle", "moved"})  # each is also a variable, `pyplay_NAME`
 _NESTED_TYPES = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
 _SCALAR_TYPES = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
@@ -63,6 +63,8 @@ def read_keywords(
             continue
         if row.takes is keywords.Takes.TAGS and not tags_later and any(map(is_template, parsed)):
             parsed = _render_tags(workspace, parsed, context)
+        if row.name == "loop_control" and parsed.parallel is not None:
+            workspace.own_keywords.append(("parallel", parsed.origin))
         if row.name == "module_defaults":
             check_defaults(workspace, parsed, context)
         values[row.name] = parsed
@@ -79,7 +81,7 @@ def _read_own_variables(workspace: Workspace, values: dict[str, Any], kind: str)
             _add_depends_on(workspace, values, kind)
         elif name == LIFECYCLE_VARIABLE:
             add_lifecycle(workspace, values, kind)
-        elif hint := _hint_if_mistyped(name, variables[name]):
+        elif name != keywords.PARALLEL_VARIABLE and (hint := _hint_if_mistyped(name, variables[name])):
             origin = variables.key_origins.get(name) if isinstance(variables, SourceMap) else None
             message = f"'{name}' is an ordinary variable, and sets no rules"
             workspace.warn("mistyped-variable", message, origin, hint=hint, length=len(name))

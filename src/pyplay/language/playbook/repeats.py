@@ -28,6 +28,7 @@ from pyplay.language.playbook.walk import AsWritten, tasks_of
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+    from pyplay.base.source.shapes import Variables
     from pyplay.language.playbook.context import Context
     from pyplay.language.playbook.workspace import Workspace
 
@@ -37,7 +38,7 @@ NAME = "block"
 _RETRY_KEYS = ("retries", "until", "delay")
 _CONTROL_FIELDS = (
     "role", "block_vars", "include_params", "search_dirs", "collections", "tags", "no_log", "any_errors_fatal", "outer",
-    "passes", "attempt",
+    "passes", "attempt", "hidden_variables",
 )  # fmt: skip
 """What the tasks that repeat a block inherit. The other keywords are meant for the tasks in it."""
 
@@ -56,6 +57,10 @@ class Parser(Protocol):
 
     def parse_loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
         """Add the loop of `raw` to `fields`."""
+        ...
+
+    def check_parallel(self, task: Task, variables: Variables) -> None:
+        """Record an error if `task` asks in vain to run its items at once."""
         ...
 
 
@@ -80,6 +85,7 @@ class Repeats:
     def __init__(self, parser: Parser) -> None:
         self._parser, self._workspace = parser, parser.workspace
         self._sources: dict[int, _Source] = {}  # by the id of an include
+        self._with_no_log: set[int] = set()  # the ids of those that are known to hold a task with `no_log`
 
     def parse(self, raw: SourceMap, values: Mapping[str, Any], context: Context) -> Task:
         """Return the include that stands for the block `raw`, whose keywords are `values`."""
@@ -106,9 +112,18 @@ class Repeats:
         self._parser.contexts[task.id] = context
         self._sources[task.id] = _Source(task, _without(raw, (*keys, *own, "when")), context, control)
         task.body = self._written(task, context)
-        for written, _ in AsWritten().walk([task.body]):
+        self._parser.check_parallel(task, values.get("vars") or {})
+        written_tasks = [written for written, _ in AsWritten().walk([task.body])]
+        from pyplay.language.playbook.misleading_blocks import warn_if_misleading  # noqa: PLC0415  # rarely needed
+
+        warn_if_misleading(self._workspace, task, raw, values.get("when", ()), written_tasks)
+        for written in written_tasks:
             if loops and written.no_log:
                 task.no_log = True  # the items may hold what that task hides
+            if written.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
+                task.may_hide = True
+            if written.no_log:
+                self._with_no_log.add(task.id)
             if written.listen:
                 self._workspace.error(
                     "no-effect", "'listen' cannot work in a block that loops or retries", written.origin,
@@ -167,7 +182,9 @@ class Repeats:
             failure = f"until is false after attempt {number} of {last}"
             check = {"that": list(block.until), "fail_msg": failure, "quiet": True}
             ignores = inner.fields.get("ignore_errors") if number == last else None
-            tasks.append(self._make(Repeat.UNTIL, TaskKind.TASK, raw, inner, args=check, ignore_errors=ignores))
+            until = self._make(Repeat.UNTIL, TaskKind.TASK, raw, inner, args=check, ignore_errors=ignores)
+            until.may_hide = block.may_hide or block.id in self._with_no_log
+            tasks.append(until)
         if number == last:
             return Block(tasks=tasks, role=inner.role), sections
         again = {RAW: NAME, "attempt": number + 1, "attempts": last}

@@ -29,6 +29,7 @@ from pyplay.language.playbook.repeats import Repeats, repeat_keys
 from pyplay.language.playbook.workspace import is_template
 
 if TYPE_CHECKING:
+    from pyplay.base.source.shapes import Variables
     from pyplay.language.playbook.context import Context
     from pyplay.language.playbook.imports import ImportRole
     from pyplay.language.playbook.workspace import Workspace
@@ -276,7 +277,19 @@ class TaskParser:
             id=task_id, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
             origin=raw.origin or use.origin or Origin(context.file), arg_origins=use.origins, **fields,
         )  # fmt: skip
+        self.check_parallel(task, task.vars)
         return task
+
+    def check_parallel(self, task: Task, variables: Variables) -> None:
+        """Record an error if `task`, whose own `vars` are `variables`, asks in vain to run its items at once."""
+        control = task.loop_control
+        asks = keywords.PARALLEL_VARIABLE in variables or (control is not None and control.parallel is not None)
+        if not asks or task.loop is None:
+            return
+        from pyplay.language.playbook.parallel import check_request, own_request  # noqa: PLC0415  # rarely needed
+
+        if (request := own_request(control, variables)) is not None:
+            check_request(self.workspace, task, request)
 
     def _address(self, fields: dict[str, Any], action: str, context: Context, origin: Origin | None) -> str:
         """Return the task's address (its stable name), recording an error for an invalid or duplicate `id`."""

@@ -89,7 +89,8 @@ class TaskChecks:
     def hides_values(self) -> bool:
         """Whether messages about the task must not show values, which may come from a task with `no_log`."""
         reads = self.trail.reads() if self.trail else ()
-        return self.run.task.diff not in (None, True) or any(read.is_hidden for read in reads)
+        task = self.run.task
+        return task.may_hide or task.diff not in (None, True) or any(read.is_hidden for read in reads)
 
     def excuses(self) -> bool:
         """Whether the task may differ from the plan. If that follows from the playbook's own work, exempt it."""

@@ -66,6 +66,8 @@ class Claimant:
                 label = item.templar().resolve(task.loop_control.label)
             except AuthorError:
                 label = None
+        elif task.may_hide:
+            label = None
         return loop_key(label, task.role.path if task.role else item.play.basedir)
 
     def take_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:

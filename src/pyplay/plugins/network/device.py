@@ -24,7 +24,6 @@ from pyplay.plugins.network.session import Session, TaskOptions
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.tasks.actions.base import NO_JOB_KEY, ActionRefused
 from pyplay.tasks.contract.comparison import commands_in
-from pyplay.tasks.finished_items import RepeatedWork
 from pyplay.tasks.keywords import flag
 from pyplay.transport.shipping.call_status import CallState, CallStatus
 from pyplay.transport.shipping.sanitizer import add_deprecators
@@ -102,7 +101,7 @@ class Device:
             raise ActionRefused("a task on a network device cannot have `poll: 0`, because it needs the only session")
         if self._plans or (terms is not None and args["_ansible_check_mode"]):
             return await self._probe(file, args)
-        is_repeated = isinstance(self._request.gate, RepeatedWork) and not file.name.endswith(READERS)
+        is_repeated = self._request.gate.is_repeated and not file.name.endswith(READERS)
         seconds = background.seconds if background else None
         result: Result
         try:

@@ -98,7 +98,11 @@ class LoopGate(TaskGate):
         self._pipeline_numbers = count(1)
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
-        """Run the items of `loop`, ahead of their turn where that is allowed and worthwhile."""
+        """Run the items of `loop` at once if it asks for that, or else ahead where that is allowed and worthwhile."""
+        if loop.parallel > 1:
+            from pyplay.tasks.parallel.items import ParallelLoop  # noqa: PLC0415  # few loops ask for it
+
+            return ParallelLoop(run, loop).outcomes()
         settings = self._settings
         if settings.send_ahead and len(loop.items) > _SHORT_LOOP_SIZE and may_send_items_ahead(run.task, settings):
             return _items_ahead(run, loop, Pipeline(next(self._pipeline_numbers), run.task))

@@ -1,0 +1,95 @@
+"""Keep what `no_log` has hidden out of the output of blocks that loop or retry.
+
+A task's own `no_log` covers its conditions and items. Those of a block belong to tasks that pyplay generates, and the
+task with `no_log` may be anywhere: before the block, or behind an include in it. So this notes the variables that such
+tasks set, and asks whether a generated task reads one of them.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.language.playbook.model import Repeat
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.base.source.shapes import ResultView
+    from pyplay.language.playbook.model import Play, Task
+    from pyplay.scheduler.graph.variables import Reads, Templars
+    from pyplay.tasks.contract.messages import TaskResult
+
+_INTERPRETER = "discovered_interpreter_python"
+
+
+class HiddenValues:
+    """The variables of one run that come from a result under `no_log`."""
+
+    def __init__(self) -> None:
+        self._hosts: defaultdict[str, set[str]] = defaultdict(set)  # by variable
+
+    def note(self, result: TaskResult) -> None:
+        """Note the variables that `result` sets. One that is set again without `no_log` is no longer hidden."""
+        if not (result.private or self._hosts):
+            return
+        names = {*filter(None, [result.register]), *(result.register_vars or ())}
+        for by_host in result.store.values():
+            names.update(name for values in by_host.values() for name in values)
+        names.discard(_INTERPRETER)  # whichever task comes first brings it along
+        if any(facts.keys() - {_INTERPRETER} for facts in result.store.get("facts", {}).values()):
+            names.add("ansible_facts")
+        for name in names:
+            if result.private:
+                self._hosts[name].add(result.host)
+            elif name in self._hosts and name != "ansible_facts":  # further facts do not replace the hidden ones
+                self._hosts[name].discard(result.host)
+
+    def is_empty_for(self, task: Task) -> bool:
+        """Whether there is no hidden variable that `task` could read."""
+        return not (task.hidden_variables or self._hosts)
+
+    def is_among(self, reads: Reads, task: Task) -> bool:
+        """Whether `reads`, which are those of `task`, may include a hidden variable. Any host's counts: `hostvars`."""
+        if reads.any_name:
+            return True
+        return any(name in task.hidden_variables or self._hosts.get(name) for name in reads.names)
+
+
+class BlockSecrecy:
+    """Tells which of the generated tasks of `play` touch one of the `hidden` values, on `hosts`."""
+
+    def __init__(self, hidden: HiddenValues, templars: Templars, play: Play, hosts: tuple[str, ...]) -> None:
+        self._hidden, self._templars, self._play, self._hosts = hidden, templars, play, hosts
+        self._reads: dict[tuple[Task, str], Reads] = {}
+
+    def hides_items(self, task: Task) -> bool:
+        """Whether the items or labels of the looping block `task` are made from a hidden value."""
+        if task.repeat is not Repeat.BLOCK or task.loop is None or self._hidden.is_empty_for(task):
+            return False
+        label = task.loop_control.label if task.loop_control else None
+        return self._reads_hidden(task, "items", [task.loop, label], ())
+
+    def hides(self, task: Task, result: ResultView) -> bool:
+        """Whether the `result` of a block's generated `task`, or of one of its items, may hold a hidden value."""
+        if self.hides_items(task):
+            return True
+        is_error = result.get("failed") and "evaluated_to" not in result  # a false `until` quotes no value
+        if not is_error or self._hidden.is_empty_for(task):
+            return False
+        conditions = (*task.when, *task.args.get("that", ()))
+        return self._reads_hidden(task, "errors", [task.retries, task.delay], conditions)
+
+    def _reads_hidden(self, task: Task, purpose: str, values: list[Any], conditions: Iterable[Any]) -> bool:
+        # Few runs have both `no_log` and such a block.
+        from pyplay.scheduler.graph.variables import PlayVariables, Reads, templates_in  # noqa: PLC0415
+
+        if (task, purpose) not in self._reads:
+            reads = self._reads[task, purpose] = Reads()
+            variables = PlayVariables(self._templars, self._play, self._hosts)
+            for text in templates_in(values):
+                variables.follow(text, task, reads)
+            for text in conditions:
+                if isinstance(text, str):
+                    variables.follow(text, task, reads, bare="{{" not in text)
+        return self._hidden.is_among(self._reads[task, purpose], task)
