@@ -19,6 +19,7 @@ COMMANDS = {
     "benchmarks/heavy.py --size 100 --host h3 --ansible {oracle} --collections {collections}": "module.user.* same",
     "benchmarks/hand_over.py {oracle}/ansible-playbook {lab}/inventory.ini --hosts 1 --pairs 1": r"\| 1 \| 50 \|",
     "benchmarks/ledger.py 10": r"\d",
+    "benchmarks/loops.py 2": "ten at once",
     "benchmarks/mirrors.py versions {tmp}/mirrors 2": r"\d",
     "benchmarks/module_floor.py {oracle}/python {tmp} --calls 5 --runs 1": "openssl_privatekey: .* ratio",
     "benchmarks/network.py --devices 1 --tasks 4": "pyplay",

@@ -113,7 +113,7 @@ ROOMS = {
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "commands": ("doc", "doctor", "explain", "pull", "repl"),
     "run": ("resume", "checks", "remembering", "history"),
-    "tasks": ("ansible_core", "lookahead", "hosts", "contract", "actions"),
+    "tasks": ("ansible_core", "lookahead", "parallel", "hosts", "contract", "actions"),
     "transport": ("shipping", "connection"),
     "transport.connection": ("ssh", "openssh", "login", "containers", "become"),
     "language": ("variables", "templating", "playbook", "inventory", "collections"),

@@ -193,7 +193,7 @@ class Example:
     def __init__(self, seed: int, kind: str, root: Path, *, repeats: bool = False) -> None:
         shutil.rmtree(root, ignore_errors=True)
         (root / "state").mkdir(parents=True)
-        made = with_repeats(seed) if repeats else project(seed)
+        made = with_repeats(seed) if repeats else project(seed, parallel=False)  # its log has the items' order
         self.state, self.pyplay, self.tracing = root / "state", CommandLine(root), Tracing(made, kind)
         self.pyplay.environ |= {"ANSIBLE_ERROR_ON_MISSING_HANDLER": "false", "ANSIBLE_HOST_KEY_CHECKING": "false"}
         self.pyplay.write({name: dedent(text) for name, text in SCRIPTS.items()})

@@ -45,9 +45,14 @@ class Project:
         }
 
 
-def project(seed: int) -> Project:
-    """Return the project of `seed`, always the same."""
-    return Maker(Random(seed)).project()
+def project(seed: int, *, parallel: bool = True) -> Project:
+    """Return the project of `seed`, always the same. With `parallel`, some plays run the items of loops at once."""
+    maker = Maker(Random(seed))
+    made = maker.project()
+    for play in made.files["site.yml"] if parallel else ():
+        if "hosts" in play and maker.chance(0.5):
+            play["vars"] = {**play.get("vars", {}), "pyplay_parallel": maker.pick(2, 4)}
+    return made
 
 
 class Maker(Expressions):
