@@ -98,6 +98,7 @@ MEANINGS = {
     "no-checkpoint": "No single stopped run matches. `pyplay resume --list` shows those that can be resumed.",
     "no-hg": "A role is in a Mercurial repository. Install `hg`.",
     "owed": "An apply, prune or undo has left work on the host. See [what a host is owed](status.md#what-a-host-is-owed).",
+    "parallel-loop": "Each item of this loop needs the one before it, so they cannot run at once. See [parallel loops](graph.md#parallel-loops).",
     "plan-file": "A plan file cannot be written or used, for example because it was altered or made with another key.",
     "playset-notify": "A notification could not be sent. It is not retried.",
     "plugin-deprecation": "A plugin says that you use something deprecated.",

@@ -50,7 +50,9 @@ class Batch:
     ) -> None:
         self.context, self.play, self.hosts, self.handlers = context, play, tuple(hosts), handlers
         self.renderer = Renderer(context.variables, play)
-        self.secrecy = BlockSecrecy(context.hidden_values, context.variables.templar, play, self.hosts)
+        self.secrecy = BlockSecrecy(
+            context.hidden_values, context.variables.templar, play, self.hosts, is_planning=context.options.planning
+        )
         self.iterator = PlayIterator(blocks, hosts, handlers.block)
         self.live: dict[str, None] = dict.fromkeys(hosts)
         self.size = len(hosts) if size is None else size  # includes hosts that failed in earlier plays

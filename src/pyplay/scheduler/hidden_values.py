@@ -59,7 +59,10 @@ class HiddenValues:
 class BlockSecrecy:
     """Tells which of the generated tasks of `play` touch one of the `hidden` values, on `hosts`."""
 
-    def __init__(self, hidden: HiddenValues, templars: Templars, play: Play, hosts: tuple[str, ...]) -> None:
+    def __init__(
+        self, hidden: HiddenValues, templars: Templars, play: Play, hosts: tuple[str, ...], *, is_planning: bool
+    ) -> None:
+        self._is_planning = is_planning  # a plan may quote an error as the reason why a step is undecided
         self._hidden, self._templars, self._play, self._hosts = hidden, templars, play, hosts
         self._reads: dict[tuple[Task, str], Reads] = {}
 
@@ -75,7 +78,7 @@ class BlockSecrecy:
         if self.hides_items(task):
             return True
         is_error = result.get("failed") and "evaluated_to" not in result  # a false `until` quotes no value
-        if not is_error or self._hidden.is_empty_for(task):
+        if not (is_error or self._is_planning) or self._hidden.is_empty_for(task):
             return False
         conditions = (*task.when, *task.args.get("that", ()))
         return self._reads_hidden(task, "errors", [task.retries, task.delay], conditions)

@@ -123,8 +123,8 @@ class ItemRun:
         self.expose_result(self.outcome.result)
         task = self.task
         self.outcome.action = own_action(task)
-        if task.may_hide and self._may_quote_hidden_value():
-            self.outcome.private = True
+        if task.may_hide and self.item_vars and (self.outcome.result.get("failed") or self.context.options.planning):
+            self.outcome.private = True  # an error may quote the item, and so may the reason of a plan's step
         if self.arguments and self.outcome.result.get("changed"):
             self.outcome.touched = touched_by(self.outcome.action, self.arguments, self.outcome.result)
         if task.ignore_errors is not None:
@@ -134,15 +134,6 @@ class ItemRun:
             self.outcome.ignore_unreachable = unreachable
         self._parts = NO_PARTS  # they refer to this object, and the cycle would wait for the garbage collector
         return self.outcome
-
-    def _may_quote_hidden_value(self) -> bool:
-        """Whether the generated task of a block has an error that the scheduler cannot judge (see `hidden_values`).
-
-        An item comes before the tasks that may hide it, and a plan copies the error into its step right here.
-        """
-        result = self.outcome.result
-        is_error = bool(result.get("failed")) and "evaluated_to" not in result
-        return is_error and (bool(self.item_vars) or self.context.options.planning)
 
     def templar(self) -> Templar:
         """Return a templar with the item's variables and the values that the task has registered or set so far."""

@@ -9,7 +9,7 @@ from pyplay.tasks.parallel.turns import Turns
 FREE, IN_TURN, AFTER_FIRST = [[], [], []], [[], [0], [1]], [[], [0], [0]]
 
 
-def waits(action, args, machines="mmm", finishes=False):
+def waits(action, args, machines="mmm", *, finishes=False):
     """Return the positions that each of the items a, b and c waits for. In `args`, `@` stands for the item."""
     full_name = action if "." in action else f"ansible.builtin.{action}"
     task = Task(id=1, play_id=1, action=action, resolved_action=full_name, origin=Origin("site.yml"))

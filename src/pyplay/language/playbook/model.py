@@ -208,7 +208,7 @@ class Task:
     body: Block | None = None  # of `Repeat.BLOCK`: the block as it is written. Its tasks never run
     passes: tuple[str, ...] = ()  # the items and attempts that the task belongs to, for its banner
     attempt: Attempt | None = None
-    may_hide: bool = False  # of a generated task: what it reads may turn out to be hidden by a task of its block
+    may_hide: bool = False  # of a looping block: it includes tasks, whose `no_log` may turn out to hide its items
     hidden_variables: tuple[str, ...] = ()  # the loop variables of the blocks around it whose items are not shown
     # Where relative paths are searched, nearest first. The subdirectory (files, templates, vars) is not appended yet.
     search_dirs: tuple[str, ...] = ()

@@ -85,7 +85,6 @@ class Repeats:
     def __init__(self, parser: Parser) -> None:
         self._parser, self._workspace = parser, parser.workspace
         self._sources: dict[int, _Source] = {}  # by the id of an include
-        self._with_no_log: set[int] = set()  # the ids of those that are known to hold a task with `no_log`
 
     def parse(self, raw: SourceMap, values: Mapping[str, Any], context: Context) -> Task:
         """Return the include that stands for the block `raw`, whose keywords are `values`."""
@@ -120,10 +119,8 @@ class Repeats:
         for written in written_tasks:
             if loops and written.no_log:
                 task.no_log = True  # the items may hold what that task hides
-            if written.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
+            if loops and written.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
                 task.may_hide = True
-            if written.no_log:
-                self._with_no_log.add(task.id)
             if written.listen:
                 self._workspace.error(
                     "no-effect", "'listen' cannot work in a block that loops or retries", written.origin,
@@ -182,9 +179,7 @@ class Repeats:
             failure = f"until is false after attempt {number} of {last}"
             check = {"that": list(block.until), "fail_msg": failure, "quiet": True}
             ignores = inner.fields.get("ignore_errors") if number == last else None
-            until = self._make(Repeat.UNTIL, TaskKind.TASK, raw, inner, args=check, ignore_errors=ignores)
-            until.may_hide = block.may_hide or block.id in self._with_no_log
-            tasks.append(until)
+            tasks.append(self._make(Repeat.UNTIL, TaskKind.TASK, raw, inner, args=check, ignore_errors=ignores))
         if number == last:
             return Block(tasks=tasks, role=inner.role), sections
         again = {RAW: NAME, "attempt": number + 1, "attempts": last}

@@ -185,7 +185,10 @@ class Planner(Observer):
     def _add_to_plan(self, task: Task, result: TaskResult) -> None:
         """Add the steps of `result`, and the variables that it sets to unknown values. A failure always gets a step."""
         host = result.host
-        for step in self._standing.steps_of(task, result) if self._standing else steps_of(result):
+        steps = self._standing.steps_of(task, result) if self._standing else steps_of(result)
+        if task.repeat is not None and result.private:  # only the scheduler knows that it has read a hidden value
+            steps = [replace(step, private=True) for step in steps]
+        for step in steps:
             self._builder.add(host, _with_titles(step, self._titles[host]) if host in self._titles else step)
             if step.verdict is Verdict.ACTION and (step.scope or host) == CONTROLLER:
                 self._local_action = self._local_action or step.name

@@ -54,10 +54,10 @@ class Claimant:
     def key(self) -> str:
         """Return the text that identifies the loop item in plans and the ledger.
 
-        It is empty without a loop or with no_log.
+        It is empty without a loop, with no_log, and for a block, whose tasks may hide the item.
         """
         item, task = self._item, self._item.task
-        if not item.item_vars or item.outcome.private:
+        if not item.item_vars or item.outcome.private or task.repeat is not None:
             return ""
         loop_variable = item.item_vars["ansible_loop_var"]
         label = item.item_vars[loop_variable]
@@ -66,8 +66,6 @@ class Claimant:
                 label = item.templar().resolve(task.loop_control.label)
             except AuthorError:
                 label = None
-        elif task.may_hide:
-            label = None
         return loop_key(label, task.role.path if task.role else item.play.basedir)
 
     def take_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:

@@ -39,7 +39,9 @@ class BaseStrategy(ABC):
         self.results = Results(batch)
         self.includes = Includes(batch, self.results, self.on_included)
         self.forks = max(1, batch.context.options.forks)
-        self.dispatcher = Dispatcher(batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer, batch.secrecy)
+        self.dispatcher = Dispatcher(
+            batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer, batch.secrecy
+        )
         self._departure_count = 0
 
     @abstractmethod
