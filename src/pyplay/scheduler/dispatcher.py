@@ -38,6 +38,7 @@ class Dispatcher:
         on_result: Callable[[Task, TaskResult], None],
         on_lost: Callable[[Task, WorkerLost, str], None],
         before_answer: Callable[[Task, str], None],
+        *,
         secrecy: BlockSecrecy,
     ) -> None:
         self._context, self._on_result, self._on_lost = context, on_result, on_lost

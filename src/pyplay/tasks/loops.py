@@ -148,7 +148,7 @@ def _parallel(task: Task, raw: Any, templar: Templar) -> int:
     count = count_of(value)
     if count is None:
         message = f"'parallel' and {PARALLEL_VARIABLE} take a whole number above 0"
-        raise PlaybookError.of("bad-value", message, origin_of(raw or value) or task.origin, help=COUNT_HINT)
+        raise PlaybookError.of("parallel-count", message, origin_of(raw or value) or task.origin, help=COUNT_HINT)
     return 1 if why_in_turn(task) else count  # the parser has refused a task that asks for it itself
 
 

@@ -305,3 +305,12 @@ def test_the_text_of_a_vault_file_is_masked_in_a_diff(pyplay) -> None:
     shown = passes(pyplay(*words, "--diff", "--vault-password-file", "password"))
     assert ("+********" in shown, "canary-of" in shown) == (True, False)
     assert (pyplay.root / "key").read_text() == "canary-of-the-vault\n"
+
+
+@needs_new
+def test_the_items_of_a_parallel_loop_run_in_turn_with_one_warning(pyplay) -> None:
+    script = f"cd {pyplay.root}; echo +{{{{ item }}}} >> log; sleep 0.2; echo -{{{{ item }}}} >> log"
+    loop = {"shell": script, "loop": [1, 2, 3], "loop_control": {"parallel": 3}}
+    output = passes(pyplay(*project(pyplay, [loop, loop])))
+    assert (pyplay.root / "log").read_text().split() == ["+1", "-1", "+2", "-2", "+3", "-3"] * 2
+    assert output.count("run the items of a parallel loop in turn") == 1

@@ -15,6 +15,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import SourceMap, origin_of
 from pyplay.language.playbook import builtin, keywords
 from pyplay.language.playbook.fields import describe, read_field
+from pyplay.language.playbook.model import LoopControl
 from pyplay.language.playbook.workspace import is_template
 
 if TYPE_CHECKING:
@@ -63,7 +64,7 @@ def read_keywords(
             continue
         if row.takes is keywords.Takes.TAGS and not tags_later and any(map(is_template, parsed)):
             parsed = _render_tags(workspace, parsed, context)
-        if row.name == "loop_control" and parsed.parallel is not None:
+        if isinstance(parsed, LoopControl) and parsed.parallel is not None:
             workspace.own_keywords.append(("parallel", parsed.origin))
         if row.name == "module_defaults":
             check_defaults(workspace, parsed, context)

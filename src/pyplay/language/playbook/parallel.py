@@ -84,7 +84,7 @@ def check_request(workspace: Workspace, task: Task, request: Any) -> None:
     """Record an error if `task` cannot run `request` items at once. That is what `own_request` has returned."""
     origin = origin_of(request) or task.origin
     if not is_template(request) and count_of(request) is None:
-        workspace.error("bad-value", "'parallel' takes a whole number above 0", origin, hint=COUNT_HINT)
+        workspace.error("parallel-count", "'parallel' takes a whole number above 0", origin, hint=COUNT_HINT)
     elif count_of(request) != 1 and (reason := why_in_turn(task)):
         has_tasks = task.repeat is not None or traits_of(task.resolved_action).is_include_or_meta
         hint = "put the loop, with 'parallel', on each slow task instead" if has_tasks else IN_TURN_HINT

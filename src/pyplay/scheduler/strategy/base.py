@@ -40,7 +40,7 @@ class BaseStrategy(ABC):
         self.includes = Includes(batch, self.results, self.on_included)
         self.forks = max(1, batch.context.options.forks)
         self.dispatcher = Dispatcher(
-            batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer, batch.secrecy
+            batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer, secrecy=batch.secrecy
         )
         self._departure_count = 0
 
