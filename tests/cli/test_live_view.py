@@ -156,3 +156,13 @@ def test_typing_ahead_leaves_no_stale_view_and_a_rescued_failure_is_not_summed_u
         _, screen = terminal.finish()
     assert "(run " not in screen
     assert re.search(r"FAILURES \*+\nfail \(.*\)\n  \[one, two\] real\n\n", screen)
+
+
+@pytest.mark.long
+def test_the_view_counts_the_items_of_a_parallel_loop_that_end_behind_a_slow_one(pyplay):
+    prepare(pyplay, waits("Loop", "{{ item }}", "loop: [go, hosts, hosts], loop_control: {parallel: 2}"))
+    with start(pyplay, "site.yml", NO_COLOR="1") as terminal:
+        terminal.wait_for(r"^  \d:\d\d  two  2/3 items")
+        (pyplay.root / "go").touch()
+        code, screen = terminal.finish()
+    assert (code, screen.count("changed: [two] => (item=")) == (0, 3)

@@ -288,3 +288,13 @@ def test_a_worker_of_the_zone_holds_the_session(rack, tmp_path):
         assert (NTP in switch.config, switch.logins) == (True, 1)
         rack.play("- cisco.ios.ios_config: {backup: true, backup_options: {filename: saved}}")
     assert NTP in (rack.pyplay.root / "backup/saved").read_text()
+
+
+def test_the_items_of_a_parallel_loop_reach_a_device_in_turn(rack):
+    switch = rack.add()
+    tasks = (
+        "- {cisco.ios.ios_config: {lines: ['logging host {{ item }}']}, loop: [c, a, b], vars: {pyplay_parallel: 3}}"
+    )
+    rack.play(tasks)
+    assert [line[-1] for line in switch.heard if line.startswith("logging host")] == ["c", "a", "b"]
+    assert (switch.heard.count("configure terminal"), switch.logins) == (3, 1)
