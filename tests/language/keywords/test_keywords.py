@@ -50,7 +50,7 @@ def label(plays: list[Variant]) -> str:
 def test_the_table_is_complete() -> None:
     of_ansible = {name: row for name, row in KEYWORDS.items() if name not in OUR_OWN}
     pairs = {(keyword, kind) for keyword, row in of_ansible.items() for kind in row.on}
-    options = {f"loop_control.{option}" for option in LOOP_CONTROL}
+    options = {f"loop_control.{option}" for option in LOOP_CONTROL if option != "parallel"}  # pyplay's own
     older = {name for names in SYNONYMS.values() for name in names}
     listed = {(keyword, kind) for keyword in TABLE for kind in kinds_of(keyword)}
     assert pairs <= listed
