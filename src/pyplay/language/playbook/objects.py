@@ -64,10 +64,10 @@ def read_keywords(
             continue
         if row.takes is keywords.Takes.TAGS and not tags_later and any(map(is_template, parsed)):
             parsed = _render_tags(workspace, parsed, context)
-        if isinstance(parsed, LoopControl) and parsed.parallel is not None:
-            workspace.own_keywords.append(("parallel", parsed.origin))
         if row.name == "module_defaults":
             check_defaults(workspace, parsed, context)
+        if isinstance(parsed, LoopControl) and parsed.parallel is not None:
+            workspace.own_keywords.append(("parallel", parsed.origin))
         values[row.name] = parsed
     if "vars" in values:
         _read_own_variables(workspace, values, kind)
