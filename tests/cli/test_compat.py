@@ -44,7 +44,7 @@ OLD = {
 
 def test_include_is_an_import_or_an_include(pyplay: CommandLine) -> None:
     pyplay.write({**OLD, "ansible.cfg": "[pyplay]\ncompat = 2.18\n"})
-    done = pyplay("site.yml")
+    done = pyplay("site.yml", "-v")
     assert done.code == 0, done.out + done.err
     for text in ("told 12", "told 34", "other"):
         assert f'"{text}"' in done.out
@@ -504,7 +504,7 @@ def test_each_task_with_another_value_warns(pyplay: CommandLine) -> None:
         'debug: {msg: "{{ hostvars }}"}',
         """add_host: {name: b, a: "{{ '{{' }}"}""",
     ]
-    output = _run_with_late_variables(pyplay, tasks + same, PYPLAY_COMPAT="2.16")
+    output = _run_with_late_variables(pyplay, tasks + same, PYPLAY_COMPAT="2.16", ANSIBLE_VERBOSITY="1")
     assert output.count("unlike in ansible-core 2.16") == len(tasks), output
 
 

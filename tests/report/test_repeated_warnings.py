@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
 from pyplay.report.output import Output
-from pyplay.report.repeated_warnings import RepeatedWarnings
 from pyplay.report.warner import Warner
 
 

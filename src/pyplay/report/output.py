@@ -14,7 +14,7 @@ from pyplay.tasks.contract.events import Reporter, RunEnd
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.report.repeated_warnings import RepeatedWarnings
+    from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
 
 
 @dataclass(frozen=True, slots=True)

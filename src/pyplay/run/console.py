@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any, TextIO
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
 from pyplay.base.fork_safety import cached_property
-from pyplay.report.repeated_warnings import RepeatedWarnings
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Generator, Mapping, Sequence

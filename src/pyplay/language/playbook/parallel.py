@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.workspace import Workspace
 
 COUNT_HINT = "write how many items may run at once, such as 10"
-IN_TURN_HINT = "remove it, or set it to 1"
+IN_TURN_HINT = "let the items run in turn: set 'parallel' to 1"
 
 
 def own_request(control: LoopControl | None, variables: Mapping[str, Any]) -> Any:
