@@ -155,7 +155,8 @@ def text_of(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], str]:
     @functools.cache
     def text_of(which: str) -> str:
         commands = OURS if which == "ours" else THEIRS
-        return run([*commands["playbook"], "site.yml"], tmp_path_factory.mktemp(which), FILES)
+        words = ["-v"] if which == "ours" else []  # otherwise further places are only counted
+        return run([*commands["playbook"], "site.yml", *words], tmp_path_factory.mktemp(which), FILES)
 
     return text_of
 
