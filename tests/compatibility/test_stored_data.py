@@ -6,6 +6,7 @@ import itertools
 import json
 import shutil
 import sqlite3
+import subprocess
 from contextlib import closing
 
 import pytest
@@ -73,6 +74,16 @@ def test_drift_tells_a_later_tasks_edit_from_an_edit_by_hand(trees, edited, reso
     trees.write(f"host/{edited}", "edited by hand\n")
     lines = trees.run("trees", "drift", code=2).splitlines()
     assert [line for line in lines if resource in line and "not probed" not in line]
+
+
+@pytest.mark.parametrize(
+    "edit",
+    ["for f in *; do echo x >>$f; done", "git -c user.name=a -c user.email=a@b commit -q --allow-empty -m by-hand"],
+    ids=["file", "commit"],
+)
+def test_drift_finds_an_edit_of_a_checkout(trees, edit) -> None:
+    subprocess.run(["sh", "-c", edit], cwd=trees.root / "host/checkout", check=False)
+    assert "~ checkout /media/host/checkout" in trees.run("trees", "drift", code=2)
 
 
 def test_drift_finds_that_a_checkout_is_gone(trees) -> None:

@@ -88,7 +88,7 @@ class Site:
         path = ResourceId("path", f"/{contact.endpoint and contact.machine}")
         resource = Resource(id=path, change=Change.UPDATE, before=by, after={**by, "a": 1}, endpoint=contact.endpoint)
         call = Call(module="copy", args={}, changed=True, resources=(resource,), binding=seen["binding"])
-        notes = worker.notes(contact.name, [Step(address="task", calls=(call,))], SecretTexts())
+        notes = worker.notes(contact.name, [Step(address="task", calls=(call,))])
         result = TaskResult(host=contact.name, task_id=1, result={}, attachments=Attachments(notes=notes))
         self.recorder.result_received(result)
 

@@ -19,7 +19,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.commands.drift import check_drift_again
+from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import (
     conclude,
@@ -186,8 +186,9 @@ def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str
         if not code and not request.only:
             handlers.drop_all(hosts)
         handlers.report_debts(hosts)
+        read_after_removals(remover, stack)
     if not code:
-        check_drift_again(remover, stack, hosts)
+        check_drift_again(remover.project, remover.console, remover.ledger, stack, hosts)
     return code or handlers_code
 
 

@@ -8,34 +8,33 @@ from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import closing, suppress
-from itertools import filterfalse
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.inventory.patterns import select_names
-from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import PROJECTS
-from pyplay.ledger.drift import EXISTS, drifted_attributes
+from pyplay.ledger.drift import EXISTS
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead, scope_lock
-from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
+from pyplay.ledger.model import SECRET_TEXT, LedgerEntry, Transaction
+from pyplay.ledger.readings import expected_state
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
-from pyplay.planning.drift.differences import Difference, Override
-from pyplay.planning.drift.prober import SECRET, NotProbed
-from pyplay.planning.drift.state_reader import MachineState, StateReader, deciding_claim
+from pyplay.planning.drift.comparing import compare, with_drift_accepted
+from pyplay.planning.drift.machine_state import MachineState
+from pyplay.planning.drift.state_reader import StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.hosts import settle_intents
+from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import is_superseded
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
-from pyplay.report.shown import join_names
 from pyplay.run.fleet import drifted_hosts
 from pyplay.run.status_notes import of_drift
 
@@ -45,10 +44,10 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.remove.remover import Remover
+    from pyplay.run.console import Console
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
-_SUPERSEDED = NotProbed("no task asks for it, and a later run has written over its files", missed=False)
 
 
 def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
@@ -56,14 +55,20 @@ def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, A
     with closing(open_ledger(project)) as ledger:
         project.check_limit()
         document = find_drift(project, ledger, accepts=accepts, diffs=diffs)
+
+    def hide(value: object) -> Any:
+        project.secret_files.recognize(value)
+        return mask_value(value, project.secrets.mask)
+
     for host_report in document["hosts"].values():
-        host_report["reason"] = project.secrets.mask(host_report["reason"])
-        for resource in (each for each in host_report["drifted"] + host_report["not_probed"] if "reason" in each):
-            resource["reason"] = project.secrets.mask(resource["reason"])
-        for attribute in (attribute for resource in host_report["drifted"] for attribute in resource["attributes"]):
-            attribute["found"] = mask_value(attribute["found"], project.secrets.mask)
+        host_report["reason"] = hide(host_report["reason"])
+        for resource in (*host_report["drifted"], *host_report["not_probed"], *host_report.get("notes", ())):
+            if "reason" in resource:
+                resource["reason"] = hide(resource["reason"])
         for resource in host_report["drifted"]:
             resource["diff"] = _shown_diff(project, resource["diff"])
+            for attribute in resource["attributes"]:
+                attribute.update(applied=hide(attribute["applied"]), found=hide(attribute["found"]))
     document |= host_groups(document["hosts"], project.inventory, project.secrets.mask)
     return {**document, "hides_old_text": True} if project.secret_files.has_hidden else document
 
@@ -93,9 +98,14 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     stacks = {name: set(ledger.scopes(name)) for name in ([stack] if stack else sorted(ledger.stacks()))}
 
     def add_report(machine: str, answer: MachineState | DirectCallFailure) -> None:
+        files = project.secret_files
         if isinstance(answer, MachineState) and answer.diffs:  # before accepting replaces the digests of the layouts
-            project.secret_files.add_recorded(ledger, [machine])
+            files.add_recorded(ledger, [machine])
+            for key, entry in ledger.find(answer.diffs).items():
+                if SECRET_TEXT not in entry.secret:
+                    files.add_public(answer.diffs[key].get("before", ""))
         machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
+        files.add_old_secrets(ledger)
         machines[machine]["stacks"] = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
 
     with locks_of(project, ledger, "drift --accept") as locks:
@@ -121,9 +131,17 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     return _document(machines, [] if project.options.limit else not_in_inventory, accepted=accepts)
 
 
-def check_drift_again(remover: Remover, stack: str, reverted: Iterable[str]) -> None:
+def read_after_removals(remover: Remover, stack: str) -> None:
+    """Let the readings of the resources that stay follow the files that an undo or a destroy has changed."""
+    reading = LastReading(remover.project, remover.ledger, stack)
+    reading.read_after_removals(remover.done, remover.guard)
+    for note in reading.record():
+        remover.console.write_note(note)
+
+
+def check_drift_again(project: Project, console: Console, ledger: Ledger, stack: str, reverted: Iterable[str]) -> None:
     """Tell the status what is left of the drift that it has for the `reverted` hosts."""
-    project, ledger, history = remover.project, remover.ledger, remover.console.history
+    history = console.history
     with suppress(AuthorError):  # the status then keeps the drift
         if history is None or not (hosts := sorted(drifted_hosts(project, reverted))):
             return
@@ -181,74 +199,33 @@ def _machine_report(
     transaction, writer = Transaction(durable=True), Writer(ledger, "")
     entries = (entry for scope in scopes for entry in ledger.entries(scope).values() if entry.key in answer.versions)
     for entry in sorted(entries, key=lambda entry: entry.shown):
-        observed = own_attributes(answer.observed.get(entry.key))
-        comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
-        names = drifted_attributes(entry, observed) if comparable else []
-        news = list(filterfalse(Override(entry.override, ledger.codec).has, answer.differences.get(entry.key, ())))
-        is_accepted = entry.accepted and not (news and entry.override)  # an older release has accepted all there may be
-        has_drifted = bool(names) or (comparable and entry.key in answer.unmet and not is_accepted)
-        if has_drifted and is_superseded(ledger, entry):
-            report["not_probed"].append(_describe_resource(entry) | _SUPERSEDED._asdict())
-        elif has_drifted:
-            files = _files_below(entry, news)
-            why = f"its task would change {files}" if files else "" if names else answer.unmet[entry.key]
-            reason = {"reason": why} if why else {}
+        comparison = compare(ledger, entry, answer)
+        observed, names = comparison.observed, comparison.names
+        if comparison.has_drifted and is_superseded(ledger, entry):
+            continue  # a later apply has put something else in its place
+        if comparison.has_drifted:
+            reason = {"reason": comparison.reason} if comparison.reason else {}
             diff = {"diff": answer.diffs.get(entry.key, {})}
             report["drifted"].append(
                 _describe_drift(entry, observed, names) | reason | diff | _managed_by(entry, names)
             )
             if accepts:
                 user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
-                override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
-                accepted = replace(_with_drift_accepted(entry, observed, names), override=override)
+                accepted = with_drift_accepted(ledger, entry, answer, comparison, transaction)
                 transaction.put.append(writer.credited(user, entry, accepted, transaction, changes=False))
-        elif not_probed := _why_not_probed(entry, answer):
-            report["not_probed"].append(_describe_resource(entry) | not_probed._asdict())
+        elif comparison.not_probed:
+            report["not_probed"].append(_describe_resource(entry) | comparison.not_probed._asdict())
         else:
             report["unchanged"] += 1
+        if comparison.note:
+            report.setdefault("notes", []).append(_describe_resource(entry) | {"reason": comparison.note})
     if accepts:
         ledger.write(transaction)
     answer.observed.clear()  # saves memory: all answers are held until the last one arrives
     answer.versions.clear()
     answer.differences.clear()
+    answer.trees.clear()
     return report
-
-
-def _files_below(entry: LedgerEntry, differences: Collection[Difference]) -> str:
-    """Return the names of the files of `differences` that lie below `entry`, or ""."""
-    if entry.is_hidden or any(claim.secret for claim in entry.claims):
-        return ""
-    top = entry.key.id.file.rstrip("/") + "/"
-    names = sorted({each.file.removeprefix(top) for each in differences if each.file.startswith(top)})
-    return join_names(names) if names else ""
-
-
-def _why_not_probed(entry: LedgerEntry, answer: MachineState) -> NotProbed | None:
-    """Return why `entry` could not be compared with its host, or None if it could."""
-    if entry.key in answer.unprobed:
-        return answer.unprobed[entry.key]
-    if entry.version != answer.versions[entry.key]:
-        return NotProbed("it has been recorded again in the meantime")
-    applied, observed = entry.attributes or {}, answer.observed[entry.key] or {}
-    watched = {name for claim in entry.claims for name in claim.watched if name in applied}
-    if any(isinstance(applied[name], Unreadable) for name in watched):
-        return SECRET
-    if "content" in watched and "content" not in observed:
-        return NotProbed("its content cannot be read", missed=False)
-    differences = answer.differences.get(entry.key)
-    if differences and entry.override and not entry.accepted:  # an edit during that apply would look the same
-        files = _files_below(entry, differences) or "it"
-        return NotProbed(f"a later step changed {files}, so only edits after that apply are found", missed=False)
-    return None
-
-
-def _with_drift_accepted(entry: LedgerEntry, observed: Attributes | None, names: Collection[str]) -> LedgerEntry:
-    """Return `entry` updated to the `observed` state. `names` lists the attributes that have drifted."""
-    if observed is not None and entry.attributes is not None and "type" not in names:
-        observed = {**entry.attributes, **{name: observed[name] for name in names}}
-    elif observed is not None and entry.ownership is Ownership.OWNED:  # the resource was recreated by someone else
-        entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
-    return replace(entry, attributes=observed, accepted=True)
 
 
 def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:
@@ -272,7 +249,7 @@ def _managed_by(entry: LedgerEntry, names: Collection[str]) -> dict[str, Any]:
 def _describe_drift(entry: LedgerEntry, observed: Attributes | None, names: Sequence[str]) -> dict[str, Any]:
     if EXISTS in names:
         return {**_describe_resource(entry), "drift": "gone" if observed is None else "appeared", "attributes": []}
-    applied, now = (attributes_of(entry, state) or {} for state in (entry.attributes, observed))
+    applied, now = (attributes_of(entry, state) or {} for state in (expected_state(entry), observed))
     attributes = [{"name": name, "applied": applied[name], "found": now[name]} for name in names]
     return {**_describe_resource(entry), "drift": "changed", "attributes": attributes}
 

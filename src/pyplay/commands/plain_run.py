@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
     from pyplay.run.resume.pending_store import PendingStore
-    from pyplay.run.runs import Tracking
+    from pyplay.run.runs import Observing, Tracking
     from pyplay.scheduler.run import LoadedPlaybook
     from pyplay.tasks.run_mode import RunMode
 
@@ -61,6 +62,15 @@ def run_loaded(project: Project, console: Console, playbooks: Sequence[LoadedPla
 def mode_of(project: Project) -> Callable[[], RunMode]:
     """Return the mode of a run that records nothing. Beside a ledger, it protects resources."""
     return partial(guard_mode, tuple(project.request.playbooks)) if project.has_ledger() else plain_mode
+
+
+def observing_of(project: Project) -> Observing:
+    """Return what tells the ledger, if there is one, of the secrets of a command that has no playbook."""
+    if not project.has_ledger():
+        return nullcontext
+    from pyplay.planning.record.used_secrets import noting_secrets  # noqa: PLC0415  # only beside a ledger
+
+    return partial(noting_secrets, project, None)
 
 
 def handlers_of_applies(project: Project) -> PendingStore | None:

@@ -282,6 +282,14 @@ def carry_out(
         with guarding_logins(
             project, console, "apply", playbooks, auto_approve=request.auto_approve, is_locked=bool(locks)
         ) as guard:
-            return apply_plan(
+            code = apply_plan(
                 project, console, playbooks, plan, options, guard=guard, locks=locks, fingerprint=proposal.fingerprint
             )
+            if code == 0 and plan.ledger is not None and (plan.orphans.unwanted or plan.orphans.has_work):
+                # No task looks at a resource that was pruned or superseded, so none ends its drift in the status.
+                from pyplay.commands.drift import check_drift_again  # noqa: PLC0415
+                from pyplay.planning.record.opening import open_ledger  # noqa: PLC0415
+
+                with closing(open_ledger(project)) as ledger:
+                    check_drift_again(project, console, ledger, plan.ledger.stack, plan.hosts)
+            return code

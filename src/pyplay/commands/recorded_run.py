@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 def _observing(recording: Recording, observer: Observer) -> Generator[Observer]:
     """Begin `recording` only when the workers are starting, so that the run does not wait for that disk write."""
     recording.begin()
-    with recording.recorder.observing(observer) as combined_observer:
+    with recording.observing(observer) as combined_observer:
         yield combined_observer
 
 

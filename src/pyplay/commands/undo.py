@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.commands.drift import check_drift_again
+from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.restarts import repeat_restarts
 from pyplay.commands.reverting import (
     conclude,
@@ -174,8 +174,9 @@ class Undoing:
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
         if not (remover.code or unsettled_code or not_undone(self._removals)) and all(map(remover.covers, claims)):
             record_undone(remover.ledger, stack, self._run.name)
+        read_after_removals(remover, stack)
         if not code:
-            check_drift_again(remover, stack, hosts)
+            check_drift_again(remover.project, remover.console, remover.ledger, stack, hosts)
         return code or unsettled_code or handlers_code
 
 

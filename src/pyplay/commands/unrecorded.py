@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.planning.record.used_secrets import noting_secrets
 from pyplay.run.patience import without_hanging
 from pyplay.scheduler.forwarding import ForwardingObserver
 
@@ -38,7 +39,8 @@ class _ChangeWatch(ForwardingObserver):
 def warning_of_unrecorded(project: Project, observer: Observer) -> Generator[Observer]:
     """Yield the observer to use in place of `observer`, and warn after the block if there is reason to."""
     watch = _ChangeWatch(observer)
-    yield watch
+    with noting_secrets(project, None, watch) as noting:
+        yield noting
     if watch.has_changed and (stack := _known_stack(project)):
         message = f"this run has changed resources of the stack {stack}, but the ledger has not recorded that"
         hint = (

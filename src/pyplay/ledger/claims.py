@@ -20,6 +20,7 @@ from pyplay.ledger.model import (
     Unreadable,
 )
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
+from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
 
 if TYPE_CHECKING:
@@ -75,6 +76,7 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
         pending=False,
         accepted=False,
         override="" if resource.changes else entry.override,
+        reading="" if resource.changes and kind_of(entry.key.kind).is_tree else entry.reading,  # it has new members
         secret=_secret_names(entry, resource),
         run=run if resource.changes else entry.run,
     )

@@ -28,6 +28,7 @@ from pyplay.ledger.model import (
     Ownership,
     Unreadable,
 )
+from pyplay.ledger.readings import AS_RECORDED
 from pyplay.ledger.resources.model import Change, ResourceId
 
 if TYPE_CHECKING:
@@ -123,6 +124,8 @@ class RowCodec:
         if layout := entry.layout:  # its digest would let someone check guesses
             body["secret"] = [name for name in entry.secret if not name.startswith(LAYOUT)]
             body["layout"] = self._encrypt(layout)
+        if entry.reading:  # a command may have put a secret into any attribute
+            body["reading"] = entry.reading if entry.reading == AS_RECORDED else self._encrypt(entry.reading)
         body["ownership"] = entry.ownership
         body["attributes"] = self._encrypt_members(entry.attributes, entry.secret)
         body["original"] = self._encrypt_members(entry.original, entry.secret)
@@ -173,6 +176,9 @@ class RowCodec:
             alias, decrypted = key.identity, self.decrypt(body["identity"])
             identity, needs = (alias + decrypted.sealed, ()) if isinstance(decrypted, Unreadable) else decrypted
             key = key._replace(identity=identity)
+        reading = body.get("reading", "")
+        if reading not in ("", AS_RECORDED):
+            reading = self.decrypt(reading)
         return LedgerEntry(
             key=key,
             ownership=_OWNERSHIPS[body["ownership"]],
@@ -190,6 +196,7 @@ class RowCodec:
             run=body.get("run", ""),
             version=version,
             alias=alias,
+            reading="" if isinstance(reading, Unreadable) else reading,
         )
 
     def change(self, record: ChangeRecord) -> dict[str, Any]:

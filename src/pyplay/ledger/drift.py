@@ -1,12 +1,14 @@
-"""Detect drift: differences between a resource's actual state and the state that the ledger recorded."""
+"""Compare a resource's actual state with what its tasks have left, or with the reading at the end of their apply."""
 
 from __future__ import annotations
 
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.model import Key, LedgerEntry, Unreadable
+from pyplay.ledger.readings import Reading, expected_state
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, text_digest
 
@@ -82,6 +84,15 @@ def drifted_attributes(entry: LedgerEntry, actual: Attributes | None) -> list[st
     return sorted(name for name in names & applied.keys() & actual.keys() if applied[name] != actual[name])
 
 
+def changed_since_apply(entry: LedgerEntry, actual: Attributes | None) -> list[str]:
+    """Return the managed attributes whose `actual` values differ from those at the end of the last apply."""
+    expected = expected_state(entry)
+    if entry.attributes is None and expected and actual and kind_of(entry.key.kind).is_part:
+        # Its task removes lines that later ones put back. Any further line is drift.
+        return [] if expected.get("content") == actual.get("content") else [EXISTS]
+    return drifted_attributes(entry if expected is entry.attributes else replace(entry, attributes=expected), actual)
+
+
 def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str, Any] | None]) -> dict[str, str]:
     """Return what each stack last asked a file, or a part of one, to hold. `arguments` is `Ledger.arguments`."""
     contents: dict[str, str] = {}
@@ -132,12 +143,15 @@ def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: b
     """
     if entry is None or not entry.is_readable:
         return "wanted" if entry is None and resource.before is not None else ""
-    if entry.override and not entry.accepted:  # later tasks change it in every run
+    reading = Reading.of(entry)
+    if (entry.override or reading.is_altered or reading.is_unmet) and not entry.accepted:  # it changes in every run
         return "" if same_arguments else "wanted"
     before, after = resource.before or {}, resource.after or {}
     changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
-    if changing.intersection(drifted_attributes(entry, resource.before)):
+    if changing.intersection(changed_since_apply(entry, resource.before)):
         return "drift" if same_arguments else "both"
+    if same_arguments and changing.intersection(drifted_attributes(entry, resource.before)):
+        return ""  # a later step of the last apply has left it so
     if same_arguments and len({claim.present for claim in entry.claims}) > 1:
         return ""  # one task removes it and another adds it, in every run
     # If there are no attributes to compare and the same arguments now cause a change, the host must have changed.

@@ -8,7 +8,7 @@
 - An *intent* is written before a change is made, so that the change can be traced if the apply is interrupted.
 - A *document* is any other piece of JSON, such as the record of a run or a machine.
 - A resource is *tainted* if its last change failed, or its task failed after creating it. The next apply replaces it.
-- *Drift* is a difference between a resource's real state and the state that its entry records.
+- *Drift* is what has changed in a resource since the last apply ended.
 
 Values are unencrypted here. `codec.py` encrypts the secret ones before they are stored.
 """
@@ -207,7 +207,9 @@ class LedgerEntry:
         tainted: Whether a change to the resource failed or was interrupted, or a run has missed its trigger.
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
-        override: The digests of the differences from this entry that later tasks have made, or that were accepted.
+        reading: How the last apply has left the resource (see `readings.py`). Empty if no apply has read it.
+        override: Without a reading: the digests of the differences that were accepted, or that later tasks have made
+            in an apply of release 0.7.
         secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, or 0 for a new entry. Each write adds one.
@@ -230,6 +232,7 @@ class LedgerEntry:
     run: str = ""
     version: int = 0
     alias: str = ""
+    reading: str = ""
 
     @property
     def shown(self) -> Key:

@@ -1,7 +1,7 @@
 """Recognize the secrets of earlier applies, without storing them.
 
 A command may write a secret anywhere, and the vault may have dropped it by the time that a diff shows the file. So the
-ledger has a *mark* of each secret that a recorded run has known: its length and a keyed digest. A mark starts with a
+ledger has a *mark* of each secret that a run has known: its length and a keyed digest. A mark starts with a
 few bits of the digest of the secret's first characters, which say where in a text it is worth trying.
 """
 
@@ -14,7 +14,7 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import SECRETS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator
 
     from pyplay.ledger.codec import RowCodec
     from pyplay.ledger.model import Document
@@ -54,9 +54,12 @@ class OldSecrets:
 
     def occur_in(self, text: str) -> bool:
         """Whether `text` holds one of them."""
+        return any(self.found_in(text))
+
+    def found_in(self, text: str) -> Iterator[str]:
+        """Yield those that `text` holds."""
         hint_of = cache(partial(_hint, self._codec))
         for start in range(len(text) - _MIN_LENGTH + 1) if self._digests else ():
             for length, digests in self._digests.get(hint_of(text[start : start + _START]), {}).items():
                 if _digest(self._codec, text[start : start + length]) in digests:
-                    return True
-        return False
+                    yield text[start : start + length]

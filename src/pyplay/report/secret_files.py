@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.model import DIGESTS, Resource, ResourceId, text_digest
-from pyplay.report.old_text import HIDDEN, OldText, Writer, without_removed_lines
+from pyplay.remote.module_utils.no_log import texts_in
+from pyplay.report.old_text import HIDDEN, OldText, Writer, layout_of, without_removed_lines
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -44,6 +45,8 @@ class SecretFiles:
         self._layouts: dict[str, str] = {}  # by the digest of the content
         self._attributes: dict[ResourceId, set[str]] = {}  # those that have had a secret value
         self._recorded_values = set[str]()  # theirs; a diff of data has them under names of its own
+        self._public: dict[str, str] = {}  # the layouts of texts without any secret, by digest
+        self._unread: dict[str, object] = {}  # see `ledger.secret_runs`; by path, the digest of what pyplay wrote
         self._old_secrets: OldSecrets | None = None
         self.hidden_texts = set[int]()
         self.scopes_read = set[str]()
@@ -53,13 +56,24 @@ class SecretFiles:
         """Note that the files with these `names` hold a secret."""
         self._names.update(filter(None, names))
 
-    def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
-        """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
+    def add_old_secrets(self, ledger: Ledger) -> None:
+        """Learn to `recognize` the secrets that any run of the project has used."""
         from pyplay.ledger.old_secrets import OldSecrets  # noqa: PLC0415  # only beside a ledger
 
+        self._old_secrets = self._old_secrets or OldSecrets(ledger)
+
+    def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
+        """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
+        from pyplay.ledger.secret_runs import stacks_read  # noqa: PLC0415  # only beside a ledger
+
         for scope in set(scopes) - self.scopes_read:
-            self._old_secrets = self._old_secrets or OldSecrets(ledger)
+            self.add_old_secrets(ledger)
+            read = stacks_read(ledger, scope)
             for entry in ledger.entries(scope).values():
+                writers = [claim for claim in entry.claims if "content" in claim.watched and entry.key.kind == "path"]
+                if read is not None and writers and not any(claim.stack in read for claim in writers):
+                    paths = entry.key.identity, path_in(ledger.arguments(writers[-1].arguments) or {})
+                    self._unread |= dict.fromkeys(filter(None, paths), (entry.attributes or {}).get("content"))
                 for name, value in (entry.attributes or {}).items():
                     if name in entry.secret and name not in DIGESTS:
                         self._attributes.setdefault(entry.key.id, set()).add(name)
@@ -74,6 +88,17 @@ class SecretFiles:
                 if entry.key.kind == "path" and isinstance(digest := (entry.attributes or {}).get("content"), str):
                     self._layouts[digest] = entry.layout
             self.scopes_read.add(scope)
+
+    def add_public(self, text: str) -> None:
+        """Note that pyplay has rendered `text` without a secret, so its lines may be shown beside hidden ones."""
+        self._public[_digest(text)] = layout_of(text, ())
+
+    def recognize(self, value: object) -> None:
+        """Have the mask hide the secrets of earlier runs that stand in `value`, which comes from a host."""
+        if self._old_secrets is not None and not self._reveals:
+            for text in texts_in(value):
+                for secret in set(self._old_secrets.found_in(text)):
+                    self._secrets.add(secret)
 
     def includes(self, names: Iterable[str]) -> bool:
         """Whether one of `names` is known to be such a file."""
@@ -93,11 +118,18 @@ class SecretFiles:
             or (self._layouts and not self._layouts.keys().isdisjoint(map(_digest, texts)))
             or any(map(self._secrets.spans, texts))
             or (self._old_secrets and diff.get("before") and self._old_secrets.occur_in(texts[0]))
+            or self._has_unread_lines(diff, (*own_names, *related))
             or (self._secrets and "after" not in diff)  # the new content is binary or large, and may be a secret
         )
         if is_secret:
             self.add(own_names)
         return bool(is_secret)
+
+    def _has_unread_lines(self, diff: Diff, names: Iterable[str]) -> bool:
+        """Whether the old side of `diff` is not what pyplay wrote, and a run with secrets may have made it so."""
+        before = diff.get("before")
+        written = [self._unread[name] for name in names if name in self._unread]
+        return bool(written and before) and isinstance(before, str) and _digest(before) not in written
 
     def shown(self, diff: Diff, writer: Writer, names: Collection[str] = (), related: Collection[str] = ()) -> Diff:
         """Return what may be shown of one unmasked `diff`. Like any value, the result is still to be masked."""
@@ -105,11 +137,17 @@ class SecretFiles:
             return diff
         shown = dict(diff)
         before, after, prepared = diff.get("before") or "", diff.get("after") or "", diff.get("prepared")
+        self.recognize(prepared)
+        if not writer.action:  # the new side comes from the host, too
+            self.recognize(after)
+            self.add(self._unread.keys() & {*names, diff.get("before_header")})
         if not (isinstance(before, str) and isinstance(after, str)):
+            self.recognize(before)
             if before and (self._secrets or self._recorded_values):
                 shown["before"] = self._without_replaced_values(before, after)
         elif self.covers(diff, names, related) and (before or not writer.action):
-            old_text = OldText(before, after, self._secrets, writer, self._layouts.get(_digest(before), ""))
+            layout = self._layouts.get(digest := _digest(before)) or self._public.get(digest, "")
+            old_text = OldText(before, after, self._secrets, writer, layout)
             sides = zip(("before", "after"), old_text.sides(), strict=True)
             shown |= {side: text for side, text in sides if diff.get(side)}
             self.hidden_texts.update(map(hash, old_text.hidden_sides))
@@ -129,6 +167,7 @@ class SecretFiles:
 
     def shown_before(self, resource: Resource) -> dict[str, Any]:
         """Return what may be shown of the state of `resource` before its change. The result is still to be masked."""
+        self.recognize(resource.before if resource.changes else None)
         hidden = () if self._reveals else self.secret_attributes(resource)
         return {name: HIDDEN if value and name in hidden else value for name, value in (resource.before or {}).items()}
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import RunRequest
+    from pyplay.run.runs import Observing
     from pyplay.tasks.run_mode import RunMode
 
 REFUSED_MODULES = frozenset({"import_playbook"})
@@ -61,7 +62,7 @@ def list_hosts(project: Project, pattern: str) -> str:
     return "".join([f"  hosts ({len(hosts)}):\n", *(f"    {host.name}\n" for host in hosts)])
 
 
-def run(project: Project, console: Console, mode: Callable[[], RunMode]) -> int:
+def run(project: Project, console: Console, mode: Callable[[], RunMode], observing: Observing = nullcontext) -> int:
     """Run the module on the hosts and return the exit code. Raises AuthorError."""
     request = project.request
     name = _render(project, request.module_name or project.settings.module_name)
@@ -81,7 +82,7 @@ def run(project: Project, console: Console, mode: Callable[[], RunMode]) -> int:
         project.warn(pasted.curly_quotes(Origin(ARGUMENTS, 1, 1)))
     with locating_errors(arguments):
         plays = project.loader.load_text(_generate_playbook(name, request), AD_HOC, basedir=project.directory)
-        return run_playbooks(project, console, [("", plays)], project.caller.zygote, mode=mode)
+        return run_playbooks(project, console, [("", plays)], project.caller.zygote, mode=mode, observing=observing)
 
 
 def _render(project: Project, text: str) -> str:

@@ -100,14 +100,24 @@ def of_drift(
                 tasks[task["stack"], task["host"]][DRIFTED + one_line(task["address"])] = (
                     IN_LOOP if task["in_loop"] else ""
                 )
+    missed = {
+        (stack, host)
+        for machine, report in reports.items()
+        for resource in report["not_probed"]
+        if resource["missed"]
+        for stack in resource["stacks"]
+        for host in (machine, *resource["for_hosts"])
+    }
     checked = {*reports, *(hosts if document["complete"] else ())}
     for stack in stacks or sorted({stack for report in reports.values() for stack in report["stacks"]}):
         playbooks = playbooks_of_stack(project, stack, owners.get(stack, ()))
-        for host in checked.union(host for name, host in drifted if name == stack):
+        for host in checked.union(host for name, host in (*drifted, *missed) if name == stack):
             status = reports[host]["status"] if host in reports else "probed"
             count, result = drifted[stack, host], "ok" if status == "probed" else status
-            identity, is_away = str(project.identities.of(host)), result == "unreachable"
-            yield from (Finding(*playbook, host, identity, PROBE, result, is_away) for playbook in playbooks)
+            identity = str(project.identities.of(host))
+            probe = "failed" if result == "ok" and (stack, host) in missed else result
+            is_unread = probe in ("unreachable", "failed")
+            yield from (Finding(*playbook, host, identity, PROBE, probe, is_unread) for playbook in playbooks)
             if count or result in ("ok", "replaced"):  # a host that was not checked keeps the drift that is known
                 yield from (Finding(*playbook, host, identity, DRIFT, result, count) for playbook in playbooks)
             for aspect, note in tasks[stack, host].items():

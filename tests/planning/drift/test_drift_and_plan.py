@@ -1,4 +1,6 @@
-"""Drift reports what the next plan would repair, or says that it did not probe it; and it reports nothing else.
+"""Without a reading, as after a plain run, drift reports what the next plan would repair.
+
+Otherwise it says that it did not probe it; and it reports nothing else.
 
 Every option of each module that works on plain files gets one task, in a directory of its own. Each kind of edit is
 made in a fresh copy of those directories. Then the tasks that the plan would run are compared with those of the report.

@@ -9,7 +9,7 @@ import pytest
 
 
 @pytest.mark.long
-def test_local_modifications_are_named_as_the_cause(pyplay):
+def test_local_modifications_are_drift_without_a_reading_too(pyplay):
     task = {"git": {"repo": f"{pyplay.root}/origin", "dest": f"{pyplay.root}/c"}}
     pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]), "origin/f": ""})
     commit = "git init -q; git add f; git -c user.name=a -c user.email=a@b commit -qm m"
@@ -20,4 +20,4 @@ def test_local_modifications_are_named_as_the_cause(pyplay):
     pyplay.write({"c/f": "edited"})
 
     done = pyplay("drift", *words)
-    assert (done.code, "it has local modifications, so git fails" in done.out) == (1, True)
+    assert (done.code, "its task would change f\n" in done.out) == (2, True), done.out

@@ -26,7 +26,7 @@ def test_drift_stays_until_a_run_has_looked(pyplay, blind):
     assert [pyplay(*command).code for command in commands] == [2, 0, 2, 0, 0]
 
 
-def test_drift_sends_the_archive_of_a_role(pyplay):
+def test_drift_does_not_need_the_archive_of_a_role(pyplay):
     pyplay.write(
         {
             "site.yml": "[{hosts: localhost, gather_facts: false, roles: [app]}]",

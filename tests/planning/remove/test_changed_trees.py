@@ -1,7 +1,6 @@
 """A later task changes the files of a checkout or an archive. That is no drift, and an undo takes both back."""
 
 import json
-import re
 import shutil
 import subprocess
 import sys
@@ -57,7 +56,7 @@ OVERRIDES = {  # the tasks, and an edit by hand
     "archive, same time": ([TREES["archive"], CHANGES["line"]], "cp -p main t; sed -i s/o/O/ main; touch -r t main"),
     "archive, mode": ([TREES["archive"], CHANGES["line"]], "chmod 666 main"),
     "archive, all modes": ([TREES["archive"], CHANGES["all modes"]], "echo x >> main"),
-    "recurse, file": ([CHANGES["all modes"], ENV], "install -m 666 .env other"),
+    "recurse, file": ([CHANGES["all modes"], ENV], "chmod 666 .env"),
     "recurse, checkout": ([CHANGES["all modes"], TREES["checkout"]], "chmod 666 main"),
     "file, recurse": ([TREES["checkout"], ENV, CHANGES["all modes"]], "chmod 660 .env"),
     "subversion": ([SVN, CHANGES["line"]], "echo x >> lib/util"),
@@ -175,7 +174,7 @@ def test_drift_is_what_has_changed_since_the_end_of_the_apply(pyplay, apply, nam
     tasks, edit = OVERRIDES[name]
     apply(*tasks)
     drift = pyplay("drift")
-    assert (drift.code, drift.out.count(": not probed")) == (0, drift.out.count("(a later step")), drift.out
+    assert (drift.code, "not probed" in drift.out) == (0, False), drift.out
     subprocess.run(["sh", "-ec", edit], cwd=pyplay.root / "host/app", check=True)
     assert (drift := pyplay("drift")).code == 2, drift.out
 
@@ -194,7 +193,9 @@ def test_a_checkout_without_force_has_no_drift_until_it_is_edited(pyplay, apply,
     assert (drift := pyplay("drift")).code == 0, drift.out
     subprocess.run(["sh", "-ec", edit], cwd=pyplay.root / "host/app", check=True)
     drift = pyplay("drift")
-    assert (drift.code, "local modifications" in drift.out) == (1, True), drift.out
+    assert (drift.code, "commit: " in drift.out, "lib/util" in drift.out) == (2, edit == COMMIT, edit != COMMIT), (
+        drift.out
+    )
 
 
 @pytest.mark.parametrize("option", ["--no-refresh", "--tags=line"])
@@ -318,27 +319,13 @@ def test_an_edit_by_hand_comes_back_to_a_file_that_is_no_part_of_the_tree(pyplay
 
 @pytest.mark.parametrize("file", ["main", "lib/util"])
 @pytest.mark.parametrize("tree", ALL_TREES)
-def test_an_edit_during_the_apply_is_drift(pyplay, apply, tree, file):
+def test_an_edit_during_the_apply_is_named_and_then_accepted(pyplay, apply, tree, file):
     pyplay.write({"colleague.sh": f"echo by hand >>{pyplay.root}/host/app/{file}"})
-    apply(ALL_TREES[tree], CHANGES["line"], {"command": "sh {{ playbook_dir }}/colleague.sh"}, CHANGES["all modes"])
+    colleague = {"command": "sh {{ playbook_dir }}/colleague.sh"}
+    out = apply(ALL_TREES[tree], CHANGES["line"], colleague, CHANGES["all modes"])
+    assert f"{pyplay.root}/host/app/{file}" in out.partition("does not count as drift: ")[2], out
     drift = pyplay("drift")
-    assert drift.code == 2, drift.out
-    assert re.search(f"its task would change (app/)?{file}\n", drift.out), drift.out
-
-
-@pytest.mark.parametrize(
-    ("edit", "later"),
-    [("echo by hand >>", SED), ("echo by hand >>", CHANGES["line"]), ("chmod u+x", CHANGES["all modes"])],
-    ids=["command", "line", "recurse"],
-)
-@pytest.mark.parametrize("tree", TREES)
-def test_an_edit_that_looks_like_the_work_of_a_later_task_is_not_called_unchanged(pyplay, apply, tree, edit, later):
-    pyplay.write({"colleague.sh": f"{edit} {pyplay.root}/host/app/main"})
-    apply(TREES[tree], {"command": "sh {{ playbook_dir }}/colleague.sh"}, later)
-    drift = pyplay("drift", "--json")
-    [listed] = json.loads(drift.out)["hosts"]["localhost"]["not_probed"]
-    assert (drift.code, listed["kind"], listed["missed"]) == (0, tree, False)
-    assert listed["reason"].startswith("a later step changed ")
+    assert (drift.code, "not probed" in drift.out) == (0, False), drift.out
 
 
 def test_a_job_that_a_later_task_has_edited_is_undone(pyplay, apply):
@@ -350,14 +337,14 @@ def test_a_job_that_a_later_task_has_edited_is_undone(pyplay, apply):
     assert (undone.code, (pyplay.root / "host/jobs").read_text()) == (0, text), undone.out
 
 
-def test_a_recursive_mode_does_not_explain_the_content_of_a_managed_file(pyplay, apply):
-    pyplay.write({"colleague.sh": f"echo by hand >>{pyplay.root}/host/app/.env"})
-    apply(FILE, ENV, {"command": "sh {{ playbook_dir }}/colleague.sh"}, CHANGES["all modes"])
-    assert (drift := pyplay("drift")).code == 2, drift.out
+def test_what_every_apply_changes_again_is_named_once(pyplay, apply):
+    outs = [apply(FILE, SED) for _ in range(2)]
+    assert ["does not count as drift" in out for out in outs] == [True, False]
+    assert "drift" not in pyplay("plan", "site.yml").out
 
 
 @pytest.mark.parametrize("first", [FILE, *TREES.values()], ids=["file", *TREES])
-def test_the_apply_names_the_changes_that_it_puts_down_to_a_command(pyplay, apply, first):
+def test_the_apply_names_what_a_command_has_changed(pyplay, apply, first):
     assert f"does not count as drift: {pyplay.root}/host/app/main\n" in apply(first, SED)
 
 
@@ -392,14 +379,16 @@ def test_the_files_of_a_submodule_count_one_by_one(pyplay, apply):
     apply(checkout, {"lineinfile": {"path": f"{APP}/sub/main", "line": "new"}})
     assert (drift := pyplay("drift")).code == 0, drift.out
     pyplay.write({"host/app/sub/lib/util": "by hand"})
-    assert "its task would change sub/lib/util\n" in pyplay("drift").out
+    assert "changed in it: sub/lib/util\n" in pyplay("drift").out
 
 
-def test_an_archive_whose_file_is_gone_does_not_make_the_check_incomplete(pyplay, apply):
+def test_an_edit_is_found_without_the_archive(pyplay, apply):
     apply({"unarchive": {"src": "{{ playbook_dir }}/app.tar", "dest": "{{ playbook_dir }}/host", "remote_src": True}})
     (pyplay.root / "app.tar").unlink()
+    assert pyplay("drift").out.startswith("No drift on 1 host: 1 unchanged.")
+    pyplay.write({"host/app/main": "by hand"})
     drift = pyplay("drift")
-    assert (drift.code, "not probed (only a plan" in drift.out) == (0, True), drift.out
+    assert (drift.code, "changed in it: app/main\n" in drift.out) == (2, True), drift.out
 
 
 @pytest.mark.parametrize("lockout", ["warn", "ignore"])
@@ -411,7 +400,7 @@ def test_a_secret_that_a_command_has_written_to_a_file_stays_hidden(pyplay, appl
         assert pyplay("vault", "encrypt", "secret.yml", options[1]).code == 0
     tasks = FILE, {"command": "sed -i s/old/{{ word }}/ " + f"{APP}/main", "no_log": no_log}
     apply(*tasks, options=options)
-    assert pyplay("drift").code == (2 if lockout == "ignore" else 0)
+    assert pyplay("drift").code == 0
     pyplay.write({"host/app/main": "Hunter2Zq\nby hand\n"})
     drift = pyplay("drift")
     assert (drift.code, "Hunter2Zq" in drift.out + apply(*tasks, options=options)) == (2, False), drift.out
@@ -423,7 +412,7 @@ def test_accepting_one_edit_of_a_tree_hides_no_other(pyplay, apply, tree):
     pyplay.write({"host/app/main": "accepted"})
     pyplay("drift", "--accept")
     drift = pyplay("drift")
-    assert (drift.code, "a later step" in drift.out) == (0, False), drift.out
+    assert (drift.code, "not probed" in drift.out) == (0, False), drift.out
     pyplay.write({"host/app/lib/util": "by hand"})
     drift = pyplay("drift")
     assert (drift.code, "lib/util" in drift.out, "main" in drift.out) == (2, True, False), drift.out
@@ -456,9 +445,16 @@ def test_undoing_only_the_later_task_leaves_no_drift(pyplay, apply):
     assert ((pyplay.root / "host/app/main").read_text(), drift.code) == ("old\n", 0), undone.out + drift.out
 
 
+def test_the_last_reading_needs_no_new_login(pyplay, apply):
+    (python := pyplay.root / "python").symlink_to(sys.executable)
+    apply(FILE, SED, {"command": f"rm {python}"}, options=[f"-eansible_python_interpreter={python}"])
+    assert (drift := pyplay("drift")).code == 0, drift.out
+
+
 def test_an_apply_says_if_its_last_check_fails(pyplay, apply):
     (python := pyplay.root / "python").symlink_to(sys.executable)
-    out = apply(FILE, SED, {"command": f"rm {python}"}, options=[f"-eansible_python_interpreter={python}"])
+    tasks = FILE, SED, {"command": f"rm {python}"}, {"meta": "reset_connection"}
+    out = apply(*tasks, options=[f"-eansible_python_interpreter={python}"])
     assert "On localhost, the last check has failed" in out
 
 
@@ -470,7 +466,7 @@ def test_another_commit_can_be_accepted(pyplay, apply):
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
-def test_the_last_of_very_many_overridden_files_still_counts(pyplay, apply):
+def test_the_last_of_very_many_files_still_counts(pyplay, apply):
     apply(CHANGES["all modes"], {"shell": {"cmd": "umask 22; seq 1000 6100 | xargs touch", "chdir": APP}})
     assert (drift := pyplay("drift")).code == 0, drift.out
     (pyplay.root / "host/app/6100").chmod(0o666)

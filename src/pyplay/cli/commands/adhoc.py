@@ -53,7 +53,7 @@ ADHOC = (
 @click.argument("pattern", metavar="PATTERN")
 def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
-    from pyplay.commands.plain_run import mode_of  # noqa: PLC0415  # --help and --version need none of it
+    from pyplay.commands.plain_run import mode_of, observing_of  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.run import adhoc, opening  # noqa: PLC0415
     from pyplay.run.remembering.command import remembered  # noqa: PLC0415
 
@@ -63,4 +63,6 @@ def command(**params: Any) -> int:
         with console.reporting():
             console.write(adhoc.list_hosts(project, params["pattern"]))
         return 0
-    return remembered(project, console, "adhoc", lambda: adhoc.run(project, console, mode_of(project)))
+    return remembered(
+        project, console, "adhoc", lambda: adhoc.run(project, console, mode_of(project), observing_of(project))
+    )

@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urljoin, urlsplit, urlunsplit
 
+from pyplay.base.addresses import shown_address
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.galaxy.errors import ContentError
 
@@ -74,13 +75,8 @@ def host_key(url: str) -> str:
 
 def display_url(url: str) -> str:
     """Return `url` for messages, without possible secrets (passwords, queries) or control characters."""
-    head, mark, _ = url.partition("?")
-    scheme, colon, rest = head.partition("://")
-    if colon:
-        netloc, slash, path = rest.partition("/")
-        head = scheme + colon + netloc.rpartition("@")[2] + slash + path
-    text = escape(head).replace("\n", "\\n").replace("\t", "\\t")
-    return (text if len(text) <= _MAX_SHOWN_LENGTH else text[:_MAX_SHOWN_LENGTH] + "…") + ("?…" if mark else "")
+    text = escape(shown_address(url)).replace("\n", "\\n").replace("\t", "\\t")
+    return (text if len(text) <= _MAX_SHOWN_LENGTH else text[:_MAX_SHOWN_LENGTH] + "…") + ("?…" if "?" in url else "")
 
 
 def _split(url: str) -> SplitResult:

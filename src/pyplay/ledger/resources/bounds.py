@@ -62,6 +62,7 @@ def cost_of_keeping(resources: Sequence[Resource]) -> int:
     deep = (size for size in map(_ancestor_bytes, _paths(resources)) if size > _RESOURCE_COST)
     links = sum(len(source.identity) + _OVERHEAD for source in sources_of_implied(resources))
     names = sum(len(resource.contents.get("names", "")) for resource in resources if resource.contents)
+    names += sum(len(resource.listing) for resource in resources)
     return _RESOURCE_COST * len(resources) + sum(deep) + names + links * sum(resource.implied for resource in resources)
 
 

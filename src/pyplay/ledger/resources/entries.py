@@ -22,6 +22,7 @@ _MAX_MEMBERS = 1_000
 _MAX_ATTRIBUTES = 256
 _MAX_TEXT = 8_192
 _MAX_NAME = 64
+_MAX_LISTING = 2_000_000
 
 _VALID_EXISTENCE = {  # for each change, the valid pairs of (exists before, exists after)
     "none": ((True, True), (False, False)),
@@ -90,6 +91,7 @@ def _resource(entry: Any) -> Resource:
         contents=validate_contents(entry["contents"]) if "contents" in entry else None,
         members=_members(entry["members"]) if "members" in entry else "",
         discards=str(entry.get("discards", ""))[:40],
+        listing=_listing(entry["listing"]) if "listing" in entry else "",
         **lists,
     )
 
@@ -97,6 +99,12 @@ def _resource(entry: Any) -> Resource:
 def _members(value: Any) -> str:
     if not isinstance(value, str) or len(value) > _MAX_RESOURCES * 20:
         raise BadEntryError("'members' must be a string of digests")
+    return value
+
+
+def _listing(value: Any) -> str:
+    if not isinstance(value, str) or len(value) > _MAX_LISTING:
+        raise BadEntryError(f"'listing' must be a string of at most {_MAX_LISTING} characters")
     return value
 
 

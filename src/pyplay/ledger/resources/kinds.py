@@ -117,6 +117,9 @@ class _Path(Kind, names="path"):
 class _Checkout(Kind, names="checkout"):
     is_container = is_tree = needs_its_reads = affects_one_path = True
 
+    def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
+        return set() if read_boolean(args.get("update")) is False else names  # it is made once, and then left alone
+
 
 class _Archive(Kind, names="archive"):
     is_tree = saves_nothing = needs_its_reads = affects_one_path = True

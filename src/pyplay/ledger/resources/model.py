@@ -96,6 +96,7 @@ class Resource:
         members: For an archive in a plan, the first 12 digits of the `text_digest` of each of its paths, with spaces
             between them. Empty if its paths are not known.
         discards: For a checkout, a digest of the local modifications that the call discards.
+        listing: For a tree, the files that the call manages in it, packed. Only the host unpacks it.
     """
 
     id: ResourceId
@@ -121,6 +122,7 @@ class Resource:
     contents: JsonObject | None = None
     members: str = ""
     discards: str = field(default="", compare=False)
+    listing: str = field(default="", compare=False)
 
     @property
     def changes(self) -> bool:

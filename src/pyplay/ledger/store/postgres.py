@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
 
+from pyplay.base.addresses import shown_address
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.store.database import Database
 
@@ -40,7 +41,7 @@ class Postgres(Database):
     @property
     def shown(self) -> str:
         """The URL without user, password and parameters."""
-        return re.sub(r"//.*@", "//", self.location).partition("?")[0]
+        return shown_address(self.location)
 
     def _connect(self) -> Any:
         try:

@@ -32,7 +32,7 @@ MIGRATIONS = (
     (),  # entries may have only ended claims and have a `layout`, and removals are recorded as changes
     (),  # a run's changes list its actions, and a document has the digests of secrets
     (),  # what a host is owed includes debts, and claims may have a `place`
-    (),  # documents have the actions of each host's last apply; an older pyplay would leave them out of date
+    (),  # entries have readings, and documents the last apply's actions; an older pyplay would leave them out of date
 )
 """The statements that lead to each version of the schema. Never edit a migration that has been released."""
 
@@ -57,6 +57,11 @@ def raise_version(database: Any) -> None:
     """Mark `database` as holding this release's rows, in the transaction that writes some. Raises LedgerError."""
     if _version(database, MIGRATIONS) < len(MIGRATIONS):
         database.execute("UPDATE pyplay_schema SET version = ?", len(MIGRATIONS))
+
+
+def is_current(database: Any) -> bool:
+    """Whether `database` holds this release's rows already, so that a write locks no older release out."""
+    return _version(database, MIGRATIONS) == len(MIGRATIONS)
 
 
 def _version(database: Any, migrations: Sequence[Sequence[str]]) -> int:

@@ -116,12 +116,13 @@ def apply_plan(
                     project.caller.zygote,
                     mode=ReadLoggingMode(mode) if recording else mode,
                     observer=progress,
-                    observing=recording.recorder.observing if recording else nullcontext,
+                    keeps_workers=recording is not None,
+                    observing=recording.observing if recording else nullcontext,
                     tracking=progress.tracking,
                 )
             finally:
                 progress.write()  # the pending handlers must survive an error, too
-            code = code if code == INTERRUPTED or guard.check() else code or FAILED
+            code = code if code == INTERRUPTED or _check_logins(guard, recording, plan) else code or FAILED
         except LedgerError as error:
             console.write_note("The ledger has stopped the apply. A task that was running may have finished since.\n")
             _write_summary(project, console, applier, error.exit_code)
@@ -149,18 +150,12 @@ def apply_plan(
         progress.end(finished=() if is_partial_run else plan.hosts)
         are_removals_due = code == 0
         if recording is not None:
-            new_remover = partial(Remover, project, console, recording.ledger, guard)
-            code = _run_removals(new_remover, playbooks, recording, applier, code=code)
-            # This comes last, because a removal refuses an entry that has changed since the plan.
-            recording.recorder.taint_watchers(applier.reached_watchers)
+            code = _end_recording(
+                partial(Remover, project, console, recording.ledger, guard), playbooks, recording, applier, code=code
+            )
             AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
-        if recording is not None:
-            for note in recording.overrides.record(
-                project, lambda name: code != INTERRUPTED and guard.may_log_in(name)
-            ):
-                console.write_note(note)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 
 
@@ -174,8 +169,43 @@ def _prepare_recorder(recording: ApplyRecording, project: Project, plan: Plan, p
     recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
 
 
-def _run_removals(
+def _has_removals(plan: Plan) -> bool:
+    return any(plan.replacements) or plan.orphans.has_work
+
+
+def _check_logins(guard: LoginGuard, recording: ApplyRecording | None, plan: Plan) -> bool:
+    """Have `guard` check the logins, and take the last reading before it lets go. Return whether to go on.
+
+    Removals log in anew and change the hosts once more, so with those the reading has to wait.
+    """
+    if recording is None or _has_removals(plan):
+        return guard.check()
+    return guard.check(partial(recording.last_reading.read_in, may_read=guard.may_read))
+
+
+def _end_recording(
     new_remover: Callable[[], Remover],
+    playbooks: Sequence[LoadedPlaybook],
+    recording: ApplyRecording,
+    applier: Applier,
+    *,
+    code: int,
+) -> int:
+    """Carry out the removals, and record how the apply leaves its resources. Return the exit code."""
+    replacer, pruner, reading = new_remover(), new_remover(), recording.last_reading
+    code = _run_removals(replacer, pruner, playbooks, recording, applier, code=code)
+    # The rest comes last, because a removal refuses an entry that has changed since the plan.
+    recording.recorder.taint_watchers(applier.reached_watchers)
+    if _has_removals(applier.plan) and code != INTERRUPTED:
+        reading.read_after_removals([*replacer.done, *pruner.done], pruner.guard)
+    for note in reading.record():
+        pruner.console.write_note(note)
+    return code
+
+
+def _run_removals(
+    replacer: Remover,
+    pruner: Remover,
     playbooks: Sequence[LoadedPlaybook],
     recording: ApplyRecording,
     applier: Applier,
@@ -185,11 +215,9 @@ def _run_removals(
     """Remove the replaced resources, and then the *orphans*, which no task manages any more. Return the exit code."""
     plan = applier.plan
     if any(plan.replacements):
-        code = _remove_old_resources(new_remover(), applier, recording.stack, recording.run, code=code)
+        code = _remove_old_resources(replacer, applier, recording.stack, recording.run, code=code)
     unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
-    return prune(
-        new_remover(), playbooks, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers
-    )
+    return prune(pruner, playbooks, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers)
 
 
 def _items_from(project: Project, plan: Approvals, host: str, task_id: int, position: int) -> list[tuple[str, str]]:

@@ -27,9 +27,9 @@ from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, plann
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import tasks_to_load
 from pyplay.planning.record.hosts import hosts_of, settle_intents
+from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
-from pyplay.planning.record.overrides import Overrides
 from pyplay.planning.record.recorded_runs import Recording, join_stack
 from pyplay.report.shown import printable
 
@@ -67,8 +67,8 @@ class ApplyRecording(Recording):
     def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, basis: Basis | None) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.locks, self._fingerprint = locks, ""
-        self.overrides = Overrides(ledger, stack, refreshes=not project.request.no_refresh)
-        self.recorder.on_notes = self.overrides.add
+        self.last_reading = LastReading(project, ledger, stack, refreshes=not project.request.no_refresh)
+        self.recorder.on_result = self.last_reading.add
 
     def claim_plan(self, fingerprint: str) -> None:
         """Mark the saved plan as applied by this run. Raises LedgerError if another run has marked it meanwhile."""

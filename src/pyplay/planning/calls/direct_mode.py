@@ -87,6 +87,11 @@ async def on_held_machines(calls: Mapping[str, DirectCall], connect: DirectAcces
     return {machine: await call(connect.held(machine)) for machine, call in calls.items()}
 
 
+async def on_open_machines(calls: Mapping[str, tuple[str, DirectCall]], connect: DirectAccess) -> dict[str, Any]:
+    """Like `on_held_machines`, for machines that a run has just worked on. Each call comes with its target host."""
+    return {machine: await call(connect.still_open(target)) for machine, (target, call) in calls.items()}
+
+
 class _DirectTask(TaskHooks):
     """The placeholder task on one host. It runs as usual, but `calls` takes the place of its module."""
 
@@ -184,6 +189,12 @@ class DirectAccess:
         first = next(iter(self.probing({}).access.visits.of(machine))).connection
         access.is_held = True
         access._login = {"ansible_connection": first.kind} | ({"ansible_user": first.user} if first.user else {})
+        return access
+
+    def still_open(self, target: str) -> DirectAccess:
+        """Return the access to the host `target`, through the Runners that the tasks have left open."""
+        access = DirectAccess(self._context, self._task, self._host, target)
+        access.keeps_login = True
         return access
 
     async def identify(self, route: JsonObject) -> Mapping[str, Any]:

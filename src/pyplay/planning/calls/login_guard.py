@@ -95,13 +95,15 @@ class LoginGuard(ExitStack):
         *,
         mode: RunMode | Callable[[], RunMode],
         tracking: Tracking = nullcontext,
+        keeps_workers: bool = False,
         **options: Any,
     ) -> int:
         """Like the function `run_playbooks`, but check the login of each changed machine that the run lets go of.
 
         The others are left to `check`. While machines are held, plays run in the workers that have them open.
+        With `keeps_workers`, those stay until `check` even if no login is to be checked.
         """
-        if self.choice == IGNORE:
+        if self.choice == IGNORE and not keeps_workers:
             return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
         ready = (run for run in (self._runs if self.held else self._ahead) if run.project.loader is project.loader)
         run = next(ready, None) or self._start(project, console, playbooks, zygote, mode)
@@ -134,10 +136,10 @@ class LoginGuard(ExitStack):
         """Whether the guard may log in on its own account."""
         return self.choice != IGNORE and not self.held
 
-    def may_log_in(self, machine: str) -> bool:
-        """Whether one more login to `machine` is allowed, and can be expected to work."""
+    def may_read(self, machine: str) -> bool:
+        """Whether `machine` can be expected to answer further calls."""
         has_trouble = self.has_stopped or machine in self.lost or machine in self._refusing
-        return self.opens_connections and not has_trouble
+        return not (self.held or has_trouble)
 
     def start_ahead(
         self, project: Project, console: Console, mode: Callable[[], RunMode], tracking: Tracking
@@ -160,7 +162,7 @@ class LoginGuard(ExitStack):
 
     def changed(self, machine: str, host: str, name: str, play: Play | None = None, *, is_sure: bool = True) -> None:
         """Note that the latest run has made the change `name` on `machine` for a task of `host`, or may have."""
-        if not self._runs or self.held:
+        if not self._runs or self.held or self.choice == IGNORE:
             return
         first = self._unchecked.get(machine)
         name = name if is_sure or first is None else first.last
@@ -179,10 +181,15 @@ class LoginGuard(ExitStack):
         self._check([machine for machine, change in self._unchecked.items() if change.host in leaving])
         return not self.has_stopped
 
-    def check(self) -> bool:
-        """Check all machines that are due, and let go of them unless one is `locked_out`. Return whether to go on."""
+    def check(self, last_use: Callable[[HeldRun], None] | None = None) -> bool:
+        """Check all machines that are due, and let go of them unless one is `locked_out`. Return whether to go on.
+
+        In between, `last_use` gets the workers of the latest run.
+        """
         self._check(list(self._unchecked))
         self._name_untested()
+        if last_use is not None and self._runs and self._runs[-1].is_usable:
+            last_use(self._runs[-1])
         self._ahead.clear()
         if not self.locked_out:
             self._runs.clear()

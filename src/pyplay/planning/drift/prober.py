@@ -40,14 +40,15 @@ class NotProbed(NamedTuple):
 
 SECRET = NotProbed("secret")
 ONLY_A_PLAN = NotProbed("only a plan can tell whether its task would change it", missed=False)
+MODIFIED = NotProbed("it has local modifications")
 WOULD_CHANGE = "its task would change it"
 
 
 class Prober:
     """Repeats calls that `ledger` records, through `connect`. Use one for each route, since it caches the outcomes.
 
-    Comparing attributes is not always enough. After `file: recurse=true owner=app`, the directory may be as recorded
-    while a file below it has another owner. Only the module can tell, so its call is repeated. That is a *probe*.
+    Some resources cannot be read by their name, such as those in a cloud. Only the module can tell their state, so its
+    call is repeated. That is a *probe*.
     """
 
     def __init__(self, ledger: Ledger, connect: DirectAccess) -> None:
@@ -64,6 +65,10 @@ class Prober:
         if call not in self._probes:
             self._probes[call] = await self._repeat(claim)
         return self._probes[call]
+
+    def has_probed(self, claim: Claim) -> bool:
+        """Whether the call of `claim` has been repeated."""
+        return (claim.module, claim.arguments) in self._probes
 
     async def differences(self, claim: Claim) -> Sequence[Difference]:
         """Return what the call of `claim` would change or fail at."""
@@ -92,7 +97,7 @@ class Prober:
         self._differences[claim.module, claim.arguments] = differences
         if finding.result.get("failed"):  # its message may repeat arguments that the ledger keeps encrypted
             if differences and short_name(claim.module) == "git" and not read_boolean(args.get("force")):
-                return NotProbed(f"it has local modifications, so {claim.module} fails")
+                return MODIFIED
             paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
             is_removed = any(entry.attributes is None for entry in self._ledger.find(paths).values())
             if is_removed or finding.result.get(LACKS) == ["path", args.get("src")]:

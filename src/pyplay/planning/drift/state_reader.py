@@ -1,10 +1,11 @@
 """Read the current state of the resources that the ledger records, without a playbook and without changing them.
 
-This detects drift, and finds out what an interrupted apply did. It runs in a worker (see `direct_calls`).
+This takes the reading at the end of an apply, detects drift, and finds out what an interrupted apply did. It runs in a
+worker (see `direct_calls`).
 
-Most resources, such as files and packages, can be read by name, many in one call. For the others, the recorded module
-call is repeated in check mode. A resource that cannot be read either way gets a reason, so that it is never reported as
-unchanged.
+Most resources, such as files, packages and the members of trees, can be read by name, many in one call. For the others,
+the recorded module call is repeated in check mode. A resource that cannot be read either way gets a reason, so that it
+is never reported as unchanged.
 
 Such a repeated call is a *probe*. A claim holds the task's module call, and its *route*: how it connected, and as which
 user. A claim is *implied* if its task did not name the resource, as with the dependency of a package.
@@ -15,75 +16,68 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import BecomeError
+from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
-from pyplay.language.playbook.action_table import DATA, traits_of
+from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger import intents
-from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
-from pyplay.ledger.drift import EXISTS, NO_DIFF, contents_by_stack, drifted_attributes, is_put_back
+from pyplay.ledger.drift import NO_DIFF, changed_since_apply
 from pyplay.ledger.machines import is_proven, may_use
+from pyplay.ledger.readings import manifest_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.examine import Terms, examine, place_of
-from pyplay.planning.calls.protocol import IDS, observing_call
-from pyplay.planning.drift.differences import ATTRIBUTES, CONTENT, FILES, Difference, Override
+from pyplay.planning.calls.protocol import IDS, TREES, observing_call
 from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
+from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.prober import (
     ONLY_A_PLAN,
     SECRET,
     WOULD_CHANGE,
     NotProbed,
     Prober,
-    calls_to_repeat,
     may_change_without_drift,
     needs_repair,
     repair_in,
 )
+from pyplay.planning.drift.replaying import Replayer
+from pyplay.planning.drift.trees import tree_request, tree_state
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes, ResourceId
+    from pyplay.ledger.resources.model import ResourceId
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.direct_mode import DirectAccess
     from pyplay.planning.drift.prober import Probe
+    from pyplay.tasks.actions.base import Remote
 
 
-_REVERSED = "it is no longer as a later command has left it"
 _OTHER_MACHINE = NotProbed("another machine has reported it")
+_UNREAD_TREE = NotProbed("its files cannot be read")
+_UNREAD_OPTIONS = ("exclusive", "attributes", "attr", "seuser", "serole", "setype", "selevel")
 
 
-@dataclass(slots=True)
-class MachineState:
-    """What a `StateReader` has found.
+class Request(NamedTuple):
+    """An entry that an apply wants read, as the user of `claim`.
 
-    Attributes:
-        machine: The machine that was read.
-        is_replaced: Whether the machine that answered has not proved to be the recorded one.
-        observed: The attributes of each resource that could be read, or None if it does not exist.
-        unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
-            that change by themselves, such as `state: latest`, are left out.
-        unprobed: For each resource that could not be read, the reason.
-        differences: How resources differ from their entries, including their overrides.
-        versions: The version of each ledger entry when it was read.
-        diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
+    For a tree, it asks for the members of `listings`, or for all that is `below` it. With `content`, it asks for the
+    digest of a file even if no task manages that.
     """
 
-    machine: str
-    is_replaced: bool = False
-    observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
-    unmet: dict[Key, str] = field(default_factory=dict["Key", str])
-    unprobed: dict[Key, NotProbed] = field(default_factory=dict["Key", NotProbed])
-    differences: dict[Key, set[Difference]] = field(default_factory=dict["Key", set[Difference]])
-    versions: dict[Key, int] = field(default_factory=dict["Key", int])
-    diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
+    entry: LedgerEntry
+    claim: Claim
+    listings: tuple[str, ...] = ()
+    below: bool = False
+    content: bool = False
 
 
 def deciding_claim(entry: LedgerEntry, stack: str | None) -> Claim | None:
@@ -99,8 +93,10 @@ class StateReader:
 
     If `of_intents` is set, it reads the resources of the open intents instead. An open intent is a change that was
     announced but not confirmed. If `hosts` is given, only the resources on those hosts or claimed by them are read.
-    With `max_diff_size`, which is that setting, edited files are read, too. An apply reads only the resources that it
-    may have `overridden` (see `planning.record.overrides`).
+    With `max_diff_size`, which is that setting, edited files are read, too.
+
+    An apply has `requests` in place of scopes (see `planning.record.last_reading`). Unless it `probes`, it reads only
+    what has a name.
     """
 
     ledger: Ledger
@@ -110,14 +106,11 @@ class StateReader:
     hosts: Collection[str] | None = None
     of_intents: bool = False
     max_diff_size: int | None = None
-    overridden: Collection[Key] = ()
+    requests: Mapping[Key, Request] | None = None
+    probes: bool = True
 
     async def __call__(self, connect: DirectAccess) -> MachineState:
-        """Read the resources with one call per become user.
-
-        If a resource cannot be read that way, or its attributes do not show all that a task manages, the recorded call
-        is repeated in check mode.
-        """
+        """Read the resources with one call per become user, and probe those that cannot be read so."""
         answer = MachineState(self.machine)
         by_route: defaultdict[str, dict[Key, Claim]] = defaultdict(dict)
         entries: dict[Key, LedgerEntry] = {}
@@ -136,57 +129,27 @@ class StateReader:
         for claims in by_route.values():
             try:
                 prober = Prober(self.ledger, connect)
-                asked = await self._observe(connect, claims, prober, answer)
-                if self.of_intents:
-                    continue
-                for key in asked:
-                    # If one task removes lines that another adds again, their presence is no drift.
-                    if is_put_back(entries[key], answer.observed.get(key), entries, self.ledger.arguments):
-                        answer.observed[key] = None
-                        continue
-                    await self._repeat_calls(entries[key], prober, answer)
-                    if entries[key].attributes is None and claims[key].present:  # it went with its directory
-                        answer.unmet.pop(key, None)
-                    if self.overridden or entries[key].override or key in answer.unmet or kind_of(key.kind).is_tree:
-                        await self._compare_override(entries[key], claims[key], prober, answer)
+                asked = await self._observe(connect, claims, entries, prober, answer)
+                replayer = Replayer(self.ledger, entries, prober, answer)
+                for key in () if self.of_intents else asked:
+                    if entries[key].reading or self.requests is not None:
+                        await self._probe_unread_options(entries[key], claims[key], prober, answer)
+                        if self.requests is None:
+                            await replayer.excuse_unmanaged(entries[key], claims[key])
+                    else:
+                        await replayer.check(entries[key], claims[key])
             except BecomeError as error:
-                if not error.no_such_user:
+                if not error.no_such_user and self.requests is None:
                     raise
                 answer.unprobed |= dict.fromkeys(claims, NotProbed(str(error)))
         if self.max_diff_size is not None and not answer.is_replaced:
             await self._add_diffs(connect, entries, answer)
         return answer
 
-    async def _compare_override(
-        self, entry: LedgerEntry, deciding: Claim, prober: Prober, answer: MachineState
-    ) -> None:
-        """Add to `answer` how `entry` differs from its host. If its apply has left it just so, that is no drift."""
-        key = entry.key
-        calls = [(claim, self.ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
-        repeated = calls_to_repeat(entry, calls, deciding)
-        differences = {each for claim, _ in repeated for each in await prober.differences(claim)}
-        found = own_attributes(answer.observed.get(key, entry.attributes))
-        names = set(drifted_attributes(entry, found))
-        if differences and kind_of(key.kind).is_tree:
-            names -= {EXISTS, "content", "modified"}  # these only sum up its files
-        if names and kind_of(key.kind).is_part and key.id.file.startswith("/"):  # a later task reports the whole file
-            differences.add(Difference.of(key.id.file, CONTENT, await prober.file(deciding, key.id.file)))
-            names &= set(kind_of(key.kind).in_kernel)
-        differences.update(_own_difference(key, name, found) for name in names)
-        answer.differences[key] = differences
-        override = Override(entry.override, self.ledger.codec)
-        is_as_left = all(map(override.has, differences)) and override.is_intact(differences)
-        if is_as_left and differences:
-            answer.observed[key] = entry.attributes
-            answer.unmet.pop(key, None)
-            answer.unprobed.pop(key, None)
-        elif entry.override and not is_as_left and key not in answer.unprobed:
-            answer.unmet[key] = WOULD_CHANGE if override.is_intact(differences) else _REVERSED
-
     async def _add_diffs(self, connect: DirectAccess, entries: Mapping[Key, LedgerEntry], answer: MachineState) -> None:
         """Add to `answer` how the files among `entries` have been edited."""
         files = (key for key in answer.observed if key.kind == "path" and key.scope == self.machine)
-        edited = [key for key in files if "content" in drifted_attributes(entries[key], answer.observed[key])]
+        edited = [key for key in files if "content" in changed_since_apply(entries[key], answer.observed[key])]
         if not edited:
             return
         recorded = self.ledger.entries(self.machine).values()  # a line of the file may belong to another stack
@@ -203,6 +166,8 @@ class StateReader:
 
     def _subjects(self) -> Iterator[tuple[LedgerEntry, Claim]]:
         """Yield the entries to read, each with the claim that says how to reach it and as which user."""
+        for request in (self.requests or {}).values():
+            yield request.entry, request.claim
         for scope in self.scopes:
             subjects = self._announced_in(scope) if self.of_intents else self._recorded_in(scope)
             yield from ((entry, claim) for entry, claim in subjects if claim.machine == self.machine)
@@ -231,13 +196,16 @@ class StateReader:
         return None
 
     def _is_selected(self, entry: LedgerEntry) -> bool:
-        if self.overridden:
-            return entry.key in self.overridden
         hosts = self.hosts
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
     async def _observe(
-        self, connect: DirectAccess, claims: Mapping[Key, Claim], prober: Prober, answer: MachineState
+        self,
+        connect: DirectAccess,
+        claims: Mapping[Key, Claim],
+        entries: Mapping[Key, LedgerEntry],
+        prober: Prober,
+        answer: MachineState,
     ) -> Collection[Key]:
         """Add the state of the resources of `claims`, which have one route, to `answer`. Return those asked for."""
         route = next(iter(claims.values())).route
@@ -248,18 +216,69 @@ class StateReader:
         answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(record, identity, key, claims[key])}
         claims = {key: claim for key, claim in claims.items() if key not in answer.unprobed}
         # One call reads the machine's own resources by name.
-        if local_keys := {self._read_as(key, claims[key]): key for key in claims if key.scope == self.machine}:
-            finding = await examine(connect(route, check_mode=True), *observing_call(local_keys), Terms())
-            answer.observed |= {local_keys[each.id]: each.after for each in finding.resources if each.id in local_keys}
+        if own := {self._read_as(key, claims[key]): entries[key] for key in claims if key.scope == self.machine}:
+            await self._read_by_name(connect(route, check_mode=True), own, answer)
         # The rest, such as those in a cloud, need their own modules.
         for key, claim in claims.items():
-            if key not in answer.observed:
+            if self.probes and key not in answer.observed and key not in answer.unprobed:
                 _add_probe_result(key, await prober.probe(claim), answer)
                 is_absent = key in answer.observed and answer.observed[key] is None
                 if is_absent and await self._was_made_elsewhere(connect, key, claim):
                     del answer.observed[key]
                     answer.unprobed[key] = NotProbed("it was made in another account or region")
         return claims
+
+    async def _read_by_name(
+        self, remote: Remote, entries: Mapping[ResourceId, LedgerEntry], answer: MachineState
+    ) -> None:
+        """Add to `answer` the state of those `entries` that the host can read by their names, in one call."""
+        options = {name: self._read_options(entry) for name, entry in entries.items()}
+        finding = await examine(remote, *observing_call(entries, options), Terms())
+        answer.observed |= {entries[each.id].key: each.after for each in finding.resources if each.id in entries}
+        reported = finding.result.get(TREES)
+        trees = map(tree_state, reported if is_list(reported) else ())
+        for key in (entry.key for name, entry in entries.items() if "tree" in options[name]):
+            if (tree := next(trees, None)) is None:
+                answer.unprobed[key] = _UNREAD_TREE
+                continue
+            answer.trees[key] = tree
+            if kind_of(key.kind).is_tree:
+                answer.observed[key] = tree.attributes
+
+    def _read_options(self, entry: LedgerEntry) -> dict[str, Any]:
+        """Return what to read of `entry`. A log that was only touched may be large, and need not be hashed."""
+        claim = deciding_claim(entry, None)
+        if self.of_intents or claim is None:
+            return {}
+        request = (self.requests or {}).get(entry.key) or Request(entry, claim)
+        is_whole_file = any("content" in each.watched for each in entry.claims)
+        options: dict[str, Any] = {"content": is_whole_file or request.content or bool(entry.override)}
+        manifest = manifest_of(self.ledger, entry)
+        if manifest is not None or request.listings or request.below:
+            args = self.ledger.arguments(claim.arguments) or {}
+            options["tree"] = tree_request(
+                entry.key, claim, args, manifest or {}, request.listings, below=request.below
+            )
+        return options
+
+    async def _probe_unread_options(
+        self, entry: LedgerEntry, deciding: Claim, prober: Prober, answer: MachineState
+    ) -> None:
+        """Repeat the calls of `entry` that manage something which has no name to read it by, as `exclusive` does."""
+        key = entry.key
+        if not self.probes or key not in answer.observed or key in answer.unmet:
+            return
+        for claim in entry.claims:
+            if claim.implied or (claim.machine, claim.route) != (deciding.machine, deciding.route):
+                continue
+            args = self.ledger.arguments(claim.arguments) or {}
+            if not sets_unread_options(args) or may_change_without_drift(claim, args):
+                continue
+            probe = await prober.probe(claim)
+            if isinstance(probe, NotProbed):
+                answer.unprobed[key] = probe._replace(missed=False)  # its attributes have been compared
+            elif repair := repair_in(probe, entry, claim, args, answer.versions, decides=False):
+                answer.unmet[key] = repair
 
     def _read_as(self, key: Key, claim: Claim) -> ResourceId:
         """Return the name by which the host is asked for a resource.
@@ -278,67 +297,12 @@ class StateReader:
         remote, args = connect.again(claim.route, args, check_mode=True)
         return bool(made_in) and await place_of(remote, claim.module, args) != made_in
 
-    async def _repeat_calls(self, entry: LedgerEntry, prober: Prober, answer: MachineState) -> None:
-        """Correct `answer` where the attributes of `entry` show more, or less, than its tasks would repair."""
-        key, deciding = entry.key, deciding_claim(entry, None)
-        if deciding is None or key not in answer.observed or key in answer.unmet:
-            return
-        calls = [(claim, self.ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
-        if entry.attributes is not None:
-            answer.observed[key] = _without_unrequested(key, answer.observed[key], [args for _, args in calls])
 
-        # The attributes differ, but the task may be content with them.
-        if drifted := drifted_attributes(entry, own_attributes(answer.observed[key])):
-            if self._has_last_word(deciding, key, drifted, is_only_call=len(calls) == 1):
-                probe = await prober.probe(deciding)
-                if not isinstance(probe, NotProbed) and key.id in probe and not probe[key.id].changes:
-                    answer.observed[key] = entry.attributes
-            return
-
-        # The attributes are as they were applied, but a task may still find something to repair.
-        if conflict := self._conflict_of_stacks(entry):
-            answer.unprobed[key] = NotProbed(conflict, missed=False)
-        for claim, args in calls_to_repeat(entry, calls, deciding):
-            probe = await prober.probe(claim)
-            if isinstance(probe, NotProbed):
-                answer.unprobed[key] = probe._replace(missed=False)  # its attributes have been compared
-                continue
-            rewrites = any(each.aspect == CONTENT for each in await prober.differences(claim))
-            if repair := repair_in(probe, entry, claim, args, answer.versions, decides=claim is deciding or rewrites):
-                if may_change_without_drift(claim, args):
-                    answer.unprobed[key] = ONLY_A_PLAN
-                else:
-                    answer.unmet[key] = repair
-
-    def _has_last_word(self, claim: Claim, key: Key, drifted: Sequence[str], *, is_only_call: bool) -> bool:
-        """Whether the `drifted` attributes are no drift if the call of `claim` would leave them alone.
-
-        Attributes may show more than a task manages, such as all lines that match, or the fstab line of a mount that
-        only has to be unmounted.
-        """
-        module, args = short_name(claim.module), self.ledger.arguments(claim.arguments)
-        if module == "lineinfile" and key.kind == "part" and drifted == ["content"]:
-            return True
-        # A call for recorded cloud ids has no say: it never makes another resource in place of one that is gone.
-        if args is None or IDS in args:
-            return False
-        return is_only_call and not traits_of(module).is_observed(args)
-
-    def _conflict_of_stacks(self, entry: LedgerEntry) -> str:
-        """Return a phrase that names the playbooks which disagree on the content of `entry`, or ""."""
-        if len({claim.stack for claim in entry.claims}) > 1:
-            contents = contents_by_stack(entry, self.ledger.arguments)
-            if len(set(contents.values())) > 1:
-                return f"{' and '.join(sorted(contents))} last wrote different content to it"
-        return ""
-
-
-def _own_difference(key: Key, name: str, found: Attributes | None) -> Difference:
-    """Return the difference for the attribute `name` of a resource that was `found` so."""
-    if key.kind == "path":
-        return Difference.of(key.identity, ATTRIBUTES if name in ("owner", "group", "mode") else CONTENT, found)
-    value = found and (found if name == EXISTS else found[name])
-    return Difference(key.id.file, FILES if key.kind == "acl" else CONTENT, dumps([name, value]))
+def sets_unread_options(args: ModuleOptions) -> bool:
+    """Whether a call with `args` manages something that no attribute of its resources shows."""
+    if args.get("state") == "hard" or str(args.get("modification_time"))[:1].isdigit():
+        return True
+    return any(args.get(name) and read_boolean(args[name]) is not False for name in _UNREAD_OPTIONS)
 
 
 def _add_probe_result(key: Key, probe: Probe | NotProbed, answer: MachineState) -> None:
@@ -352,14 +316,3 @@ def _add_probe_result(key: Key, probe: Probe | NotProbed, answer: MachineState) 
         answer.observed[key] = resource.before
         if needs_repair(resource):
             answer.unmet[key] = WOULD_CHANGE
-
-
-def _without_unrequested(
-    key: Key, observed: Attributes | None, calls: Sequence[Mapping[str, Any] | None]
-) -> Mapping[str, Any] | None:
-    """Drop the attributes that none of `calls` sets. The claims of an older release may watch them nevertheless."""
-    readable = [args for args in calls if args is not None]
-    if observed is None or key.kind not in ("user", "service") or len(readable) < len(calls):
-        return observed
-    unset = {name for name in kind_of(key.kind).on_request if all(args.get(name) is None for args in readable)}
-    return {name: value for name, value in observed.items() if name not in unset}

@@ -32,7 +32,6 @@ class LedgerNotes(NamedTuple):
         confirmed: The resources that the task still wants, but has not reported because the ledger is up to date.
             Each comes with the task's `Claim.claimant`.
         texts: The name and blob of the texts of the reported files (see `file_texts`).
-        named: Where its commands may have changed files. The paths may be secret, and are never stored.
     """
 
     reports: tuple[Report, ...]
@@ -41,15 +40,6 @@ class LedgerNotes(NamedTuple):
     disconnected: bool = False
     confirmed: tuple[tuple[Key, tuple[str, ...]], ...] = ()
     texts: tuple[tuple[str, bytes], ...] = ()
-    named: tuple[NamedPaths, ...] = ()
-
-
-class NamedPaths(NamedTuple):
-    """The `paths` on `machine` among the arguments of a command, and whether those also hold a secret."""
-
-    machine: str
-    paths: tuple[str, ...]
-    is_secret: bool
 
 
 class TaskReads(NamedTuple):

@@ -40,6 +40,8 @@ class KnownClaims:
         key_hash = hash(report.key)
         if report.tainted or key_hash in self._outdated:
             return False
+        if report.resource.listing:  # the apply needs it for the tree's manifest
+            return False
         fingerprints = self._fingerprints_in(report.key.scope).get(key_hash, ())
         secret = report.resource.secret  # a value may have moved into a vault, which changes nothing on the host
         if _hides_text(secret) and not self._secrecy.issuperset(hash((report.key, name)) for name in secret):

@@ -106,7 +106,7 @@ class LedgerRecorder(MachineTracker):
         reported: The keys of all resources that were reported.
         is_partial: Whether an apply has an option such as `--tags`.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
-        on_notes: Called with what each result reports.
+        on_result: Called with each result.
         before_closing: Called before intents are closed. Until then, they stand for their tasks' pending handlers.
         items_from: Gets a host, a task's id and a loop position. Returns the address and key of the items from there.
         awaited: The claims for the changes that detached async jobs are expected to make, by resource key.
@@ -143,7 +143,7 @@ class LedgerRecorder(MachineTracker):
         self.is_partial = False
         self.has_all_results = True  # false if a task was cut off, whose work may then be missing from the ledger
         self.on_waking: Callable[[], None] = lambda: None
-        self.on_notes: Callable[[LedgerNotes], None] = lambda _notes: None
+        self.on_result: Callable[[TaskResult], None] = lambda _result: None
         self.before_closing: Callable[[], None] = lambda: None
         self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
         self.awaited: dict[Key, Claim] = {}
@@ -172,12 +172,12 @@ class LedgerRecorder(MachineTracker):
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
         self.seen[result.host] += 0 if result.skipped else 1  # a host is listed even if it skips every task
         self.has_all_results &= not result.in_doubt
+        self.on_result(result)
         if (notes := notes_of(result)) is None:
             return
         for name, identity in notes.machines:
             self._queue_identity(name, identity)
         super().result_received(result)
-        self.on_notes(notes)
         for report in notes.reports:
             self._queue_report(report)
         self._pending_texts.update(notes.texts)

@@ -14,11 +14,9 @@ from operator import methodcaller
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
-from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.machines import bindings_of
-from pyplay.planning.calls.secrecy import holds_secret
-from pyplay.planning.model.reports import action_report, paths_named, reports_of
-from pyplay.planning.record.attachments import LedgerNotes, NamedPaths
+from pyplay.planning.model.reports import action_report, reports_of
+from pyplay.planning.record.attachments import LedgerNotes
 from pyplay.planning.record.known_claims import KnownClaims
 from pyplay.planning.record.seen_machines import SeenMachines
 
@@ -26,7 +24,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.templating.secrets import SecretTexts
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Resource
@@ -149,17 +146,13 @@ class LedgerView:
         """Note a text that the task at `address` has sent. It is saved if the task has news about its file."""
         self._running_task(host, address).texts[digest] = text
 
-    def notes(self, host: str, steps: Sequence[Step], secrets: SecretTexts) -> LedgerNotes | None:
+    def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
         """Return the resources and machines that the controller must record for one task's `steps`, or None.
 
         A step sums up the calls of one loop item.
         """
         new_reports: list[Report] = []
-        named: list[NamedPaths] = []
         for step in steps:
-            is_opaque = step.lasting or step.unseen or (step.handler and traits_of(step.action).runs_command)
-            if self.records and is_opaque and (paths := paths_named(args := step.arguments or {})):
-                named.append(NamedPaths(_machine_of(step, host), paths, step.private or holds_secret(args, secrets)))
             if self.records and (step.lasting or step.unseen):
                 new_reports.append(action_report(self.stack, host, step))
             if self.records and not self.is_recorded(host, step):
@@ -173,16 +166,14 @@ class LedgerView:
         intent_scopes = tuple(scope for task in tasks for scope in task.intent_scopes)
         confirmed = tuple(claim for task in tasks for claim in task.confirmed)
         was_disconnected = any(task.was_disconnected for task in tasks)
-        if not (new_reports or machines or intent_scopes or confirmed or named):
+        if not (new_reports or machines or intent_scopes or confirmed):
             return None
         texts = ()
         if new_reports and (sent := {digest: text for task in tasks for digest, text in task.texts.items()}):
             from pyplay.planning.drift.file_texts import blobs_for  # noqa: PLC0415
 
             texts = tuple(blobs_for(new_reports, sent, self._saved_texts, self.ledger.codec))
-        return LedgerNotes(
-            tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed, texts, tuple(named)
-        )
+        return LedgerNotes(tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed, texts)
 
     def reports_of(self, host: str, step: Step) -> list[Report]:
         """Return what `step` reports to the ledger."""

@@ -6,6 +6,7 @@ writes that document, and sets up the `LedgerRecorder` that writes the resources
 
 from __future__ import annotations
 
+from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
@@ -30,15 +31,17 @@ from pyplay.planning.record.opening import (
 )
 from pyplay.planning.record.read_records import Renewals
 from pyplay.planning.record.sources import record_sources, sources_digest, sources_of
+from pyplay.planning.record.used_secrets import noting_secrets
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
+    from collections.abc import Collection, Generator, Iterable
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis
     from pyplay.run.project import Project
+    from pyplay.scheduler.context import Observer
 
 
 class Recording:
@@ -65,7 +68,7 @@ class Recording:
         if basis and basis.project:
             origin = origin | {"project": basis.project}
         self._document = new_run(stack, operation, project.run_id, **origin)
-        self._secrets = project.secrets
+        self._project, self._secrets = project, project.secrets
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
         self.planned_serial = basis.serial if basis else 0  # the ledger's count of writes when the plan was made
         self._checkout = basis.checkout if basis and basis.checkout else git_of(project).checkout()
@@ -78,6 +81,15 @@ class Recording:
             log=project.reads,
             renewals=Renewals(project, ledger, stack, self.run, self._checkout),
         )
+
+    @contextmanager
+    def observing(self, observer: Observer) -> Generator[Observer]:
+        """Yield the observer that records the run, in place of `observer`."""
+        with (
+            noting_secrets(self._project, self.ledger, observer) as noting,
+            self.recorder.observing(noting) as combined,
+        ):
+            yield combined
 
     def begin(self, actions: Iterable[str] = (), loaded: Iterable[str] | None = None) -> None:
         """Record that the run has begun. Its `actions`, by name, count as begun until it ends with all its results.

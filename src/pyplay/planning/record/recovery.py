@@ -19,7 +19,8 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
 from pyplay.planning.calls.direct_calls import call_hosts
-from pyplay.planning.drift.state_reader import MachineState, StateReader
+from pyplay.planning.drift.machine_state import MachineState
+from pyplay.planning.drift.state_reader import StateReader
 from pyplay.planning.record.pending_handlers import in_ledger, notifications
 
 if TYPE_CHECKING:

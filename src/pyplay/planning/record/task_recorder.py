@@ -71,7 +71,7 @@ class TaskRecorder:
             return finished
         host, notes = str.__str__(self._run.host), None
         if self._ledger_view is not None:
-            notes = self._ledger_view.notes(host, steps, run.base.environment.secrets)
+            notes = self._ledger_view.notes(host, steps)
             self._ledger_view.lifecycle.result_received(host, steps)
         return replace(finished, attachments=Attachments(steps if sends_steps else (), notes))
 

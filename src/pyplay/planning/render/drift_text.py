@@ -1,8 +1,9 @@
 """Print the output of `pyplay drift` as text. The input is the data that `pyplay drift --json` prints.
 
-*Drift* is a difference between a resource's current state and the state that was last applied.
+*Drift* is what has changed in a resource since the last apply ended.
 
-A resource that could not be read is listed with `?`, so that it is not taken for one without drift.
+A resource whose read has failed is listed with `?`, so that it is not taken for one without drift. One that can never
+be read is only counted, unless `-v` asks for it.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ def write_entries(document: JsonObject, output: Output) -> list[str]:
     sections = Sections(output, document)
     texts: list[HostLines] = []
     for host, report in document["hosts"].items():
-        lines = _host_lines(host, report, sections.names)
+        lines = _host_lines(host, report, sections.names, lists_all=output.verbosity > 0)
         masked = [line._replace(text=output.mask(line.text), task=output.mask(line.task)) for line in lines]
         texts.append(HostLines([host], masked))
     sections.write(texts)
@@ -54,7 +55,7 @@ def write_entries(document: JsonObject, output: Output) -> list[str]:
     return [*sections.odd_host_lines(), _summary(document)]
 
 
-def _host_lines(host: str, report: JsonObject, names: HostNames) -> Iterator[Line]:
+def _host_lines(host: str, report: JsonObject, names: HostNames, *, lists_all: bool) -> Iterator[Line]:
     if report["status"] != "probed":
         yield title("x", f"{report['status']}: {report['reason']}", "error")
     for resource in report["drifted"]:
@@ -70,7 +71,10 @@ def _host_lines(host: str, report: JsonObject, names: HostNames) -> Iterator[Lin
             yield detail(f"{attribute['name']}: {change}")
         yield from diff_lines(resource.get("diff", ""))
     for resource in report["not_probed"]:
-        yield title("?", f"{_resource_name(host, resource)}: not probed ({resource['reason']})", "warn")
+        if resource["missed"] or lists_all:
+            yield title("?", f"{_resource_name(host, resource)}: not probed ({resource['reason']})", "warn")
+    for resource in report.get("notes", ()):
+        yield title("?", f"{_resource_name(host, resource)}: note: {resource['reason']}", "warn")
 
 
 def _resource_name(host: str, resource: JsonObject) -> str:

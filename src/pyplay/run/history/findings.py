@@ -16,7 +16,7 @@ The log states the others as they are, in its `notes`:
 - `ERROR` with the result `error`: the run might have been meant for the host, or without one, for its inventory;
 - `DRIFT`: the number of resources that have drifted;
 - `DRIFTED` and a task's address: 1 until a run has looked at the task's drifted resource. The result says if it loops;
-- `PROBE`: 1 if a check for drift could not reach the host;
+- `PROBE`: 1 if a check for drift could not reach the host, or a read has failed there;
 - `LOGIN`: 1 if the host has refused a new login after a change, with the reason as the result;
 - `HANDLER` and the key of a handler or a `Debt`: its name as the result, and a count of 1 while it is owed;
 - `UPDATE`: 1 while a `pull` cannot update its checkout;

@@ -129,6 +129,7 @@ def row_document(
     pending = _pending(aspects, succeeded)
     reported, probe = _newest(aspects, *pending), _newest(aspects, PROBE, RUN)
     unprobed = probe if probe and probe["aspect"] == PROBE and probe["number"] else None
+    is_unread = unprobed is not None and unprobed["result"] == "failed"  # the host has answered
     refused = aspects[LOGIN] if LOGIN in aspects and aspects[LOGIN]["number"] else None
     error, confirmed = _open_error(aspects), _confirmed_at(aspects)
     unmended = error or failure
@@ -136,11 +137,11 @@ def row_document(
     is_undone = undo and last and undo["id"] == last["id"]
     is_deployed = last and (result != "reverted" or is_undone)
     conditions = {
-        "unreachable": unprobed or refused,
+        "unreachable": (unprobed and not is_unread) or refused,
         **({failure["result"]: True} if failure and is_undone else {}),
         result: result not in ("ok", "partial"),
         "error": error,
-        "incomplete": result == "partial" and (failure or undo or not success),
+        "incomplete": is_unread or (result == "partial" and (failure or undo or not success)),
         "stale": stale_before is not None and is_deployed and confirmed < stale_before,
         "pending": pending,
         "drift": drift and (drift["number"] or drift["result"] == "replaced"),

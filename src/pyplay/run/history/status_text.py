@@ -22,7 +22,7 @@ _TITLES = ("STATE", "HOST", "PLAYBOOK", "LAST RUN", "RESULT", "CHANGED", "LAST S
 _SPARE_COLUMNS = ("REVISION", "WHO", "CHANGED", "RESULT", "LAST SUCCESS")
 _WITHOUT_NOTE = ("unreachable", "interrupted", "incomplete", "never", "stale")
 _EVENTS = {
-    "unprobed": "not reached by a drift check",
+    "unprobed": "not read by a drift check",
     "retired": "retired by hand",
     "left": "in no play of a later run",
 }

@@ -7,6 +7,7 @@ import os
 from contextlib import suppress
 
 from pyplay.remote.module_utils.module import ModuleFailed
+from pyplay.remote.module_utils.resources.members import listing_of
 from pyplay.remote.module_utils.resources.path import with_parents
 from pyplay.remote.module_utils.resources.real_paths import tree
 from pyplay.remote.module_utils.resources.survey import UNSURE, Survey, digest, local_paths, without_login
@@ -59,6 +60,17 @@ class Checkout(Survey):
         """Return a text that changes with the local modifications of the versioned files."""
         raise NotImplementedError
 
+    def versioned_names(self) -> list:
+        """Return the names of the versioned files. Raises ModuleFailed."""
+        raise NotImplementedError
+
+    def list_members(self, targets: list) -> None:
+        """Add the versioned files to the working copy, if that exists by now."""
+        for target in targets[-1:]:
+            if target.before is not None or not self.module.check_mode:
+                with suppress(ModuleFailed):  # as in a bare repository
+                    target.listing = listing_of(os.path.join(target.identity, name) for name in self.versioned_names())
+
     def state_to_save(self, target):
         """Return whether the directory of a new working copy is there already, and holds something."""
         if target.before is None and os.path.isdir(target.identity):
@@ -107,6 +119,13 @@ class Git(Checkout):
                 target.derived["repo"] = without_login(self.args["repo"])
         if self.args["track_submodules"] or (targets and not commit):
             result[UNSURE] = True
+        self.list_members(targets)
+
+    def versioned_names(self) -> list:
+        """Return the tracked files, with those of submodules."""
+        repository = self.code["Repository"](self.module)
+        options = ["--recurse-submodules"] if os.path.exists(os.path.join(repository.dest, ".gitmodules")) else []
+        return repository.run_or_fail("ls-files", "-z", *options).split("\0")[:-1]
 
     def modifications(self) -> str:
         """Return the diff. It names the digest of a binary file."""
@@ -154,6 +173,7 @@ class Subversion(Checkout):
 
     def revise(self, targets, result):
         """Add the revision. If the working copy will be switched to another URL, mark the prediction as unreliable."""
+        self.list_members(targets)
         if not targets or not self.module.check_mode or (targets[-1].before and not self.args["update"]):
             return
         target, line = targets[-1], result.get("after") or self.code["Svn"](self.module).remote_revision()
@@ -164,6 +184,15 @@ class Subversion(Checkout):
             and target.before["repo"] != without_login(self.args["repo"]).rstrip("/")
         ):
             result[UNSURE] = True
+
+    def versioned_names(self) -> list:
+        """Return the versioned files, without those of externals."""
+        from xml.etree import ElementTree as ET  # noqa: PLC0415  # git must not pay for it
+
+        svn = self.code["Svn"](self.module)
+        status = svn.call(["status", "--verbose", "--quiet", "--ignore-externals", "--xml", svn.dest])[1]
+        entries = ET.fromstring(status).iter("entry")  # the output of svn
+        return [name for name in (os.path.relpath(each.get("path"), svn.dest) for each in entries) if name != "."]
 
     def modifications(self) -> str:
         """Return the status and the diff."""

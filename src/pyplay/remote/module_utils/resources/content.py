@@ -31,6 +31,8 @@ def file_target(survey, real):
 class Copy(PathSurvey):
     """The survey for the module `copy`, which `template` also uses."""
 
+    tree_source = ""  # the directory on the host that is copied, if any
+
     def targets(self):
         """Return the file or the tree, and the directories that are made for it."""
         args, paths = self.args, self.paths
@@ -89,7 +91,16 @@ class Copy(PathSurvey):
         if target.before is None:
             target.loss = "the files that it copies are not recorded, and stay"
         need_owners(target, self.args)
+        self.tree_source = source
         return with_parents(self.paths, target)
+
+    def revise(self, targets: list, _result: dict) -> None:
+        """List the members of a tree."""
+        if self.tree_source:
+            from pyplay.remote.module_utils.resources import members  # noqa: PLC0415  # most calls copy one file
+
+            names = members.names_below(self.tree_source)
+            targets[-1].listing = members.listing_of(os.path.join(targets[-1].identity, name) for name in names)
 
 
 class Assemble(PathSurvey):

@@ -6,7 +6,9 @@ An entry is a JSON object, which the controller turns into a `ledger.resources.m
 fields `reads`, `writes`, `opaque`, `implied`, `unknown`, `moving`, `needs` and `missing`.
 """
 
-_OPTIONAL = ("moving", "needs", "missing", "reads", "writes", "opaque", "implied", "contents", "members", "discards")
+_OPTIONAL = (
+    "moving", "needs", "missing", "reads", "writes", "opaque", "implied", "contents", "members", "discards", "listing",
+)  # fmt: skip
 
 
 class Target:
@@ -33,6 +35,7 @@ class Target:
         self.contents = None  # for a directory that is to be removed: see `contents`
         self.members = ""  # for an archive in check mode: the digests of its paths
         self.discards = ""  # for a checkout: a digest of the local modifications that `force` discards
+        self.listing = ""  # for a tree: the files that the call manages in it; see `members`
         self.edit = []  # for a part of a file: the file's digest at each call of `observe`
 
     @classmethod

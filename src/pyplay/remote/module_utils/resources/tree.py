@@ -5,6 +5,8 @@ The identity is `DESTINATION#SOURCE`.
 
 import os
 
+from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.resources.members import listing_of, names_below
 from pyplay.remote.module_utils.resources.part import identity_of
 from pyplay.remote.module_utils.resources.path import need_owners, need_path, observe
 from pyplay.remote.module_utils.resources.real_paths import tree
@@ -56,6 +58,8 @@ class Archive(Survey):
             need_owners(archive, args)
         if check and len(touched) <= _MAX_MEMBERS:
             archive.members = " ".join(sorted(map(short_digest, touched)))
+        if names:
+            archive.listing = listing_of(os.path.join(real, name) for name in names)
         targets.append(archive)
         created = {os.path.join(real, name) for name in new[:_MAX_MEMBERS]}
         targets += [self._member(path) for path in sorted(created) if not check or os.path.dirname(path) not in created]
@@ -96,6 +100,23 @@ class Patch(Survey):
     revise_for_missing = revise
 
 
+def _synchronized(src: str, top: str, dest: str) -> list:
+    """Return the paths in `dest` that rsync has copied from `src`, which it names relative to `top`.
+
+    Only rsync knows what its filters exclude. A path of another size is not a copy, and so must have been excluded.
+    """
+    if not os.path.isdir(dest):
+        return [dest]
+    sources = [os.path.join(src, name) for name in names_below(src)] + ([] if src == top else [src])
+    copies = []
+    for source in sources:
+        copy = os.path.join(dest, source[len(top) :].lstrip("/"))
+        wanted, found = files.lstat(source), files.lstat(copy)
+        if wanted and found and (wanted.st_size == found.st_size or not os.path.isfile(source)):
+            copies.append(copy)
+    return copies
+
+
 class Synchronize(Survey):
     """The survey for the module `synchronize`. It manages a resource only if both ends are on the same machine."""
 
@@ -113,6 +134,7 @@ class Synchronize(Survey):
         target.reads, target.writes = [tree(src), tree(dest)] + self.paths.links, [tree(dest)]
         targets.append(target)
         top = src if self.args["src"].endswith("/") else os.path.dirname(src)
+        target.listing = listing_of(_synchronized(src, top, dest))
         for line in lines if self.module.checks_drift else ():  # such as `>f.st...... name`, or `cL+++++++++ a -> b`
             marks, name = line[:11], line[12:].partition(" -> ")[0]
             self._note(marks, os.path.join(top, name), os.path.join(dest, name) if os.path.isdir(dest) else dest)

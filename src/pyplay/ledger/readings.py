@@ -1,0 +1,114 @@
+"""The *reading* of a resource: how it was at the end of the last apply. Drift is what has changed since.
+
+An entry's `attributes` stay as its tasks have left them, since a prune or an undo may remove only that. A later step of
+the apply, such as a command, may have changed the resource again. The reading holds only those differences.
+
+A tree also has a *manifest*, with the state of each of its *members*: the files that its tasks have written.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+
+ASPECTS = ("type", "content", "owner", "group", "mode")
+"""What the state of a member has, in this order. In a manifest, None stands for an aspect that is not compared."""
+
+MemberState: TypeAlias = "list[str | None]"
+Manifest: TypeAlias = "dict[str, MemberState]"
+"""The state of each member, by its path."""
+
+AS_RECORDED = "{}"
+"""The text of a reading that has found nothing but the entry's attributes."""
+
+_NOTHING: Attributes = {}
+
+
+class Reading(NamedTuple):
+    """What an apply has found at its end.
+
+    Attributes:
+        recorded: The attributes that differed, as the entry had them. None if it had the resource as absent.
+        found: The same attributes, as the host had them. None if the resource did not exist.
+        manifest: The digest under which `Ledger.content` finds the manifest, if there is one.
+        is_altered: Whether a later step has changed a member.
+        is_unmet: Whether a repeated call would have changed something, or failed. That is then no sign of drift.
+    """
+
+    recorded: Attributes | None = _NOTHING
+    found: Attributes | None = _NOTHING
+    manifest: str = ""
+    is_altered: bool = False
+    is_unmet: bool = False
+
+    @classmethod
+    def of(cls, entry: LedgerEntry) -> Reading:
+        """Return the reading of `entry`. It is empty if the entry has none."""
+        return cls(**json.loads(entry.reading or AS_RECORDED))
+
+    @classmethod
+    def between(cls, recorded: Attributes | None, found: Attributes | None) -> Reading:
+        """Return the reading of a resource that is `recorded` in one state, and was `found` in another."""
+        if recorded is None and found is None:
+            return cls()
+        if recorded is None or found is None:
+            return cls(None if recorded is None else {}, found)
+        names = [name for name in found if found[name] != recorded.get(name)]
+        return cls({name: recorded.get(name) for name in names}, {name: found[name] for name in names})
+
+    @property
+    def text(self) -> str:
+        """The value for `LedgerEntry.reading`."""
+        fields = {name: value for name, value in self._asdict().items() if value != self._field_defaults[name]}
+        return json.dumps(fields, separators=(",", ":"), sort_keys=True)
+
+
+def expected_state(entry: LedgerEntry) -> Attributes | None:
+    """Return the attributes that the resource of `entry` has unless it has drifted.
+
+    If pyplay has changed an attribute since the reading, as an undo does, the entry's value is the newer one.
+    """
+    if entry.reading in ("", AS_RECORDED):
+        return entry.attributes
+    recorded, found, *_ = Reading.of(entry)
+    if recorded is None:
+        return found if entry.attributes is None else entry.attributes
+    if found is None or entry.attributes is None:
+        return None
+    valid = {name: value for name, value in found.items() if entry.attributes.get(name) == recorded[name]}
+    return {**entry.attributes, **valid}
+
+
+def manifest_of(ledger: Ledger, entry: LedgerEntry) -> Manifest | None:
+    """Return the manifest of `entry`, or None if it has none."""
+    digest = Reading.of(entry).manifest
+    stored = ledger.content(digest) if digest else None
+    return None if stored is None else json.loads(stored)
+
+
+def changed_members(manifest: Manifest, states: Mapping[str, MemberState | None]) -> list[str]:
+    """Return the paths whose present `states` differ from `manifest`. Those that could not be read do not count."""
+    return sorted(path for path in manifest if path in states and _differs(manifest[path], states[path]))
+
+
+def unread_members(manifest: Manifest, states: Mapping[str, MemberState | None]) -> list[str]:
+    """Return the paths of `manifest` that could not be read in full."""
+
+    def is_unread(path: str) -> bool:
+        state = states.get(path)
+        return path not in states or (state is not None and state[1] is None and manifest[path][1] is not None)
+
+    return sorted(filter(is_unread, manifest))
+
+
+def _differs(expected: MemberState, state: MemberState | None) -> bool:
+    if state is None:
+        return expected[0] is not None  # a task that only sets owners and modes does not ask for the file to exist
+    return any(old is not None and new is not None and old != new for old, new in zip(expected, state, strict=True))

@@ -1,0 +1,149 @@
+"""Compare an entry with what has been read on its host, and accept the difference."""
+
+from __future__ import annotations
+
+import json
+from itertools import filterfalse
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.drift import EXISTS, changed_since_apply, groups_of
+from pyplay.ledger.model import Ownership, Unreadable
+from pyplay.ledger.readings import Reading, changed_members, expected_state, manifest_of, unread_members
+from pyplay.planning.drift.differences import Override
+from pyplay.planning.drift.prober import SECRET, NotProbed
+from pyplay.planning.drift.trees import top_of
+from pyplay.report.shown import join_names
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable
+
+    from pyplay.ledger.model import LedgerEntry, Transaction
+    from pyplay.ledger.readings import Manifest
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.drift.machine_state import MachineState
+
+
+class Comparison(NamedTuple):
+    """How a resource differs from its entry.
+
+    Attributes:
+        observed: Its attributes on the host.
+        names: Those that have drifted.
+        reason: What has drifted besides them, such as the files of a tree.
+        not_probed: Why it could not be compared in full.
+        note: A change that is no drift, but may matter.
+    """
+
+    observed: Attributes | None = None
+    names: tuple[str, ...] = ()
+    reason: str = ""
+    not_probed: NotProbed | None = None
+    note: str = ""
+
+    @property
+    def has_drifted(self) -> bool:
+        """Whether something that a task manages has changed."""
+        return bool(self.names or self.reason)
+
+
+def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Comparison:
+    """Compare `entry` with its part of `answer`."""
+    key, reading = entry.key, Reading.of(entry)
+    not_probed = answer.unprobed.get(key)
+    if not_probed and reading.is_unmet:  # the apply could not read it either
+        not_probed = not_probed._replace(missed=False)
+    if entry.version != answer.versions[key]:
+        return Comparison(not_probed=not_probed or NotProbed("it has been recorded again in the meantime"))
+    if key not in answer.observed:
+        return Comparison(not_probed=not_probed)
+    observed = own_attributes(answer.observed[key])
+    names = tuple(changed_since_apply(entry, observed))
+    reason = "" if entry.reading else _repair(ledger, entry, answer, has_names=bool(names))
+    if entry.reading and not (names or reading.is_unmet):
+        reason = answer.unmet.get(key, "")
+    if key in answer.trees and EXISTS not in names:
+        manifest, states = manifest_of(ledger, entry) or {}, answer.trees[key].states
+        if changed := changed_members(manifest, states):
+            reason = f"changed in it: {_names_below(entry, changed) or 'some files'}"
+        if unread := unread_members(manifest, states):
+            not_probed = NotProbed(f"{_names_below(entry, unread) or 'some files'} cannot be read")
+    note = "" if "groups" in names else _added_groups(entry, observed)
+    return Comparison(observed, names, reason, not_probed or _unread_attributes(entry, observed), note)
+
+
+def _repair(ledger: Ledger, entry: LedgerEntry, answer: MachineState, *, has_names: bool) -> str:
+    """For an entry without a reading, return what its repeated calls would change, or ""."""
+    news = list(filterfalse(Override(entry.override, ledger.codec).has, answer.differences.get(entry.key, ())))
+    is_accepted = entry.accepted and not (news and entry.override)  # an older release has accepted all there may be
+    if not has_names and (entry.key not in answer.unmet or is_accepted):
+        return ""
+    if files := _names_below(entry, (each.file for each in news)):
+        return f"its task would change {files}"
+    return "" if has_names else answer.unmet[entry.key]
+
+
+def _names_below(entry: LedgerEntry, paths: Iterable[str]) -> str:
+    """Return the names of those `paths` that lie below `entry`, or "" if they may be secret."""
+    if entry.is_hidden or any(claim.secret for claim in entry.claims):
+        return ""
+    top = top_of(entry.key).rstrip("/") + "/"
+    names = sorted({path.removeprefix(top) for path in paths if path.startswith(top)})
+    return join_names(names) if names else ""
+
+
+def _unread_attributes(entry: LedgerEntry, observed: Attributes | None) -> NotProbed | None:
+    """Return why a managed attribute of `entry` could not be compared, or None if all could."""
+    expected = expected_state(entry) or {}
+    watched = {name for claim in entry.claims for name in claim.watched if name in expected}
+    if any(isinstance(expected[name], Unreadable) for name in watched):
+        return SECRET
+    if "content" in watched and observed and observed.get("type") == "file" and "content" not in observed:
+        was_readable = bool(entry.reading and expected["content"])
+        return NotProbed("its content cannot be read", missed=was_readable)
+    return None
+
+
+def _added_groups(entry: LedgerEntry, observed: Attributes | None) -> str:
+    """Return a note on the groups that a user has joined since the apply. They may bring rights that nobody meant."""
+    expected = expected_state(entry) or {}
+    if entry.key.kind != "user" or not entry.reading or "groups" not in expected or "groups" in entry.secret:
+        return ""
+    added = sorted(groups_of(observed or {}) - groups_of(expected))
+    return f"it has been added to {join_names(added)}, which no task manages" if added else ""
+
+
+def with_drift_accepted(
+    ledger: Ledger, entry: LedgerEntry, answer: MachineState, comparison: Comparison, transaction: Transaction
+) -> LedgerEntry:
+    """Return `entry` updated to the state in `answer`. A new manifest is added to `transaction`."""
+    observed, names = comparison.observed, comparison.names
+    if not entry.reading:
+        override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
+        return replace(_with_attributes(entry, observed, names), override=override)
+    old, expected = Reading.of(entry), expected_state(entry)
+    accepted = _with_attributes(entry, observed, names) if names else replace(entry, accepted=True)
+    state = observed
+    if observed is not None and expected is not None and not {EXISTS, "type"}.intersection(names):
+        state = {**expected, **{name: observed[name] for name in names}}
+    reading = Reading.between(accepted.attributes, state)
+    reading = reading._replace(is_altered=old.is_altered, is_unmet=old.is_unmet or entry.key in answer.unmet)
+    if (tree := answer.trees.get(entry.key)) is not None:
+        manifest: Manifest = {}
+        for path, earlier in (manifest_of(ledger, entry) or {}).items():
+            if (now := tree.states.get(path, earlier)) is not None:
+                manifest[path] = [None if was is None else value for was, value in zip(earlier, now, strict=True)]
+        digest, transaction.blobs[digest] = ledger.codec.content(json.dumps(manifest).encode())
+        reading = reading._replace(manifest=digest)
+    return replace(accepted, reading=reading.text)
+
+
+def _with_attributes(entry: LedgerEntry, observed: Attributes | None, names: Collection[str]) -> LedgerEntry:
+    """Return `entry` updated to the `observed` state. `names` lists the attributes that have drifted."""
+    if observed is not None and entry.attributes is not None and not {EXISTS, "type"}.intersection(names):
+        observed = {**entry.attributes, **{name: observed[name] for name in names}}
+    elif observed is not None and entry.ownership is Ownership.OWNED:  # the resource was recreated by someone else
+        entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
+    return replace(entry, attributes=observed, accepted=True)

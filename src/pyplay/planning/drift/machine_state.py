@@ -1,0 +1,43 @@
+"""What has been read on one machine."""
+
+from __future__ import annotations
+
+from dataclasses import field
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from pyplay.ledger.model import Key
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.planning.drift.differences import Difference
+    from pyplay.planning.drift.prober import NotProbed
+    from pyplay.planning.drift.trees import TreeState
+
+
+@dataclass(slots=True)
+class MachineState:
+    """What a `StateReader` has found.
+
+    Attributes:
+        machine: The machine that was read.
+        is_replaced: Whether the machine that answered has not proved to be the recorded one.
+        observed: The attributes of each resource that could be read, or None if it does not exist.
+        trees: The members of each tree that was read.
+        unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
+            that change by themselves, such as `state: latest`, are left out.
+        unprobed: For each resource that could not be read, the reason.
+        differences: For entries without a reading: how their files differ from what their tasks want.
+        versions: The version of each ledger entry when it was read.
+        diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
+    """
+
+    machine: str
+    is_replaced: bool = False
+    observed: dict[Key, Attributes | None] = field(default_factory=dict["Key", "Attributes | None"])
+    trees: dict[Key, TreeState] = field(default_factory=dict["Key", "TreeState"])
+    unmet: dict[Key, str] = field(default_factory=dict["Key", str])
+    unprobed: dict[Key, NotProbed] = field(default_factory=dict["Key", "NotProbed"])
+    differences: dict[Key, set[Difference]] = field(default_factory=dict["Key", "set[Difference]"])
+    versions: dict[Key, int] = field(default_factory=dict["Key", int])
+    diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])

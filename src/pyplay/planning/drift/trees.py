@@ -1,0 +1,85 @@
+"""Ask a host for the members of a tree, and check its answer. `resources.members` is the host's side."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.ledger.readings import ASPECTS
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.base.source.shapes import ModuleOptions
+    from pyplay.ledger.model import Claim, Key
+    from pyplay.ledger.readings import Manifest, MemberState
+    from pyplay.ledger.resources.model import Attributes
+
+_MAX_TEXT = 256  # of an aspect or attribute, apart from a URL
+_MAX_URL = 8192
+
+
+class TreeState(NamedTuple):
+    """A host's answer about one tree. `read_members` and `read_tree` on the host explain the fields."""
+
+    attributes: Attributes | None
+    states: dict[str, MemberState | None]
+    listed: list[list[str]]
+    below: list[str]
+    later: dict[str, str]
+
+
+def top_of(key: Key) -> str:
+    """Return the directory of a tree."""
+    return key.identity if key.kind in ("path", "checkout") else key.id.file.replace("//23", "#")
+
+
+def recursive_aspects(claim: Claim, args: ModuleOptions) -> set[str]:
+    """Return the aspects that a `file` task with `recurse` sets on all that is below its directory."""
+    if short_name(claim.module) != "file" or not read_boolean(args.get("recurse")):
+        return set()
+    return {"owner", "group", "mode"}.intersection(claim.watched)
+
+
+def tree_request(
+    key: Key, claim: Claim, args: ModuleOptions, manifest: Manifest, listings: Sequence[str] = (), *, below: bool
+) -> dict[str, Any]:
+    """Return the request for the members of `manifest` and of `listings`, and perhaps for all that is `below`."""
+    request: dict[str, Any] = {
+        "top": top_of(key),
+        "paths": [path for path, state in manifest.items() if state[0] is not None],
+        "unhashed": [path for path, state in manifest.items() if state[0] is None],
+        "listings": list(listings),
+    }
+    if below:
+        request["below"] = top_of(key)
+    if short_name(claim.module) == "git":
+        request["git"] = {"program": args.get("executable") or "", "remote": args.get("remote") or "origin"}
+    return request
+
+
+def tree_state(answer: object) -> TreeState | None:
+    """Return the `answer` of a host, or None if that is not one."""
+    if not is_map(answer):
+        return None
+    attributes, states, listed, below, later = map(answer.get, TreeState._fields)
+    if not (is_map(states) and is_list(listed) and is_map(later) and all(map(_is_state, states.values()))):
+        return None
+    if not all(is_list(paths) and all(isinstance(path, str) for path in paths) for paths in (*listed, below)):
+        return None
+    own = None
+    if is_map(attributes):
+        own = {
+            name: attributes[name] and str(attributes[name])[:_MAX_URL] for name in {"commit", "repo"} & {*attributes}
+        }
+    return TreeState(own, dict(states), list(listed), list(below or ()), dict(later))
+
+
+def _is_state(state: object) -> bool:
+    if state is None:
+        return True
+    if not is_list(state) or len(state) != len(ASPECTS):
+        return False
+    return all(value is None or (isinstance(value, str) and len(value) <= _MAX_TEXT) for value in state)

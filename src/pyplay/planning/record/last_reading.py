@@ -1,0 +1,286 @@
+"""Read an apply's resources once more at its end, and record how it leaves them (see `ledger.readings`).
+
+Nothing tells the work of a later command from somebody's edit at the same time. So whatever differs from a task's own
+result is named once, and is no drift from then on.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from functools import partial
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.documents import update
+from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.model import ACTION, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
+from pyplay.ledger.readings import AS_RECORDED, Reading, expected_state, manifest_of
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.secret_runs import with_stack_read
+from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
+from pyplay.planning.drift.file_texts import applied_text
+from pyplay.planning.drift.machine_state import MachineState
+from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
+from pyplay.planning.drift.trees import recursive_aspects
+from pyplay.planning.record.attachments import notes_of
+from pyplay.planning.record.new_readings import TreeTasks, altered_members, member_aspects, new_manifest, new_state
+from pyplay.planning.record.own_changes import OwnChanges
+from pyplay.report.old_text import layout_of
+from pyplay.report.shown import join_names, one_line
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Sequence
+
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.calls.held_runs import HeldRun
+    from pyplay.planning.calls.login_guard import LoginGuard
+    from pyplay.planning.model.removals import Removal
+    from pyplay.run.project import Project
+    from pyplay.tasks.contract.messages import TaskResult
+
+_MAX_NAMES = 20
+_NO_DRIFT = "something has changed what a task had written, which does not count as drift"
+
+
+class _Way(NamedTuple):
+    """A task of `host` has reached a machine under the name `target`."""
+
+    host: str
+    target: str
+    task_id: int
+
+
+class LastReading:
+    """Follows one command of `stack`. Unless that `refreshes`, it has not looked at what it calls unchanged."""
+
+    def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
+        self._project, self._ledger, self._stack, self._refreshes = project, ledger, stack, refreshes
+        # By resource: the tasks that have made it right or found it so, each with its `Resource.listing`.
+        self._ran: defaultdict[Key, dict[tuple[str, ...], str]] = defaultdict(dict)
+        self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
+        self._written_trees: set[Key] = set()
+        self._ways: dict[str, _Way] = {}  # by machine
+        self._senders: dict[tuple[str, str], _Way] = {}  # by scope and host
+        self._has_acted = self._has_private_task = False
+        self._tasks: dict[Key, TreeTasks] = {}
+        self._answers: dict[str, object] = {}  # by machine
+        self._altered: dict[str, list[str]] = {}  # by machine: what to name
+
+    # -- what the command has done -------------------------------------------------------------------------------
+
+    def add(self, result: TaskResult) -> None:
+        """Note what a task has done on one host."""
+        self._has_acted |= result.changed
+        self._has_private_task |= result.private and not result.skipped
+        if (notes := notes_of(result)) is None:
+            return
+        way = _Way(result.host, result.delegate or result.host, result.task_id)
+        for key, claimant in notes.confirmed if self._refreshes else ():
+            self._ran[key].setdefault(claimant, "")
+            self._senders[key.scope, result.host] = way
+        for report in notes.reports:
+            key, resource = report.key, report.resource
+            self._has_acted |= resource.changes or key.kind == ACTION
+            if key.kind == ACTION or not (self._refreshes or resource.changes):
+                continue
+            self._senders[key.scope, result.host] = way
+            if not resource.endpoint:
+                self._own[key.scope].add(report)
+            if not report.claim.implied:
+                self._ran[key][report.claim.claimant] = resource.listing
+            if resource.listing and resource.changes:
+                self._written_trees.add(key)
+
+    # -- reading -------------------------------------------------------------------------------------------------
+
+    def read_in(self, run: HeldRun, may_read: Callable[[str], bool]) -> None:
+        """Read the machines through the workers of `run`, which still have them open."""
+        by_host: defaultdict[str, dict[str, tuple[str, StateReader]]] = defaultdict(dict)
+        for machine, reader in self._readers(may_read).items():
+            if way := self._ways.get(machine):
+                by_host[way.host][machine] = way.target, reader
+        loader, rounds = self._project.loader, list[Any]()
+        for host, calls in by_host.items():
+            task = loader.tasks.get(self._ways[next(iter(calls))].task_id)
+            play = loader.plays[task.play_id] if task else None
+            rounds.append(run.round_for(host, play, DirectMode({host: partial(on_open_machines, calls)})))
+        for host, result in run.answers(rounds):
+            failure = DirectCallFailure(str(result.get("msg")).removeprefix("Task failed: "))
+            self._answers |= result.get(ANSWER) or dict.fromkeys(by_host[host], failure)
+
+    def read_after_removals(self, removals: Iterable[Removal], guard: LoginGuard | None) -> None:
+        """Read the machines over new connections, after these `removals` have changed them."""
+        for key in (removal.key for removal in removals):
+            self._has_acted = True
+            if key.kind in ("path", "acl", "patch") or kind_of(key.kind).is_part:
+                self._own[key.scope].add_removed(key.id.file)
+        readers = self._readers(lambda machine: guard is None or guard.may_read(machine))
+        try:
+            self._answers = call_hosts(self._project, self._ledger, readers)
+        except AuthorError as error:  # the command itself is complete
+            self._answers = dict.fromkeys(readers, DirectCallFailure(str(error)))
+
+    def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
+        requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
+        for scope in {key.scope for key in self._ran}.union(name for name, own in self._own.items() if own):
+            for entry in self._ledger.entries(scope).values():
+                if request := self._request_for(entry):
+                    requests[request.claim.machine][entry.key] = request
+        # If nothing was changed, a repeated call would only find what its task has just found.
+        return {
+            machine: StateReader(self._ledger, machine, (), requests=own, probes=self._has_acted)
+            for machine, own in requests.items()
+            if may_read(machine)
+        }
+
+    def _request_for(self, entry: LedgerEntry) -> Request | None:
+        key, own = entry.key, self._own[entry.key.scope]
+        if not (key in self._ran or entry.reading) or not entry.is_readable:
+            return None
+        ran, deciding = self._claims_that_ran(entry), deciding_claim(entry, None)
+        if deciding is None:
+            return None
+        if not ran and not (own and (own.may_concern(key.id.file) or self._has_changed_member(entry))):
+            return None
+        if entry.override and not entry.reading and len(ran) < sum(not claim.implied for claim in entry.claims):
+            return None  # what release 0.7 has recorded of the other tasks would be lost
+        claim = deciding if deciding in ran or not ran else ran[-1]
+        if way := self._senders.get((key.scope, claim.host)):
+            # Each item of a loop may have its own delegate. Only the controller is also reached under other names.
+            is_local = claim.machine == CONTROLLER and way.target == way.host
+            self._ways.setdefault(claim.machine, way if is_local else way._replace(target=claim.machine))
+        tasks = self._tasks[key] = self._tree_tasks(entry, ran)
+        needs_content = self._may_have_written_secret and key.id.file in own.contents
+        return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
+
+    def _has_changed_member(self, entry: LedgerEntry) -> bool:
+        if not Reading.of(entry).manifest:
+            return False
+        if any(key.scope == entry.key.scope for key in self._written_trees):  # only the host knows their members
+            return True
+        return any(map(self._own[entry.key.scope].may_concern, manifest_of(self._ledger, entry) or ()))
+
+    def _claims_that_ran(self, entry: LedgerEntry) -> list[Claim]:
+        claimants = self._ran.get(entry.key, ())
+        return [claim for claim in entry.claims if claim.claimant in claimants and not claim.implied]
+
+    def _tree_tasks(self, entry: LedgerEntry, ran: Sequence[Claim]) -> TreeTasks:
+        is_tree = kind_of(entry.key.kind).is_tree
+        if not ran or not (is_tree or (entry.attributes or {}).get("type") == "directory"):
+            return TreeTasks()
+        listing_of = self._ran[entry.key]
+        writers = [claim for claim in ran if member_aspects(claim) and (is_tree or listing_of[claim.claimant])]
+        listings = {listing_of[claim.claimant] for claim in writers} - {""}
+        below = (recursive_aspects(claim, self._ledger.arguments(claim.arguments) or {}) for claim in ran)
+        return TreeTasks(
+            listings=tuple(sorted(listings)),
+            listed=frozenset[str]().union(*map(member_aspects, writers)),
+            below=frozenset[str]().union(*below),
+            are_all=len(ran) == sum(not claim.implied for claim in entry.claims),
+        )
+
+    # -- recording -----------------------------------------------------------------------------------------------
+
+    def record(self) -> list[str]:
+        """Write what has been read to the ledger. Return the lines that the operator must see."""
+        notes = defaultdict[str, list[str]](list)
+        for machine, answer in sorted(self._answers.items()):
+            if isinstance(answer, MachineState) and not answer.is_replaced:
+                try:
+                    update(self._ledger, partial(self._batch_of, answer))
+                except AuthorError as error:
+                    answer = DirectCallFailure(str(error))  # noqa: PLW2901  # the command itself is complete
+            if isinstance(answer, DirectCallFailure):
+                notes[f"the last check has failed, so this run may show as drift: {answer.reason}"].append(machine)
+            elif names := self._altered.get(machine):
+                notes[f"{_NO_DRIFT}: {join_names(names, _MAX_NAMES)}"].append(machine)
+        mask = self._project.secrets.mask
+        return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
+
+    def _batch_of(self, answer: MachineState) -> Transaction:
+        transaction, altered, own = Transaction(), set[str](), self._own[answer.machine]
+        for key in self._written_trees.intersection(answer.trees):
+            own.add_written_tree(path for paths in answer.trees[key].listed for path in paths)
+        for scope in {key.scope for key in answer.versions}:
+            entries = self._ledger.entries(scope)
+            for entry in (entry for key, entry in entries.items() if key in answer.versions):
+                read = self._with_reading(entry, answer, transaction, altered)
+                if read != entry:
+                    transaction.put.append(read)
+            if scope == answer.machine and all(map(self._is_rewritten, entries.values())):
+                transaction.put += with_stack_read(self._ledger, scope, self._stack)
+        self._altered[answer.machine] = sorted(altered)
+        return transaction
+
+    def _with_reading(
+        self, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
+    ) -> LedgerEntry:
+        """Return `entry` with its new reading. Add its manifest to `transaction`, and what to name to `altered`."""
+        key, ran, own = entry.key, self._claims_that_ran(entry), self._own[entry.key.scope]
+        if key not in answer.observed and key not in answer.unprobed:  # it was not probed, since nothing has changed
+            return replace(entry, reading=AS_RECORDED, override="") if ran else entry
+        old, expected = Reading.of(entry), expected_state(entry)
+        state = expected
+        if key in answer.observed:
+            state = new_state(entry, own_attributes(answer.observed[key]), ran, own)
+        is_unmet = key in answer.unmet or key in answer.unprobed
+        reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet if ran else old.is_unmet)
+        if ran and state != expected and drifted_attributes(entry, state):
+            altered.add(_name_of(entry))
+        if tree := answer.trees.get(key):
+            earlier, tasks = manifest_of(self._ledger, entry), self._tasks[key]
+            is_altered, paths = altered_members(earlier, tree, tasks, own)
+            is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
+            altered.update([_name_of(entry)] if paths and is_secret else paths)
+            manifest, digest = new_manifest(earlier or {}, tree, tasks, own), old.manifest
+            if manifest != earlier:
+                data = json.dumps(manifest, separators=(",", ":"), sort_keys=True).encode()
+                digest, transaction.blobs[digest] = self._ledger.codec.content(data)
+            is_unmanaged = tasks.are_all and not (tasks.listed or tasks.below)
+            is_altered |= old.is_altered and not tasks.listings
+            reading = reading._replace(manifest="" if is_unmanaged else digest, is_altered=is_altered)
+        elif key in answer.unprobed:
+            reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
+        return replace(entry, reading=reading.text, override="", secret=self._secret_of(entry, answer))
+
+    # -- secrets -------------------------------------------------------------------------------------------------
+
+    @property
+    def _may_have_written_secret(self) -> bool:
+        return self._has_acted and (self._has_private_task or bool(self._project.secrets))
+
+    def _secret_of(self, entry: LedgerEntry, answer: MachineState) -> tuple[str, ...]:
+        """Return `entry.secret`, which now hides the file's text if lines have come in that no task has rendered."""
+        if not self._may_have_written_secret or SECRET_TEXT in entry.secret or entry.key not in self._ran:
+            return entry.secret
+        is_path = entry.key.kind == "path"
+        found = (answer.observed.get(entry.key) or {}).get("content" if is_path else FILE_CONTENT)
+        recorded = (entry.attributes or {}).get("content") if is_path else None
+        written = self._own[entry.key.scope].contents.get(entry.key.id.file, recorded)
+        if not found or not written or found == written:
+            return entry.secret
+        markers = [SECRET_TEXT]
+        if is_path and (data := applied_text(self._ledger, entry)) is not None:  # that text stays public
+            markers.append(LAYOUT + layout_of(data.decode("utf-8", "replace"), ()))
+        return tuple(sorted({*entry.secret, *markers}))
+
+    def _is_rewritten(self, entry: LedgerEntry) -> bool:
+        """Whether this command has checked the content of `entry`, if that is a file which the stack writes."""
+        if entry.key.kind != "path":
+            return True
+        writers = [claim for claim in entry.claims if claim.stack == self._stack and "content" in claim.watched]
+        return not writers or any(claim.claimant in self._ran.get(entry.key, ()) for claim in writers)
+
+
+def _name_of(entry: LedgerEntry) -> str:
+    """Return the path of a file or of the file around a line, and otherwise the kind and the name."""
+    is_in_file = entry.key.kind == "path" or kind_of(entry.key.kind).is_part
+    if is_in_file and not entry.is_hidden and entry.key.identity.startswith("/"):
+        return entry.key.id.file
+    return f"{entry.key.kind} {entry.label}"

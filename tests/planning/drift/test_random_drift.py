@@ -1,0 +1,141 @@
+"""Drift is what has changed since the apply ended: nothing after any apply, and something after any one edit.
+
+An example is a directory, with random tasks, commands and archives that work on the same few files. Many examples share
+one project, so that each costs only its tasks.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import subprocess
+
+import pytest
+from seeds import seeds
+
+PER_PROJECT = 12
+NAMES = ("a", "b", "lib/c")
+APPLY = ("apply", "site.yml", "--auto-approve")
+
+
+class Example:
+    """The `tasks` for one `directory`. `contents` and `modes` have the files of which those manage that."""
+
+    def __init__(self, root, seed):
+        self.dice, self.root, self.directory = random.Random(seed), root, root / "host" / str(seed)
+        self.contents, self.modes = set(), set()
+        self.tasks = [{"file": {"path": str(self.directory), "state": "directory"}}]
+        self.tasks += self.dice.choice((self.archive, self.own_archive, self.checkout, self.copied_tree, self.files))()
+        later = (self.copy, self.line, self.replace, self.mode, self.recurse, self.command, self.script, self.seed)
+        for _ in range(self.dice.randint(1, 4)):
+            self.tasks += self.dice.choice(later)(self.directory / self.dice.choice(NAMES))
+        self.tasks = [{"name": f"{seed}/{number}", **task} for number, task in enumerate(self.tasks)]
+
+    def tree(self, *tasks):
+        self.contents.update(self.directory / name for name in NAMES)
+        self.modes.update(self.contents)
+        return list(tasks)
+
+    def archive(self):
+        once = {"creates": str(self.directory / "a")} if self.dice.random() < 0.5 else {}
+        return self.tree({"unarchive": {"src": "app.tar", "dest": str(self.directory), **once}})
+
+    def own_archive(self):
+        """The archive is on the host only while it is unpacked."""
+        path = f"{self.directory}.tar"
+        unpack = {"unarchive": {"src": path, "dest": str(self.directory), "remote_src": True}}
+        return self.tree({"command": f"cp {self.root}/app.tar {path}"}, unpack, {"command": f"rm {path}"})
+
+    def checkout(self):
+        return self.tree({"git": {"repo": f"{self.root}/origin", "dest": str(self.directory), "force": True}})
+
+    def copied_tree(self):
+        return self.tree({"copy": {"src": f"{self.root}/app/", "dest": str(self.directory), "remote_src": True}})
+
+    def files(self):
+        self.contents.update(self.directory / name for name in NAMES)
+        return [{"copy": {"src": "app/", "dest": str(self.directory)}}]
+
+    def copy(self, path):
+        self.contents.add(path)
+        return [{"copy": {"dest": str(path), "content": "port=2\n"}}]
+
+    def line(self, path):
+        return [{"lineinfile": {"path": str(path), "line": f"port={self.dice.randrange(3)}", "regexp": "^port="}}]
+
+    def replace(self, path):
+        return [{"replace": {"path": str(path), "regexp": "=", "replace": "=1"}}]  # it never converges
+
+    def mode(self, path):
+        self.modes.add(path)
+        return [{"file": {"path": str(path), "mode": self.dice.choice(("0600", "0755"))}}]
+
+    def recurse(self, _path):
+        self.modes.update(self.directory / name for name in NAMES)
+        return [{"file": {"path": str(self.directory), "mode": "o=", "recurse": True}}]
+
+    def command(self, path):
+        line = self.dice.choice(("date +%N >>@", "sed -i s/port/host/ @", "chmod 640 @"))
+        return [{"shell": line.replace("@", str(path)), "changed_when": self.dice.random() < 0.5}]
+
+    def script(self, path):
+        """Nothing in this task's text names the file."""
+        return [{"shell": 'echo more >>"$FILE"', "environment": {"FILE": str(path)}}]
+
+    def seed(self, _path):
+        log = {"path": str(self.directory / "log"), "state": "touch"}
+        return [{"copy": {"dest": str(self.directory / "seed"), "content": "x", "force": False}}, {"file": log}]
+
+    def use(self):
+        """Do what an application does in its directory."""
+        for name in ("seed", "log", "lib/own"):
+            with (self.directory / name).open("a") as file:
+                file.write("in use\n")
+        (self.directory / "lib/own").chmod(0o666)
+        os.utime(self.directory / "a", (1, 1))
+
+    def edit(self):
+        """Change one thing that a task manages, and return what that was."""
+        choices = [(how, path) for path in sorted(self.contents) for how in ("append", "same size", "delete")]
+        how, path = self.dice.choice(choices + [("chmod", path) for path in sorted(self.modes)])
+        status = path.stat()
+        if how == "chmod":
+            path.chmod(status.st_mode ^ 0o001)
+        elif how == "delete":
+            path.unlink()
+        else:
+            path.write_text(path.read_text() + "by hand\n" if how == "append" else path.read_text().swapcase())
+            os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))
+        return f"{how} {path}"
+
+
+@pytest.mark.needs("git")
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("seed", seeds(range(2), 20))
+def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):
+    examples = [Example(pyplay.root, seed * PER_PROJECT + number) for number in range(PER_PROJECT)]
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [task for each in examples for task in each.tasks]}
+    pyplay.write({"site.yml": json.dumps([play]), **{f"app/{name}": "port=1\n" for name in NAMES}})
+    commit = "git init -q; git add .; git -c user.name=a -c user.email=a@example.org commit -qm first"
+    setup = f"mkdir host; tar cf app.tar -C app a b lib; cp -r app origin; cd origin; {commit}"
+    subprocess.run(["sh", "-ec", setup], cwd=pyplay.root, check=True)
+
+    def drifted():
+        done = pyplay("drift", "--json")
+        report = json.loads(done.out)["hosts"]["localhost"]
+        assert (done.code, report["not_probed"]) == (2 if report["drifted"] else 0, [])
+        return {each["tasks"][0].partition("/")[0]: each for each in report["drifted"]}
+
+    for _ in range(2):  # the second apply meets the edits
+        done = pyplay(*APPLY)
+        assert done.code == 0, done.out[-3000:] + done.err
+        for example in examples:
+            example.use()
+        assert drifted() == {}
+        edits = {example.directory.name: example.edit() for example in examples}
+        found = drifted()
+        assert [edit for name, edit in edits.items() if name not in found] == []
+        for edit in edits.values():  # later tasks need the file
+            if edit.startswith("delete "):
+                pyplay.write({edit.removeprefix("delete "): "again\n"})
