@@ -13,7 +13,7 @@ import string
 from dataclasses import dataclass, replace
 
 import pytest
-from seeds import fresh_seeds
+from seeds import fresh_seeds, seeds
 
 from pyplay.base.source.vault import VaultSecret, encrypt
 
@@ -150,9 +150,9 @@ def projects():
 
 @pytest.mark.long
 @pytest.mark.sample(2)
-@pytest.mark.parametrize(("seeds", "last"), list(projects()))
-def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seeds, last):
-    examples = [Example(seed) for seed in seeds]
+@pytest.mark.parametrize(("numbers", "last"), list(projects()))
+def test_no_part_of_a_canary_is_shown_or_stored(pyplay, numbers, last):
+    examples = [Example(seed) for seed in numbers]
     owners = {part: each.name for each in examples if each.is_knowable for part in parts_of(" ".join(each.canaries))}
 
     def check(place, text):
@@ -197,3 +197,61 @@ def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seeds, last):
     for path in pyplay.root.rglob("*"):
         if path.is_file() and path.parent.name != "out":
             check(path, path.read_text("latin-1"))
+
+
+ADDING = {  # tasks that add the variable KEY to the file FILE
+    "argument": {"shell": "echo KEY={{ KEY }} >>FILE"},
+    "environment": {"shell": 'echo "KEY=$VALUE" >>"$TO"', "environment": {"VALUE": "{{ KEY }}", "TO": "FILE"}},
+    "stdin": {"shell": {"cmd": "cat >>FILE", "stdin": "{{ KEY }}"}},
+    "disguised": {"shell": "echo {{ KEY }} | tr -d _ >>FILE"},  # what the file gets is no known secret
+    "line": {"lineinfile": {"path": "FILE", "line": "KEY={{ KEY }}"}},
+}
+RUNS = {
+    "same apply": (),
+    "other playbook": ("apply", "other.yml", "--auto-approve"),
+    "plain run": ("other.yml",),
+    "recorded run": ("other.yml",),
+}
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("seed", seeds(range(8), 24))
+def test_no_canary_is_shown_that_a_command_or_a_plain_run_has_written(pyplay, seed):
+    dice, run = random.Random(seed), list(RUNS)[seed % len(RUNS)]
+    is_vaulted = seed % 8 < 4  # otherwise only `no_log` says that the values are secret
+    canaries = {f"k{number}": "".join(dice.choices(string.ascii_letters, k=20)) for number in range(8)}
+    files, adding = [], []
+    for key in canaries:
+        path = f"{pyplay.root}/out/{key}"
+        files.append({"copy": {"dest": path, "content": "port=80\n"}})
+        task = json.dumps(ADDING[dice.choice(list(ADDING))]).replace("KEY", key).replace("FILE", path)
+        adding.append(json.loads(task) | {"no_log": not is_vaulted or dice.random() < 0.3})
+
+    def write(name, tasks):
+        values = ["values.yml"] if adding[0] in tasks else []
+        pyplay.write({name: json.dumps([{"hosts": "all", "gather_facts": False, "vars_files": values, "tasks": tasks}])})
+
+    def shown(*words, code=0, **environ):
+        done = pyplay(*words, **environ)
+        assert done.code == code, done.out + done.err
+        assert parts_of(done.out + done.err).isdisjoint(parts_of(" ".join(canaries.values()))), done.out
+        return done.out
+
+    values = json.dumps({key: f"_{canary}" for key, canary in canaries.items()})
+    config = "[defaults]\ninventory=hosts\nvault_password_file=pw\n"
+    pyplay.write({"ansible.cfg": config, "hosts": "web ansible_connection=local", "pw": "pw", "out/keep": ""})
+    pyplay.write({"values.yml": vaulted(values) if is_vaulted else values})
+    write("site.yml", files + adding if run == "same apply" else files)
+    write("other.yml", adding)
+    shown("apply", "site.yml", "--auto-approve")
+    if RUNS[run]:
+        shown(*RUNS[run], PYPLAY_LEDGER="always" if run == "recorded run" else "apply")
+    for key, canary in canaries.items():
+        text = (pyplay.root / "out" / key).read_text()
+        assert canary in text
+        pyplay.write({f"out/{key}": text + dice.choice(("debug=on\n", "\n"))})
+    write("site.yml", files)  # from here on, no command opens the values
+    assert "port=80" in shown("drift", code=2)
+    shown("drift", "--json", code=2)
+    shown("plan", "site.yml", "--diff")
+    shown("site.yml", "--check", "--diff")

@@ -1,11 +1,13 @@
 """`drift` looks as the module does, and only a run that has looked ends what it has found."""
 
+import json
 import tarfile
 
 import pytest
 
 pytestmark = pytest.mark.long
 APPLY = ("apply", "site.yml", "--auto-approve")
+STATUS = ("status", "--exit-code", "-i", "localhost,")
 
 
 @pytest.mark.parametrize("blind", ["--no-refresh", "-emanaged=", "-ewanted=other"])
@@ -21,8 +23,7 @@ def test_drift_stays_until_a_run_has_looked(pyplay, blind):
     pyplay.write({"site.yml": site})
     assert pyplay(*APPLY).code == 0
     pyplay.write({"conf": "edited"})
-    status = ("status", "--exit-code", "-i", "localhost,")
-    commands = [("drift",), (*APPLY, blind), status, APPLY, status]
+    commands = [("drift",), (*APPLY, blind), STATUS, APPLY, STATUS]
     assert [pyplay(*command).code for command in commands] == [2, 0, 2, 0, 0]
 
 
@@ -42,3 +43,39 @@ def test_drift_does_not_need_the_archive_of_a_role(pyplay):
     assert [pyplay("drift").code, pyplay(*APPLY).code] == [2, 0]
     (pyplay.root / "roles/app/files/app.tar").unlink()
     assert pyplay("drift").code == 0
+
+
+def write_play(pyplay, *tasks, name="site.yml"):
+    pyplay.write({name: json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+
+
+def test_a_pruned_resource_leaves_the_status(pyplay):
+    kept = {"name": "Keep", "copy": {"dest": f"{pyplay.root}/kept", "content": "x"}}
+    write_play(pyplay, kept, {"name": "Drop", "copy": {"dest": f"{pyplay.root}/old", "content": "x"}})
+    assert pyplay(*APPLY).code == 0
+    (pyplay.root / "old").unlink()
+    write_play(pyplay, kept)
+    commands = [("drift",), STATUS, (*APPLY, "--prune"), STATUS]
+    assert [pyplay(*command).code for command in commands] == [2, 2, 0, 0]
+
+
+def test_a_failed_read_shows_in_the_status(pyplay):
+    pyplay.write({"conf": "old\n"})
+    write_play(pyplay, {"replace": {"path": f"{pyplay.root}/conf", "regexp": "old", "replace": "new"}})
+    assert pyplay(*APPLY).code == 0
+    (pyplay.root / "conf").unlink()
+    assert pyplay("drift").code == 1
+    status = pyplay(*STATUS)
+    assert (status.code, "incomplete" in status.out) == (2, True), status.out
+    pyplay.write({"conf": "new\n"})
+    assert [pyplay("drift").code, pyplay(*STATUS).code] == [0, 0]
+
+
+def test_another_playbooks_task_is_no_drift_and_hides_no_edit(pyplay):
+    pyplay.write({"app/a": "a\n", "app/b": "b\n"})
+    write_play(pyplay, {"copy": {"src": f"{pyplay.root}/app/", "dest": f"{pyplay.root}/host", "remote_src": True}})
+    write_play(pyplay, {"lineinfile": {"path": f"{pyplay.root}/host/a", "line": "more"}}, name="other.yml")
+    assert pyplay(*APPLY).code == 0
+    pyplay.write({"host/b": "by hand\n"})
+    assert pyplay("apply", "other.yml", "--auto-approve").code == 0
+    assert "changed in it: b\n" in pyplay("drift").out

@@ -87,12 +87,12 @@ class Example:
         log = {"path": str(self.directory / "log"), "state": "touch"}
         return [{"copy": {"dest": str(self.directory / "seed"), "content": "x", "force": False}}, {"file": log}]
 
-    def use(self):
+    def use(self, own):
         """Do what an application does in its directory."""
-        for name in ("seed", "log", "lib/own"):
+        for name in ("seed", "log", own):
             with (self.directory / name).open("a") as file:
                 file.write("in use\n")
-        (self.directory / "lib/own").chmod(0o666)
+        (self.directory / own).chmod(0o666)
         os.utime(self.directory / "a", (1, 1))
 
     def edit(self):
@@ -111,7 +111,6 @@ class Example:
 
 
 @pytest.mark.needs("git")
-@pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", seeds(range(2), 20))
 def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):
     examples = [Example(pyplay.root, seed * PER_PROJECT + number) for number in range(PER_PROJECT)]
@@ -124,14 +123,14 @@ def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):
     def drifted():
         done = pyplay("drift", "--json")
         report = json.loads(done.out)["hosts"]["localhost"]
-        assert (done.code, report["not_probed"]) == (2 if report["drifted"] else 0, [])
+        assert (done.code, bool(report["not_probed"])) in ([(2, True), (2, False)] if report["drifted"] else [(0, False)])
         return {each["tasks"][0].partition("/")[0]: each for each in report["drifted"]}
 
-    for _ in range(2):  # the second apply meets the edits
+    for number in range(2):  # the second apply meets the edits
         done = pyplay(*APPLY)
         assert done.code == 0, done.out[-3000:] + done.err
         for example in examples:
-            example.use()
+            example.use(f"lib/own{number}")
         assert drifted() == {}
         edits = {example.directory.name: example.edit() for example in examples}
         found = drifted()

@@ -64,7 +64,7 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     reason = "" if entry.reading else _repair(ledger, entry, answer, has_names=bool(names))
     if entry.reading and not (names or reading.is_unmet):
         reason = answer.unmet.get(key, "")
-    if key in answer.trees and EXISTS not in names:
+    if key in answer.trees and observed is not None and EXISTS not in names:
         manifest, states = manifest_of(ledger, entry) or {}, answer.trees[key].states
         if changed := changed_members(manifest, states):
             reason = f"changed in it: {_names_below(entry, changed) or 'some files'}"

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
@@ -64,6 +65,8 @@ class LastReading:
         # By resource: the tasks that have made it right or found it so, each with its `Resource.listing`.
         self._ran: defaultdict[Key, dict[tuple[str, ...], str]] = defaultdict(dict)
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
+        # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
+        self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
         self._written_trees: set[Key] = set()
         self._ways: dict[str, _Way] = {}  # by machine
         self._senders: dict[tuple[str, str], _Way] = {}  # by scope and host
@@ -87,9 +90,13 @@ class LastReading:
         for report in notes.reports:
             key, resource = report.key, report.resource
             self._has_acted |= resource.changes or key.kind == ACTION
-            if key.kind == ACTION or not (self._refreshes or resource.changes):
-                continue
             self._senders[key.scope, result.host] = way
+            if key.kind == ACTION:
+                if not traits_of(report.claim.module).runs_command:
+                    self._unreported[key.scope].add(_task_of(report.claim))
+                continue
+            if not (self._refreshes or resource.changes):
+                continue
             if not resource.endpoint:
                 self._own[key.scope].add(report)
             if not report.claim.implied:
@@ -128,8 +135,13 @@ class LastReading:
 
     def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
         requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
-        for scope in {key.scope for key in self._ran}.union(name for name, own in self._own.items() if own):
+        changed = [name for name, own in self._own.items() if own]
+        for scope in {key.scope for key in self._ran}.union(changed, self._unreported):
+            unreported = self._unreported.get(scope)
             for entry in self._ledger.entries(scope).values():
+                for claim in entry.claims if unreported else ():
+                    if _task_of(claim) in (unreported or ()) and not claim.implied:
+                        self._ran[entry.key].setdefault(claim.claimant, "")
                 if request := self._request_for(entry):
                     requests[request.claim.machine][entry.key] = request
         # If nothing was changed, a repeated call would only find what its task has just found.
@@ -276,6 +288,10 @@ class LastReading:
             return True
         writers = [claim for claim in entry.claims if claim.stack == self._stack and "content" in claim.watched]
         return not writers or any(claim.claimant in self._ran.get(entry.key, ()) for claim in writers)
+
+
+def _task_of(claim: Claim) -> tuple[str, ...]:
+    return claim.claimant[:-1]  # without the loop item
 
 
 def _name_of(entry: LedgerEntry) -> str:
