@@ -229,7 +229,9 @@ def test_no_canary_is_shown_that_a_command_or_a_plain_run_has_written(pyplay, se
 
     def write(name, tasks):
         values = ["values.yml"] if adding[0] in tasks else []
-        pyplay.write({name: json.dumps([{"hosts": "all", "gather_facts": False, "vars_files": values, "tasks": tasks}])})
+        pyplay.write(
+            {name: json.dumps([{"hosts": "all", "gather_facts": False, "vars_files": values, "tasks": tasks}])}
+        )
 
     def shown(*words, code=0, **environ):
         done = pyplay(*words, **environ)

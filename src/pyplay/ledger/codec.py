@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.model import (
+    AS_RECORDED,
     IDENTITY,
     LAYOUT,
     ON_DESTROY,
@@ -28,7 +29,6 @@ from pyplay.ledger.model import (
     Ownership,
     Unreadable,
 )
-from pyplay.ledger.readings import AS_RECORDED
 from pyplay.ledger.resources.model import Change, ResourceId
 
 if TYPE_CHECKING:

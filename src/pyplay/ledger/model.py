@@ -42,6 +42,9 @@ SELECTOR = "(selector)"
 """The marker in `LedgerEntry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
 
 
+AS_RECORDED = "{}"
+"""The value of `LedgerEntry.reading` if an apply has found nothing but the entry's attributes."""
+
 ENVIRONMENT = "_environment"
 """The pseudo-argument that records the task's `environment`, which may tell a module which server to use."""
 

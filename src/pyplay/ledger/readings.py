@@ -11,12 +11,13 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
+from pyplay.ledger.model import AS_RECORDED
+
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
 
 ASPECTS = ("type", "content", "owner", "group", "mode")
 """What the state of a member has, in this order. In a manifest, None stands for an aspect that is not compared."""
@@ -24,9 +25,6 @@ ASPECTS = ("type", "content", "owner", "group", "mode")
 MemberState: TypeAlias = "list[str | None]"
 Manifest: TypeAlias = "dict[str, MemberState]"
 """The state of each member, by its path."""
-
-AS_RECORDED = "{}"
-"""The text of a reading that has found nothing but the entry's attributes."""
 
 _NOTHING: Attributes = {}
 
@@ -86,10 +84,10 @@ def expected_state(entry: LedgerEntry) -> Attributes | None:
     return {**entry.attributes, **valid}
 
 
-def manifest_of(ledger: Ledger, entry: LedgerEntry) -> Manifest | None:
-    """Return the manifest of `entry`, or None if it has none."""
+def manifest_of(entry: LedgerEntry, content: Callable[[str], bytes | None]) -> Manifest | None:
+    """Return the manifest of `entry`, or None if it has none. `content` is `Ledger.content`."""
     digest = Reading.of(entry).manifest
-    stored = ledger.content(digest) if digest else None
+    stored = content(digest) if digest else None
     return None if stored is None else json.loads(stored)
 
 

@@ -138,9 +138,11 @@ class SecretFiles:
         shown = dict(diff)
         before, after, prepared = diff.get("before") or "", diff.get("after") or "", diff.get("prepared")
         self.recognize(prepared)
-        if not writer.action:  # the new side comes from the host, too
-            self.recognize(after)
-            self.add(self._unread.keys() & {*names, diff.get("before_header")})
+        if not writer.action and isinstance(after, str):  # the new side comes from the host, too
+            own_names = {*names, str(diff.get("before_header", ""))}
+            has_old_secret = self._old_secrets is not None and self._old_secrets.occur_in(after)
+            if has_old_secret or not own_names.isdisjoint(self._unread):
+                self.add(own_names)
         if not (isinstance(before, str) and isinstance(after, str)):
             self.recognize(before)
             if before and (self._secrets or self._recorded_values):
@@ -150,6 +152,7 @@ class SecretFiles:
             old_text = OldText(before, after, self._secrets, writer, layout)
             sides = zip(("before", "after"), old_text.sides(), strict=True)
             shown |= {side: text for side, text in sides if diff.get(side)}
+            self.recognize([shown.get("before"), None if writer.action else shown.get("after")])
             self.hidden_texts.update(map(hash, old_text.hidden_sides))
             self.has_hidden |= bool(old_text.hidden_sides) and before != after
         if isinstance(prepared, str) and self._secrets.spans(prepared):

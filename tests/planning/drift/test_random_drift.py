@@ -123,7 +123,9 @@ def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):
     def drifted():
         done = pyplay("drift", "--json")
         report = json.loads(done.out)["hosts"]["localhost"]
-        assert (done.code, bool(report["not_probed"])) in ([(2, True), (2, False)] if report["drifted"] else [(0, False)])
+        assert (done.code, bool(report["not_probed"])) in (
+            [(2, True), (2, False)] if report["drifted"] else [(0, False)]
+        )
         return {each["tasks"][0].partition("/")[0]: each for each in report["drifted"]}
 
     for number in range(2):  # the second apply meets the edits

@@ -75,6 +75,10 @@ class MovedLedger(Ledger):
                 entries[key] = replace(entry, version=stored[key].version + 1 if key in stored else 1)
         return stored, entries
 
+    def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
+        """See `Ledger`."""
+        return self._stored.named_entries(scope) if self._moves_stored else self.entries(scope)
+
     def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
         """See `Ledger`."""
         return self._stored.tainted_or_protected(scope) if self._moves_stored else self.entries(scope)

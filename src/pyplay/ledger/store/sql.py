@@ -78,6 +78,14 @@ class Ledger:
         """Return all entries of a scope."""
         return dict(_decode_latest(self.codec, tuple(self._select(_COLUMNS, "entries", "AND scope = ?", scope))))
 
+    def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
+        """Return the entries of a scope that a task names, and perhaps some others.
+
+        This leaves out those whose only claim is implied, such as an archive's thousands of files, undecoded.
+        """
+        condition, patterns = "AND scope = ? AND (body NOT LIKE ? OR body LIKE ?)", ('%"implied":true%', "%},{%")
+        return dict(_decode_latest(self.codec, tuple(self._select(_COLUMNS, "entries", condition, scope, *patterns))))
+
     def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope that have `prevent_destroy` or are tainted, and perhaps some others.
 

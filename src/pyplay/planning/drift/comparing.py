@@ -65,7 +65,7 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     if entry.reading and not (names or reading.is_unmet):
         reason = answer.unmet.get(key, "")
     if key in answer.trees and observed is not None and EXISTS not in names:
-        manifest, states = manifest_of(ledger, entry) or {}, answer.trees[key].states
+        manifest, states = manifest_of(entry, ledger.content) or {}, answer.trees[key].states
         if changed := changed_members(manifest, states):
             reason = f"changed in it: {_names_below(entry, changed) or 'some files'}"
         if unread := unread_members(manifest, states):
@@ -132,7 +132,7 @@ def with_drift_accepted(
     reading = reading._replace(is_altered=old.is_altered, is_unmet=old.is_unmet or entry.key in answer.unmet)
     if (tree := answer.trees.get(entry.key)) is not None:
         manifest: Manifest = {}
-        for path, earlier in (manifest_of(ledger, entry) or {}).items():
+        for path, earlier in (manifest_of(entry, ledger.content) or {}).items():
             if (now := tree.states.get(path, earlier)) is not None:
                 manifest[path] = [None if was is None else value for was, value in zip(earlier, now, strict=True)]
         digest, transaction.blobs[digest] = ledger.codec.content(json.dumps(manifest).encode())

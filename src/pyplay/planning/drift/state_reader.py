@@ -253,7 +253,7 @@ class StateReader:
         request = (self.requests or {}).get(entry.key) or Request(entry, claim)
         is_whole_file = any("content" in each.watched for each in entry.claims)
         options: dict[str, Any] = {"content": is_whole_file or request.content or bool(entry.override)}
-        manifest = manifest_of(self.ledger, entry)
+        manifest = manifest_of(entry, self.ledger.content)
         if manifest is not None or request.listings or request.below:
             args = self.ledger.arguments(claim.arguments) or {}
             options["tree"] = tree_request(

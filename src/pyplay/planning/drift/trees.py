@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.source.booleans import read_boolean
@@ -49,8 +50,8 @@ def tree_request(
     """Return the request for the members of `manifest` and of `listings`, and perhaps for all that is `below`."""
     request: dict[str, Any] = {
         "top": top_of(key),
-        "paths": [path for path, state in manifest.items() if state[0] is not None],
-        "unhashed": [path for path, state in manifest.items() if state[0] is None],
+        "paths": "".join(f"{path}\0" for path, state in manifest.items() if state[0] is not None),
+        "unhashed": "".join(f"{path}\0" for path, state in manifest.items() if state[0] is None),
         "listings": list(listings),
     }
     if below:
@@ -60,8 +61,12 @@ def tree_request(
     return request
 
 
-def tree_state(answer: object) -> TreeState | None:
-    """Return the `answer` of a host, or None if that is not one."""
+def tree_state(text: object) -> TreeState | None:
+    """Return the answer that a host has sent as JSON `text`, or None if that is not one."""
+    try:
+        answer = json.loads(text) if isinstance(text, str) else None
+    except (ValueError, RecursionError):
+        return None
     if not is_map(answer):
         return None
     attributes, states, listed, below, later = map(answer.get, TreeState._fields)

@@ -17,8 +17,8 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
-from pyplay.ledger.model import ACTION, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
-from pyplay.ledger.readings import AS_RECORDED, Reading, expected_state, manifest_of
+from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
+from pyplay.ledger.readings import Reading, expected_state, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT
 from pyplay.ledger.secret_runs import with_stack_read
@@ -138,7 +138,7 @@ class LastReading:
         changed = [name for name, own in self._own.items() if own]
         for scope in {key.scope for key in self._ran}.union(changed, self._unreported):
             unreported = self._unreported.get(scope)
-            for entry in self._ledger.entries(scope).values():
+            for entry in self._ledger.named_entries(scope).values():
                 for claim in entry.claims if unreported else ():
                     if _task_of(claim) in (unreported or ()) and not claim.implied:
                         self._ran[entry.key].setdefault(claim.claimant, "")
@@ -176,7 +176,7 @@ class LastReading:
             return False
         if any(key.scope == entry.key.scope for key in self._written_trees):  # only the host knows their members
             return True
-        return any(map(self._own[entry.key.scope].may_concern, manifest_of(self._ledger, entry) or ()))
+        return any(map(self._own[entry.key.scope].may_concern, manifest_of(entry, self._ledger.content) or ()))
 
     def _claims_that_ran(self, entry: LedgerEntry) -> list[Claim]:
         claimants = self._ran.get(entry.key, ())
@@ -220,7 +220,7 @@ class LastReading:
         for key in self._written_trees.intersection(answer.trees):
             own.add_written_tree(path for paths in answer.trees[key].listed for path in paths)
         for scope in {key.scope for key in answer.versions}:
-            entries = self._ledger.entries(scope)
+            entries = self._ledger.named_entries(scope)
             for entry in (entry for key, entry in entries.items() if key in answer.versions):
                 read = self._with_reading(entry, answer, transaction, altered)
                 if read != entry:
@@ -246,7 +246,7 @@ class LastReading:
         if ran and state != expected and drifted_attributes(entry, state):
             altered.add(_name_of(entry))
         if tree := answer.trees.get(key):
-            earlier, tasks = manifest_of(self._ledger, entry), self._tasks[key]
+            earlier, tasks = manifest_of(entry, self._ledger.content), self._tasks[key]
             is_altered, paths = altered_members(earlier, tree, tasks, own)
             is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
             altered.update([_name_of(entry)] if paths and is_secret else paths)

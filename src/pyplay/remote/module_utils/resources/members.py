@@ -47,7 +47,8 @@ def read_members(request: dict) -> dict:
 
     The answer has their `states`, each as the list that `ledger.readings.ASPECTS` describes, or None if it is missing.
     It names the paths of each listing in `listed`, those `below`, and the aspect that has changed since in `later`.
-    Contents are not read for the `unhashed` paths, or for those that are only below the directory.
+    Contents are not read for the `unhashed` paths, or for those that are only below the directory. In the request, a
+    NUL ends each path.
     """
     user_name, group_name = map(functools.lru_cache(None), (files.user_name, files.group_name))
     listed, right_at = [], {}
@@ -57,9 +58,9 @@ def read_members(request: dict) -> dict:
         right_at.update(dict.fromkeys(paths, float(moment)))
     top = request.get("below")
     below = [os.path.join(top, name) for name in names_below(top)][:MAX_MEMBERS] if top else []
-    hashed = set(right_at).union(request.get("paths", ()))
+    hashed = set(right_at).union(_split(request["paths"]))
     states, later = {}, {}
-    for path in hashed.union(below, request.get("unhashed", ())):
+    for path in hashed.union(below, _split(request["unhashed"])):
         try:
             status = files.lstat(path)
         except PermissionError:
@@ -68,6 +69,10 @@ def read_members(request: dict) -> dict:
         if status and not stat.S_ISDIR(status.st_mode) and path in right_at and status.st_ctime > right_at[path]:
             later[path] = "content" if status.st_mtime > right_at[path] else "attributes"
     return {"states": states, "listed": listed, "below": below, "later": later}
+
+
+def _split(paths: str) -> "list[str]":
+    return paths.split("\0")[:-1]
 
 
 def _state(

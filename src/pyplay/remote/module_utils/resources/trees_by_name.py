@@ -1,5 +1,6 @@
 """Read an archive, a checkout or a copied tree without its module and its source."""
 
+import json
 import os
 
 from pyplay.remote.module_utils.module import Module
@@ -7,13 +8,16 @@ from pyplay.remote.module_utils.resources.members import read_members
 from pyplay.remote.module_utils.resources.survey import without_login
 
 
-def read_tree(module: Module, request: dict) -> dict:
-    """Return what `read_members` does, and the `attributes` of the tree itself, which are None if it is gone."""
+def read_tree(module: Module, request: dict) -> str:
+    """Return what `read_members` does, and the `attributes` of the tree itself, which are None if it is gone.
+
+    The answer is JSON text, since each value of a result is inspected several times on its way.
+    """
     top = request["top"]
     attributes = {} if os.path.exists(top) else None
     if attributes is not None and "git" in request:
         attributes = _checkout(module, top, **request["git"])
-    return dict(read_members(request), attributes=attributes)
+    return json.dumps(dict(read_members(request), attributes=attributes), separators=(",", ":"))
 
 
 def _checkout(module: Module, top: str, program: str, remote: str) -> object:
