@@ -83,7 +83,26 @@ def _state(
         if kind == "link":
             content = files.digest_of(os.fsencode(os.readlink(path)))[:_DIGITS]
         elif kind == "file" and is_hashed:
-            content = files.checksum(path)[:_DIGITS]
+            content = _checksum(path, status.st_size)[:_DIGITS]
     except OSError:
         content = None
     return [kind, content, user_name(status.st_uid), group_name(status.st_gid), modes.format_mode(status.st_mode)]
+
+
+def _checksum(path: str, size: int) -> str:
+    """Like `files.checksum`, in half the time for a small file. `size` bounds the read, whatever is there by now."""
+    if size >= files.CHUNK:
+        return files.checksum(path)
+    try:
+        descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_NOFOLLOW)
+    except BlockingIOError:  # a file server holds a lease
+        return files.checksum(path)
+    try:
+        data = os.read(descriptor, size)
+    finally:
+        os.close(descriptor)
+    if len(data) < size:
+        return files.checksum(path)
+    digest = files.new_digest("sha1", files.CHUNK)  # for many files, loading OpenSSL pays
+    digest.update(data)
+    return digest.hexdigest()
