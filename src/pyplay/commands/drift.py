@@ -29,7 +29,7 @@ from pyplay.planning.drift.state_reader import StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.record.hosts import settle_intents
 from pyplay.planning.record.last_reading import LastReading
-from pyplay.planning.record.last_wanted import is_superseded
+from pyplay.planning.record.last_wanted import is_superseded, is_unwanted
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
@@ -201,8 +201,8 @@ def _machine_report(
     for entry in sorted(entries, key=lambda entry: entry.shown):
         comparison = compare(ledger, entry, answer)
         observed, names = comparison.observed, comparison.names
-        if comparison.has_drifted and is_superseded(ledger, entry):
-            continue  # a later apply has put something else in its place
+        if comparison.has_drifted and _is_given_up(ledger, entry, is_gone=comparison.is_gone):
+            continue
         if comparison.has_drifted:
             reason = {"reason": comparison.reason} if comparison.reason else {}
             diff = {"diff": answer.diffs.get(entry.key, {})}
@@ -226,6 +226,11 @@ def _machine_report(
     answer.differences.clear()
     answer.trees.clear()
     return report
+
+
+def _is_given_up(ledger: Ledger, entry: LedgerEntry, *, is_gone: bool) -> bool:
+    """Whether no task wants the resource any more, and it has made way, as an old release does for a new one."""
+    return (is_gone and is_unwanted(ledger, entry)) or is_superseded(ledger, entry)
 
 
 def _describe_resource(entry: LedgerEntry) -> dict[str, Any]:

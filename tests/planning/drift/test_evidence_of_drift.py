@@ -79,3 +79,10 @@ def test_another_playbooks_task_is_no_drift_and_hides_no_edit(pyplay):
     pyplay.write({"host/b": "by hand\n"})
     assert pyplay("apply", "other.yml", "--auto-approve").code == 0
     assert "changed in it: b\n" in pyplay("drift").out
+
+
+def test_an_old_release_that_a_command_clears_away_is_no_drift(pyplay):
+    release = {"name": "Release", "file": {"path": "{{ playbook_dir }}/release-{{ v }}", "state": "directory"}}
+    write_play(pyplay, release, {"shell": "rm -rf {{ playbook_dir }}/release-[!{{ v }}]"})
+    assert [pyplay(*APPLY, f"-ev={version}").code for version in "12"] == [0, 0]
+    assert (drift := pyplay("drift")).code == 0, drift.out

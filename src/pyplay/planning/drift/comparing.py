@@ -35,6 +35,7 @@ class Comparison(NamedTuple):
         reason: What has drifted besides them, such as the files of a tree.
         not_probed: Why it could not be compared in full.
         note: A change that is no drift, but may matter.
+        is_gone: Whether nothing is left of it, or of its members.
     """
 
     observed: Attributes | None = None
@@ -42,6 +43,7 @@ class Comparison(NamedTuple):
     reason: str = ""
     not_probed: NotProbed | None = None
     note: str = ""
+    is_gone: bool = False
 
     @property
     def has_drifted(self) -> bool:
@@ -64,14 +66,16 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     reason = "" if entry.reading else _repair(ledger, entry, answer, has_names=bool(names))
     if entry.reading and not (names or reading.is_unmet):
         reason = answer.unmet.get(key, "")
+    is_gone = observed is None
     if key in answer.trees and observed is not None and EXISTS not in names:
         manifest, states = manifest_of(entry, ledger.content) or {}, answer.trees[key].states
+        is_gone = key.kind != "path" and not any(states.values())
         if changed := changed_members(manifest, states):
             reason = f"changed in it: {_names_below(entry, changed) or 'some files'}"
         if unread := unread_members(manifest, states):
             not_probed = NotProbed(f"{_names_below(entry, unread) or 'some files'} cannot be read")
     note = "" if "groups" in names else _added_groups(entry, observed)
-    return Comparison(observed, names, reason, not_probed or _unread_attributes(entry, observed), note)
+    return Comparison(observed, names, reason, not_probed or _unread_attributes(entry, observed), note, is_gone)
 
 
 def _repair(ledger: Ledger, entry: LedgerEntry, answer: MachineState, *, has_names: bool) -> str:

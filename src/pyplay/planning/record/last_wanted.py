@@ -71,14 +71,19 @@ def wanted_document(
     return replace(stored.document, body=body)
 
 
+def is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
+    """Whether the last runs have found that no task wants `entry` any more."""
+    return all(
+        str(claim.order) in LastWanted(ledger, claim.stack).hosts.get(claim.host, {}).get("earlier", ())
+        for claim in entry.claims
+    )
+
+
 def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
     """Whether `entry` is an archive, a line or the like that no task wants, in whose place a later run has written."""
     kind = kind_of(entry.key.kind)
-    if not (kind.saves_nothing or kind.is_part):
+    if not ((kind.saves_nothing or kind.is_part) and is_unwanted(ledger, entry)):
         return False
-    for claim in entry.claims:
-        if str(claim.order) not in LastWanted(ledger, claim.stack).hosts.get(claim.host, {}).get("earlier", ()):
-            return False
     others = (
         other for other in ledger.entries(entry.key.scope).values() if kind.is_part or other.key.kind == entry.key.kind
     )
