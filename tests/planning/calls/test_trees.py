@@ -50,7 +50,7 @@ def test_only_the_files_that_change_get_a_call_of_their_own(project):
     assert planned(project) == dict.fromkeys(["", "d0", "d1", "d2", "d3", *NAMES], "none") | changes
     assert calls_sent(project) == 3 + len(changes)  # the top, its directories, and its files
     assert "Applied: 1 created, 2 updated." in project("apply", "x.plan").out
-    assert calls_sent(project) == 4 + len(changes)  # and the comparison before the first task
+    assert calls_sent(project) == 6 + len(changes)  # and the first comparison, and two for the last reading
     with closing(ledger_at(project.root / ".pyplay/ledger.db")) as ledger:
         assert len(ledger.entries("localhost")) == 5 + len(NAMES) + 1
     assert "Applied: no changes." in project("apply", "site.yml", "--auto-approve").out

@@ -70,6 +70,7 @@ class LastReading:
         self._written_trees: set[Key] = set()
         self._ways: dict[str, _Way] = {}  # by machine
         self._senders: dict[tuple[str, str], _Way] = {}  # by scope and host
+        self._busy: set[str] = set()  # the machines on which a task may still be running
         self._has_acted = self._has_private_task = False
         self._tasks: dict[Key, TreeTasks] = {}
         self._answers: dict[str, object] = {}  # by machine
@@ -81,6 +82,8 @@ class LastReading:
         """Note what a task has done on one host."""
         self._has_acted |= result.changed
         self._has_private_task |= result.private and not result.skipped
+        if result.in_doubt:
+            self._busy.update((result.host, result.delegate or result.host))
         if (notes := notes_of(result)) is None:
             return
         way = _Way(result.host, result.delegate or result.host, result.task_id)
@@ -148,7 +151,7 @@ class LastReading:
         return {
             machine: StateReader(self._ledger, machine, (), requests=own, probes=self._has_acted)
             for machine, own in requests.items()
-            if may_read(machine)
+            if may_read(machine) and machine not in self._busy
         }
 
     def _request_for(self, entry: LedgerEntry) -> Request | None:
