@@ -3,6 +3,8 @@
 import pytest
 
 from pyplay.base.addresses import shown_address
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.store.sql import connect
 
 
 @pytest.mark.parametrize(
@@ -25,3 +27,19 @@ from pyplay.base.addresses import shown_address
 )
 def test_only_the_safe_parts_are_shown(address, shown):
     assert shown_address(address) == shown
+
+
+@pytest.mark.parametrize(
+    "rest",
+    [
+        "127.0.0.1:1/db?user=ci@shop.iam&password=Zq7canary",
+        "127.0.0.1:1?user=ci@shop.iam&password=Zq7canary",
+        "ann:x@Zq7canary@127.0.0.1:1/db",
+        "ann:Zq7canary/x@127.0.0.1:1/db",
+    ],
+)
+def test_the_error_of_a_ledger_has_no_part_of_its_password(rest):
+    pytest.importorskip("psycopg", reason="the extra `postgres` is not installed")
+    with pytest.raises(LedgerError) as caught:
+        connect(f"postgresql://{rest}", "default", None).scopes()
+    assert "Zq7canary" not in str(caught.value.diagnostics)

@@ -4,6 +4,7 @@ import pytest
 
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.readings import Reading, changed_members, expected_state, unread_members
+from pyplay.ledger.store.sql import Ledger
 from pyplay.planning.drift.comparing import compare
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.prober import WOULD_CHANGE, NotProbed
@@ -51,7 +52,7 @@ def compared(reading, watched=(), **found):
     key, claim = Key("h", "user", "ann"), Claim(stack="s", host="h", address="a", watched=watched)
     entry = LedgerEntry(key=key, attributes={"groups": ["adm"]}, claims=(claim,), reading=reading.text)
     answer = MachineState("h", versions={key: 0}, **{name: {key: value} for name, value in found.items()})
-    return compare(None, entry, answer)
+    return compare(Ledger(None, "default", None), entry, answer)  # nothing here is in a blob
 
 
 @pytest.mark.parametrize(("watched", "is_drift"), [((), False), (("groups:adm",), False), (("groups",), True)])

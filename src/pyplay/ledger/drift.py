@@ -105,6 +105,15 @@ def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str
     return contents
 
 
+def conflict_of_stacks(entry: LedgerEntry, arguments: Callable[[str], Mapping[str, Any] | None]) -> str:
+    """Return a phrase that names the playbooks which disagree on the content of `entry`, or ""."""
+    if len({claim.stack for claim in entry.claims}) > 1:
+        contents = contents_by_stack(entry, arguments)
+        if len(set(contents.values())) > 1:
+            return f"{' and '.join(sorted(contents))} last wrote different content to it"
+    return ""
+
+
 def text_blob(codec: RowCodec, content: str) -> str:
     """Return the name under which `Ledger.content` finds the text of a file whose digest is `content`."""
     return codec.digest(["text", content], secret=True)

@@ -103,7 +103,7 @@ def of_drift(
     missed = {
         (stack, host)
         for machine, report in reports.items()
-        for resource in report["not_probed"]
+        for resource in report.get("not_probed", ())
         if resource["missed"]
         for stack in resource["stacks"]
         for host in (machine, *resource["for_hosts"])

@@ -29,6 +29,20 @@ SCHEMAS = """
 """The schemas with a table: those on the search path, and then, unless that was changed, the roles' own."""
 
 
+def options_of(url: str) -> dict[str, Any]:
+    """Return the connection options in `url`. Raises psycopg.Error.
+
+    After an unescaped `@` or `/`, libpq takes a part of the login for the host or port, which its errors then quote.
+    """
+    options = conninfo_to_dict(url)
+    hosts = [host for host in str(options.get("host", "")).split(",") if not host.startswith(("/", "@"))]  # no sockets
+    has_odd_host = any(sign in host for host in hosts for sign in "@&=?")
+    has_odd_port = bool(str(options.get("port", "")).strip("0123456789,"))
+    if has_odd_host or has_odd_port:
+        raise psycopg.ProgrammingError("the login is not escaped")
+    return options
+
+
 class Postgres(Database):
     """The database at the URL `location`. libpq's environment variables and password file apply as usual."""
 
@@ -46,7 +60,7 @@ class Postgres(Database):
     def _connect(self) -> Any:
         try:
             timeout = {} if os.environ.get("PGCONNECT_TIMEOUT") else {"connect_timeout": 10}
-            options: dict[str, Any] = {**timeout, **_KEEPALIVES, **conninfo_to_dict(self.location)}
+            options: dict[str, Any] = {**timeout, **_KEEPALIVES, **options_of(self.location)}
         except psycopg.Error:  # its message quotes the URL with the password
             hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
             raise LedgerError.of("ledger", "the setting `ledger_url` is not a valid URL", help=hint) from None

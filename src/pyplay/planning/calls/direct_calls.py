@@ -12,6 +12,7 @@ import json
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.addresses import shown_address
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -108,7 +109,7 @@ def follow_recorded_way(
     if not clusters:
         return
     if project.settings.executor == "local":
-        message = f"using the cluster of the last run, {clusters[0].partition('?')[0]}; --executor chooses another way"
+        message = f"using the cluster of the last run, {shown_address(clusters[0])}; --executor chooses another way"
         (copy_of or project).warn(Diagnostic("recorded-executor", message, severity=Severity.WARNING))
     project.settings, variables = project.settings.changed(executor=clusters[0]), project.new_variables([])
     basedir = project.directories[0] if project.directories else project.directory

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import own_attributes
-from pyplay.ledger.drift import EXISTS, changed_since_apply, groups_of
+from pyplay.ledger.drift import EXISTS, changed_since_apply, conflict_of_stacks, groups_of
 from pyplay.ledger.model import Ownership, Unreadable
 from pyplay.ledger.readings import Reading, changed_members, expected_state, manifest_of, unread_members
 from pyplay.planning.drift.differences import Override
@@ -75,6 +75,8 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
         if unread := unread_members(manifest, states):
             not_probed = NotProbed(f"{_names_below(entry, unread) or 'some files'} cannot be read")
     note = "" if "groups" in names else _added_groups(entry, observed)
+    if entry.reading and not note:  # the next apply of the other one will change it
+        note = conflict_of_stacks(entry, ledger.arguments)
     return Comparison(observed, names, reason, not_probed or _unread_attributes(entry, observed), note, is_gone)
 
 

@@ -11,7 +11,7 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.drift import EXISTS, contents_by_stack, drifted_attributes, is_put_back
+from pyplay.ledger.drift import EXISTS, conflict_of_stacks, drifted_attributes, is_put_back
 from pyplay.ledger.readings import expected_state
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.protocol import IDS
@@ -126,7 +126,7 @@ class Replayer:
             return
 
         # The attributes are as they were applied, but a task may still find something to repair.
-        if conflict := self._conflict_of_stacks(entry):
+        if conflict := conflict_of_stacks(entry, self._ledger.arguments):
             answer.unprobed[key] = NotProbed(conflict, missed=False)
         for claim, args in calls_to_repeat(entry, calls, deciding):
             probe = await prober.probe(claim)
@@ -153,14 +153,6 @@ class Replayer:
         if args is None or IDS in args:
             return False
         return is_only_call and not traits_of(module).is_observed(args)
-
-    def _conflict_of_stacks(self, entry: LedgerEntry) -> str:
-        """Return a phrase that names the playbooks which disagree on the content of `entry`, or ""."""
-        if len({claim.stack for claim in entry.claims}) > 1:
-            contents = contents_by_stack(entry, self._ledger.arguments)
-            if len(set(contents.values())) > 1:
-                return f"{' and '.join(sorted(contents))} last wrote different content to it"
-        return ""
 
 
 def _own_difference(key: Key, name: str, found: Attributes | None) -> Difference:

@@ -13,10 +13,9 @@ from typing import TYPE_CHECKING, Any, LiteralString
 
 import psycopg
 from psycopg import errors, sql
-from psycopg.conninfo import conninfo_to_dict
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.ledger.store.postgres import SCHEMAS
+from pyplay.ledger.store.postgres import SCHEMAS, options_of
 from pyplay.run.history.journal import VERSION
 
 if TYPE_CHECKING:
@@ -37,7 +36,7 @@ def connected(url: str) -> Generator[SharedHistory]:
     """Yield the history at `url`, whose table is created if there is none. Raises AuthorError."""
     try:
         timeout = {} if os.environ.get("PGCONNECT_TIMEOUT") else {"connect_timeout": _SECONDS}
-        options: dict[str, Any] = {**timeout, **conninfo_to_dict(url), "client_encoding": "utf8"}
+        options: dict[str, Any] = {**timeout, **options_of(url), "client_encoding": "utf8"}
     except psycopg.Error:  # its message quotes the URL with the password
         hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
         raise AuthorError.of("shared-history", "the setting `history_url` is not a valid URL", help=hint) from None
