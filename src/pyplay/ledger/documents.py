@@ -65,7 +65,7 @@ SECRETS = "secrets"
 """One document, with a mark of each secret that a run has known. See `pyplay.ledger.old_secrets`."""
 
 SECRET_RUNS = "secret runs"  # noqa: S105  # a name
-"""One document, with the machines on which a run with secrets has worked. See `pyplay.ledger.secret_runs`."""
+"""One document per machine on which a run with secrets has worked. See `pyplay.ledger.secret_runs`."""
 
 MOVES = "moves"
 """One document per renaming, with its moves. Its name is a `timed_name`."""

@@ -64,16 +64,15 @@ class SecretFiles:
 
     def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
-        from pyplay.ledger.secret_runs import stacks_read  # noqa: PLC0415  # only beside a ledger
+        from pyplay.ledger.secret_runs import content_claims, unread_files  # noqa: PLC0415  # only beside a ledger
 
         for scope in set(scopes) - self.scopes_read:
             self.add_old_secrets(ledger)
-            read = stacks_read(ledger, scope)
-            for entry in ledger.entries(scope).values():
-                writers = [claim for claim in entry.claims if "content" in claim.watched and entry.key.kind == "path"]
-                if read is not None and writers and not any(claim.stack in read for claim in writers):
-                    paths = entry.key.identity, path_in(ledger.arguments(writers[-1].arguments) or {})
-                    self._unread |= dict.fromkeys(filter(None, paths), (entry.attributes or {}).get("content"))
+            entries = ledger.entries(scope).values()
+            for entry in unread_files(ledger, scope, entries):
+                paths = entry.key.identity, path_in(ledger.arguments(content_claims(entry)[-1].arguments) or {})
+                self._unread |= dict.fromkeys(filter(None, paths), (entry.attributes or {}).get("content"))
+            for entry in entries:
                 for name, value in (entry.attributes or {}).items():
                     if name in entry.secret and name not in DIGESTS:
                         self._attributes.setdefault(entry.key.id, set()).add(name)

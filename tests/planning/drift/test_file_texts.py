@@ -71,3 +71,13 @@ def test_secrets_stay_hidden_without_the_vault(pyplay):
     shown = diffs(pyplay, "--accept")
     assert " name=app\n-port=80\n+(also hidden)\n password=(hidden)\n" in shown.pop("secret")
     assert list(shown.values()) == [""] * 5
+
+
+def test_a_private_command_hides_edits_only_until_their_files_are_applied_again(pyplay):
+    skipped = task("skipped", keywords={"when": False}, content=TEXT)
+    apply(pyplay, task("skipped", content=TEXT), task("checked", content=TEXT))
+    apply(pyplay, skipped, task("checked", content=TEXT), {"command": "true", "no_log": True})
+    edit(pyplay)
+    shown = diffs(pyplay)
+    assert ["+port=81" in shown[name] for name in ("skipped", "checked")] == [False, True]
+    assert " name=app\n-port=80\n" in shown["skipped"]

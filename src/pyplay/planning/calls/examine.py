@@ -300,7 +300,8 @@ class _Examiner:
                 "resources": entries,
                 "settled": terms.settled,
                 "allow_newer": terms.allow_newer,
-                "brief": terms.brief,
+                # Hosts share equal steps of a plan, but each has its own files in a tree.
+                "brief": terms.brief and not any(resource.listing for resource in terms.approved.resources),
             }
         return instructions
 

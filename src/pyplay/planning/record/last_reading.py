@@ -21,7 +21,7 @@ from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_
 from pyplay.ledger.readings import Reading, expected_state, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT
-from pyplay.ledger.secret_runs import with_stack_read
+from pyplay.ledger.secret_runs import content_claims, with_stack_read
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.planning.drift.file_texts import applied_text
@@ -228,8 +228,9 @@ class LastReading:
                 read = self._with_reading(entry, answer, transaction, altered)
                 if read != entry:
                     transaction.put.append(read)
-            if scope == answer.machine and all(map(self._is_rewritten, entries.values())):
-                transaction.put += with_stack_read(self._ledger, scope, self._stack)
+            if scope == answer.machine and self._ran:
+                left_out = filter(self._is_left_out, entries.values())
+                transaction.put += with_stack_read(self._ledger, scope, self._stack, left_out)
         self._altered[answer.machine] = sorted(altered)
         return transaction
 
@@ -285,12 +286,10 @@ class LastReading:
             markers.append(LAYOUT + layout_of(data.decode("utf-8", "replace"), ()))
         return tuple(sorted({*entry.secret, *markers}))
 
-    def _is_rewritten(self, entry: LedgerEntry) -> bool:
-        """Whether this command has checked the content of `entry`, if that is a file which the stack writes."""
-        if entry.key.kind != "path":
-            return True
-        writers = [claim for claim in entry.claims if claim.stack == self._stack and "content" in claim.watched]
-        return not writers or any(claim.claimant in self._ran.get(entry.key, ()) for claim in writers)
+    def _is_left_out(self, entry: LedgerEntry) -> bool:
+        """Whether `entry` is a file that the stack writes, but whose content this command has not checked."""
+        writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
+        return bool(writers) and not any(claim.claimant in self._ran.get(entry.key, ()) for claim in writers)
 
 
 def _task_of(claim: Claim) -> tuple[str, ...]:
