@@ -224,7 +224,7 @@ def test_a_deprecated_fact_warns_once_and_a_variable_of_the_same_name_never(tmp_
     use = "    - debug: {{msg: '{{{{ ansible_system }}}} {{{{ {} }}}}'}}\n"
     site = "- hosts: localhost\n  gather_subset: [min]\n  tasks:\n" + use.format(1) + use.format("ansible_machine")
     site += "    - set_fact: {ansible_kernel: mine}\n" + use.format("ansible_kernel")
-    told = run([*OURS["playbook"], "site.yml"], tmp_path, {"site.yml": site})
+    told = run([*OURS["playbook"], "site.yml", "-v"], tmp_path, {"site.yml": site})
     assert [told.count(f"'{name}' as") for name in ("ansible_system", "ansible_machine", "ansible_kernel")] == [1, 1, 0]
 
 
