@@ -106,7 +106,7 @@ def test_a_run_names_a_roles_file_in_capitals_and_a_vault_file_that_is_copied_as
     tasks = '- debug: {msg: \'{{ lookup("unvault", "read") }}\'}\n' + tasks
     pyplay.write({"roles/r/defaults/main.YML": "a: 1", "roles/r/vars/Main.yml": "", "roles/r/tasks/main.yml": tasks})
     pyplay.write({"roles/r/files/key": "#\n" + VAULT, "roles/r/files/read": "#\n" + VAULT})
-    done = pyplay.play("- include_role: {name: r}")
+    done = pyplay.play("- include_role: {name: r}", "-v")
     assert (done.out + done.err).count("before its header") == 2
     for words in ("main.YML is not read", "Main.yml is not read", "instead of this curly one"):
         assert words in done.out + done.err
