@@ -17,7 +17,7 @@ class RepeatedWarnings:
     """
 
     def __init__(self, log: Callable[[str], None]) -> None:
-        self.log = log
+        self.log: Callable[[str], None] = log
         self.is_counting = False  # only while somebody will ask for the `counts`
         self._repeats: dict[tuple[str, str], int] = {}
 

@@ -17,7 +17,7 @@ from pyplay.remote.module_utils.resources.real_paths import type_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Callable, Iterable, Iterator, Optional
+    from typing import Any, Callable, Iterable, Iterator, Optional
 
 MAX_MEMBERS = 100000
 _MAX_LISTING = 2000000  # characters
@@ -62,7 +62,7 @@ def read_members(request: dict) -> dict:
     states, later = {}, {}
     for path in hashed.union(below, _split(request["unhashed"])):
         try:
-            status = files.lstat(path)
+            status: Any = files.lstat(path)
         except PermissionError:
             continue
         states[path] = status and _state(path, status, path in hashed, user_name, group_name)
