@@ -80,7 +80,7 @@ def warned(command: str, directory: Path) -> set[tuple[str, str]]:
     environment = {"PATH": os.environ["PATH"], "HOME": str(directory / "home"), "ANSIBLE_NOCOLOR": "1"}
     environment |= {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3", "LC_ALL": "C.UTF-8"}
     done = subprocess.run(
-        [*command.split(), "-i", "inventory.ini", "-e", "no_log=1", "site.yml"],
+        [*command.split(), "-i", "inventory.ini", "-e", "no_log=1", "site.yml", "-v"],
         cwd=directory, env=environment, capture_output=True, text=True, timeout=300, check=False,
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr

@@ -160,7 +160,7 @@ def test_a_failure_or_a_warning_shows_no_password_on_the_line_of_its_task(pyplay
       - evil: {password: "{{ word }}", "token": 'a, "wombat'}
         vars: {word: a}
     """
-    done = pyplay.play(tasks)
+    done = pyplay.play(tasks, "-v")  # which shows each place of a warning
     assert "wombat" not in done.out + done.err
     assert "login_password=********" in done.out
     assert '{password: "{{ word }}", "token": ********' in done.err

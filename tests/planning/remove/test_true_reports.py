@@ -66,7 +66,7 @@ def test_the_files_that_only_a_replaced_archive_had_are_pruned(pyplay):
 @pytest.mark.long
 def test_a_plan_shows_the_mode_that_a_link_gives_to_a_future_target(pyplay):
     link = {"src": f"{pyplay.root}/job", "path": "link", "state": "link", "mode": "0600"}
-    assert "mode: 0600" in apply(pyplay, {"command": "touch job creates=job"}, {"file": link})
+    assert "/job (mode 0600)" in apply(pyplay, {"command": "touch job creates=job"}, {"file": link})
 
 
 @pytest.mark.long

@@ -138,6 +138,8 @@ class StateReader:
                             await replayer.excuse_unmanaged(entries[key], claims[key])
                     else:
                         await replayer.check(entries[key], claims[key])
+                        if key.kind == "checkout" and key in answer.unprobed and not entries[key].override:
+                            await self._compare_commit(connect, entries[key], claims[key], answer)
             except BecomeError as error:
                 if not error.no_such_user and self.requests is None:
                     raise
@@ -145,6 +147,21 @@ class StateReader:
         if self.max_diff_size is not None and not answer.is_replaced:
             await self._add_diffs(connect, entries, answer)
         return answer
+
+    async def _compare_commit(
+        self, connect: DirectAccess, entry: LedgerEntry, claim: Claim, answer: MachineState
+    ) -> None:
+        """Add to `answer` if a checkout without a reading has another commit. Its repeated call may fail over that."""
+        key, recorded = entry.key, entry.attributes or {}
+        args = self.ledger.arguments(claim.arguments) or {}
+        options = {key.id: {"tree": tree_request(key, claim, args, {}, below=False)}}
+        finding = await examine(connect(claim.route, check_mode=True), *observing_call(options, options), Terms())
+        reported = finding.result.get(TREES)
+        tree = tree_state(reported[0]) if is_list(reported) and reported else None
+        commit = (tree.attributes or {}).get("commit") if tree else None
+        if commit and commit != recorded.get("commit", commit):
+            answer.observed[key] = {**recorded, "commit": commit}
+            del answer.unprobed[key]
 
     async def _add_diffs(self, connect: DirectAccess, entries: Mapping[Key, LedgerEntry], answer: MachineState) -> None:
         """Add to `answer` how the files among `entries` have been edited."""

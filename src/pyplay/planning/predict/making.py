@@ -160,7 +160,8 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         has_entries = bool(ledger.scopes(stack))
         applied = AppliedSteps(ledger, stack)
         tracker.ledger_view.signs_steps = not (request.only_shown and applied.is_empty)
-        standing = StandingSteps(applied) if tracker.ledger_view.signs_steps else None
+        owing = {host for table in (owed, debts) for host in table if table[host]}
+        standing = StandingSteps(applied, owing) if tracker.ledger_view.signs_steps else None
         plan = _run_planning(
             project, console, playbooks, tracker, owed, trace=trace if has_entries else None, standing=standing
         )

@@ -52,10 +52,13 @@ class _Host:
 
 
 class StandingSteps:
-    """Follows the results of a plan, and compares their steps with the `applied` ones."""
+    """Follows the results of a plan, and compares their steps with the `applied` ones.
 
-    def __init__(self, applied: AppliedSteps) -> None:
-        self._applied = applied
+    On the `owing` hosts, a run or an undo has left handlers pending, so no handler is as in the last apply.
+    """
+
+    def __init__(self, applied: AppliedSteps, owing: Collection[str]) -> None:
+        self._applied, self._owing = applied, owing
         self._hosts: defaultdict[str, _Host] = defaultdict(_Host)
         self._shared: dict[str, _Origin] = {}  # the variables that a task sets for other hosts, as with `run_once`
 
@@ -82,8 +85,9 @@ class StandingSteps:
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Note that the latest result of its host notifies `handlers`."""
         host = self._hosts[result.host]
+        is_new = host.latest.is_new or result.host in self._owing
         for handler in handlers:
-            host.handlers[handler.address] = host.handlers.get(handler.address, False) or host.latest.is_new
+            host.handlers[handler.address] = host.handlers.get(handler.address, False) or is_new
 
     def _completed(self, task: Task, host: _Host, signature: Signature) -> _Origin:
         """Return `signature` with those of the tasks that it depends on, and whether one of these is new."""
