@@ -66,6 +66,10 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
     reason = "" if entry.reading else _repair(ledger, entry, answer, has_names=bool(names))
     if entry.reading and not (names or reading.is_unmet):
         reason = answer.unmet.get(key, "")
+    if entry.reading and not (names or reason):
+        news = list(filterfalse(Override(entry.override, ledger.codec).has, answer.differences.get(key, ())))
+        if news:
+            reason = f"its task would change {_names_below(entry, (each.file for each in news)) or 'some files'}"
     is_gone = observed is None
     if key in answer.trees and observed is not None and EXISTS not in names:
         manifest, states = manifest_of(entry, ledger.content) or {}, answer.trees[key].states
@@ -126,8 +130,8 @@ def with_drift_accepted(
 ) -> LedgerEntry:
     """Return `entry` updated to the state in `answer`. A new manifest is added to `transaction`."""
     observed, names = comparison.observed, comparison.names
+    override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
     if not entry.reading:
-        override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
         return replace(_with_attributes(entry, observed, names), override=override)
     old, expected = Reading.of(entry), expected_state(entry)
     accepted = _with_attributes(entry, observed, names) if names else replace(entry, accepted=True)
@@ -143,7 +147,7 @@ def with_drift_accepted(
                 manifest[path] = [None if was is None else value for was, value in zip(earlier, now, strict=True)]
         digest, transaction.blobs[digest] = ledger.codec.content(json.dumps(manifest).encode())
         reading = reading._replace(manifest=digest)
-    return replace(accepted, reading=reading.text)
+    return replace(accepted, reading=reading.text, override=override)
 
 
 def _with_attributes(entry: LedgerEntry, observed: Attributes | None, names: Collection[str]) -> LedgerEntry:

@@ -283,6 +283,8 @@ class StateReader:
     ) -> None:
         """Repeat the calls of `entry` that manage something which has no name to read it by, as `exclusive` does."""
         key = entry.key
+        if key.kind == "acl" and prober.has_probed(deciding):  # with `recursive`, each file below it counts
+            answer.differences[key] = set(await prober.differences(deciding))
         if not self.probes or key not in answer.observed or key in answer.unmet:
             return
         for claim in entry.claims:

@@ -24,6 +24,7 @@ from pyplay.ledger.resources.model import FILE_CONTENT
 from pyplay.ledger.secret_runs import content_claims, with_stack_read
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
+from pyplay.planning.drift.differences import Override
 from pyplay.planning.drift.file_texts import applied_text
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
@@ -263,7 +264,8 @@ class LastReading:
             reading = reading._replace(manifest="" if is_unmanaged else digest, is_altered=is_altered)
         elif key in answer.unprobed:
             reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
-        return replace(entry, reading=reading.text, override="", secret=self._secret_of(entry, answer))
+        override = Override.text(self._ledger.codec, answer.differences.get(key, ())) if ran else entry.override
+        return replace(entry, reading=reading.text, override=override, secret=self._secret_of(entry, answer))
 
     # -- secrets -------------------------------------------------------------------------------------------------
 
