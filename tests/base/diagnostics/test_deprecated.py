@@ -186,7 +186,8 @@ def test_core_warns_about_the_spelling_too(row: Row, text_of: Callable[[str], st
 
 def outside(case: Run, commands: dict[str, list[str]], directory: Path) -> list[str]:
     files = {**FILES, **PLAIN, **({"ansible.cfg": case.config} if case.config else {})}
-    return HEAD.split(run([*commands[case.command], *case.words], directory, files, **case.environment))[1:]
+    verbose = ["-v"] if commands is OURS else []  # otherwise further places are only counted
+    return HEAD.split(run([*commands[case.command], *case.words, *verbose], directory, files, **case.environment))[1:]
 
 
 @pytest.mark.long
