@@ -110,6 +110,7 @@ ROOMS = {
         "snapshot",
         "model",
     ),
+    "planning.remove": ("replacements", "orphans", "execute", "undo", "common"),
     "plugins": ("tasks", "network", "callbacks", "adapters", "isolation", "loading", "api"),
     "commands": ("doc", "doctor", "explain", "pull", "repl"),
     "run": ("resume", "checks", "remembering", "history"),

@@ -32,18 +32,18 @@ from pyplay.planning.model.reports import reports_of
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step, Verdict
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.protection import check_removals, check_tasks
-from pyplay.planning.remove.aliases import keep_shared
-from pyplay.planning.remove.coverage import PlanCoverage
-from pyplay.planning.remove.order import in_order
-from pyplay.planning.remove.orphans import ScopeView
-from pyplay.planning.remove.outcomes import apply_probe, batch_of
-from pyplay.planning.remove.removal_calls import RemovalCall
+from pyplay.planning.remove.common.aliases import keep_shared
+from pyplay.planning.remove.common.order import in_order
+from pyplay.planning.remove.common.staying import PlannedResources, decide
+from pyplay.planning.remove.execute.outcomes import apply_probe, batch_of
+from pyplay.planning.remove.execute.removal_calls import RemovalCall
+from pyplay.planning.remove.execute.undo_module import arguments_for
+from pyplay.planning.remove.orphans.coverage import PlanCoverage
+from pyplay.planning.remove.orphans.in_scope import ScopeView
+from pyplay.planning.remove.orphans.trace import Trace
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
-from pyplay.planning.remove.replacing import choose_replacements
-from pyplay.planning.remove.staying import PlannedResources, decide
-from pyplay.planning.remove.trace import Trace
-from pyplay.planning.remove.undo_module import arguments_for
-from pyplay.planning.remove.undoing import RunUndo
+from pyplay.planning.remove.replacements.replacing import choose_replacements
+from pyplay.planning.remove.undo.undoing import RunUndo
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.pictures import orphans_of
 from pyplay.report.secret_files import SecretFiles

@@ -41,14 +41,14 @@ from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
 from pyplay.planning.record.protection import RULE, check_removals, refuse
-from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.notifying import RemovalHandlers, naming_handlers, with_all_handlers
-from pyplay.planning.remove.probing import probe
-from pyplay.planning.remove.remover import FAILED, Remover
-from pyplay.planning.remove.selection import Selection, count_left, left_note, reopened, with_commands
-from pyplay.planning.remove.stack_notes import stack_notes
-from pyplay.planning.remove.staying import PlannedResources, decide
+from pyplay.planning.remove.common.dispositions import describe
+from pyplay.planning.remove.common.selection import Selection, count_left, left_note, reopened, with_commands
+from pyplay.planning.remove.common.stack_notes import stack_notes
+from pyplay.planning.remove.common.staying import PlannedResources, decide
+from pyplay.planning.remove.execute.actions import with_actions
+from pyplay.planning.remove.execute.notifying import RemovalHandlers, naming_handlers, with_all_handlers
+from pyplay.planning.remove.execute.probing import probe
+from pyplay.planning.remove.execute.remover import FAILED, Remover
 from pyplay.report.shown import join_names, printable
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.model import Reason

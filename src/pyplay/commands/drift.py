@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Attributes
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.remove.remover import Remover
+    from pyplay.planning.remove.execute.remover import Remover
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 

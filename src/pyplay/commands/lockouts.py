@@ -62,8 +62,8 @@ def _take_back(
     from pyplay.commands.reverting import lock_scopes  # noqa: PLC0415  # few applies need these
     from pyplay.commands.undo import Undoing  # noqa: PLC0415
     from pyplay.commands.undo_choice import check_can_be_undone  # noqa: PLC0415
-    from pyplay.planning.remove.remover import Remover  # noqa: PLC0415
-    from pyplay.planning.remove.undoing import RunUndo  # noqa: PLC0415
+    from pyplay.planning.remove.execute.remover import Remover  # noqa: PLC0415
+    from pyplay.planning.remove.undo.undoing import RunUndo  # noqa: PLC0415
 
     guard.hold(plain_mode())
     name, project = project.run_id, _for_undo(project)

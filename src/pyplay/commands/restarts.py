@@ -9,7 +9,7 @@ from pyplay.base.dataclass import replace
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.remove.notifying import quiet_console
+from pyplay.planning.remove.execute.notifying import quiet_console
 from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Task
     from pyplay.planning.model.removals import Removal
-    from pyplay.planning.remove.remover import Remover
+    from pyplay.planning.remove.execute.remover import Remover
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook

@@ -21,9 +21,9 @@ from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.model.removals import Orphans, Removal, by_scope
 from pyplay.planning.record.opening import locks_of, open_ledger
 from pyplay.planning.record.recovery import recover
-from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.remover import FAILED, NOTHING, Remover
-from pyplay.planning.remove.undoing import has_reported_change, not_undone
+from pyplay.planning.remove.common.dispositions import describe
+from pyplay.planning.remove.execute.remover import FAILED, NOTHING, Remover
+from pyplay.planning.remove.undo.undoing import has_reported_change, not_undone
 from pyplay.planning.render.approval import check_can_ask, is_approved
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.render.removals_document import orphans_document

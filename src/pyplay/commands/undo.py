@@ -41,12 +41,12 @@ from pyplay.planning.record.debts import loaded_tasks
 from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.record.undone_runs import record_undone
-from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.dispositions import keep_needed
-from pyplay.planning.remove.notifying import RemovalHandlers, with_all_handlers
-from pyplay.planning.remove.probing import probe
-from pyplay.planning.remove.remover import Remover
-from pyplay.planning.remove.undoing import RunUndo, not_undone
+from pyplay.planning.remove.common.dispositions import keep_needed
+from pyplay.planning.remove.execute.actions import with_actions
+from pyplay.planning.remove.execute.notifying import RemovalHandlers, with_all_handlers
+from pyplay.planning.remove.execute.probing import probe
+from pyplay.planning.remove.execute.remover import Remover
+from pyplay.planning.remove.undo.undoing import RunUndo, not_undone
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import RunRequest

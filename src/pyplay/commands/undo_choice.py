@@ -11,7 +11,7 @@ from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.projects import other_projects
 from pyplay.ledger.runs import RunRecord, moves_since, read_run, read_runs
 from pyplay.planning.record.opening import project_of, stack_of
-from pyplay.planning.remove.undoing import changes_among
+from pyplay.planning.remove.undo.undoing import changes_among
 from pyplay.report.shown import join_names
 from pyplay.run.history.queries import later_changes
 

@@ -11,7 +11,7 @@ import pytest
 
 from pyplay.base.source.vault import VaultSecret, encrypt
 from pyplay.planning.model.removals import RemovalAnswer, Status
-from pyplay.planning.remove.undo_module import outcome_of
+from pyplay.planning.remove.execute.undo_module import outcome_of
 from pyplay.remote.module_utils.module import call
 from pyplay.remote.module_utils.undo import take_back
 

@@ -8,7 +8,7 @@ import shutil
 import pytest
 from prunes import apply, check, copy, judged, write
 
-from pyplay.planning.remove.evidence import Evidence, Reason, judge
+from pyplay.planning.remove.orphans.evidence import Evidence, Reason, judge
 
 
 @pytest.mark.parametrize(

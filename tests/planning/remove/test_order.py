@@ -7,7 +7,7 @@ import pytest
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.order import Edge, Graph
+from pyplay.planning.remove.common.order import Edge, Graph
 
 
 def step(order: int, text: str) -> Removal:

@@ -13,8 +13,8 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.steps import Call, HostPlan, Plan, Step
 from pyplay.planning.record.protection import check_removals, check_tasks
-from pyplay.planning.remove.aliases import keep_shared
-from pyplay.planning.remove.staying import PlannedResources, decide
+from pyplay.planning.remove.common.aliases import keep_shared
+from pyplay.planning.remove.common.staying import PlannedResources, decide
 
 
 def entry(path: str, stack: str = "s", **lifecycle: Any) -> LedgerEntry:

@@ -8,7 +8,7 @@ import pytest
 
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.steps import Call, Step
-from pyplay.planning.remove.replacing import ReplacementError, spread
+from pyplay.planning.remove.replacements.replacing import ReplacementError, spread
 
 
 def step(path: str, change: Change = Change.NONE, **rules: Any) -> Step:

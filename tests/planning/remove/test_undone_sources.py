@@ -7,7 +7,7 @@ import re
 import pytest
 from prunes import apply, check, copy, judged, write
 
-from pyplay.planning.remove.evidence import Reason
+from pyplay.planning.remove.orphans.evidence import Reason
 
 pytestmark = pytest.mark.long
 

@@ -13,7 +13,7 @@ from contextlib import closing
 import pytest
 from prunes import apply, check, copy, judged, write
 
-from pyplay.planning.remove.evidence import Reason
+from pyplay.planning.remove.orphans.evidence import Reason
 
 pytestmark = pytest.mark.long
 

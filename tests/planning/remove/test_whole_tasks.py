@@ -5,7 +5,7 @@ import pytest
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.undoing import keeping_tasks_whole
+from pyplay.planning.remove.undo.undoing import keeping_tasks_whole
 
 SIGNS = {"-": Disposition.REMOVE, "~": Disposition.RESTORE, "+": Disposition.RESTORE, "=": Disposition.KEEP}
 

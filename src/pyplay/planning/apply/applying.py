@@ -34,9 +34,9 @@ from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import loads_among
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, stored_handlers
 from pyplay.planning.record.task_reads import ReadLoggingMode
-from pyplay.planning.remove.order import in_order
+from pyplay.planning.remove.common.order import in_order
+from pyplay.planning.remove.execute.remover import FAILED, Remover
 from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
-from pyplay.planning.remove.remover import FAILED, Remover
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files

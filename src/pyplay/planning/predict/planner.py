@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
     from pyplay.planning.predict.builder import PlanBuilder
     from pyplay.planning.predict.standing import StandingSteps
-    from pyplay.planning.remove.trace import Trace
+    from pyplay.planning.remove.orphans.trace import Trace
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import Round, TaskResult

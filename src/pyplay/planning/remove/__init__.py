@@ -1,20 +1,13 @@
 """Remove or restore recorded resources, for `--prune`, `pyplay destroy`, `pyplay undo` and replacements.
 
-A claim *ends* when its task no longer manages the resource. A resource with no claims left is an *orphan*. For destroy
-and undo, the user says which claims end. A prune decides that from two records: what its plan has read, and what was
-read by the last apply that asked for the resource, and so *renewed* the claim. It is safe because a claim ends only for
-a positive reason. Whatever is unknown keeps the resource, and `selection` gives the user the command that removes it.
+A claim *ends* when its task no longer manages the resource. A resource with no claims left is an *orphan*.
 
-A prune goes through these modules in order:
+Suppose that the task for `/etc/nginx/conf.d/old.conf` is deleted, and the user runs `apply --prune`:
 
-1. `trace` collects which tasks the plan has evaluated on each host, and what they have read.
-2. `vanished` compares those reads with a claim's record.
-3. `doubts` says which reads are no evidence, and `open_tasks` follows that through variables, groups and includes.
-4. `possible_owners` finds the tasks that may still want the resource, and `coverage` whether its own was evaluated.
-5. `orphans` puts that together for each claim, and `evidence` decides whether it has ended.
-6. `orphan_search` collects the results of all machines, `causes` explains them, and `pruning` adds them to the plan.
+1. `pruning` asks `orphans` which claims have ended, and gets the file.
+2. `common` decides that it is removed, since pyplay made it and nothing else needs it.
+3. `execute` tries that in check mode, for the plan. After the apply's tasks it removes the file, and reloads nginx.
+4. If the user then runs `pyplay undo`, `undo` decides that the file returns, and `execute` writes it.
 
-All commands then share the rest. `dispositions` decides whether a resource is removed, restored, forgotten or kept,
-`staying` keeps what other resources need, `order` sorts the removals, `probing` tries them on the hosts, and `remover`
-carries them out.
+`replacements` removes a resource so that a task can make it anew.
 """

@@ -22,15 +22,15 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.planning.record.last_wanted import LastWanted
 from pyplay.planning.record.protection import check_removals, refuse
-from pyplay.planning.remove.actions import with_actions
-from pyplay.planning.remove.dispositions import describe
-from pyplay.planning.remove.memberships import is_still_revoked
-from pyplay.planning.remove.needs import needs_of
-from pyplay.planning.remove.notifying import RemovalHandlers, with_handlers
-from pyplay.planning.remove.orphan_search import search_ledger
-from pyplay.planning.remove.probing import probe
-from pyplay.planning.remove.remover import Remover
-from pyplay.planning.remove.selection import undo_command
+from pyplay.planning.remove.common.dispositions import describe
+from pyplay.planning.remove.common.needs import needs_of
+from pyplay.planning.remove.common.selection import undo_command
+from pyplay.planning.remove.execute.actions import with_actions
+from pyplay.planning.remove.execute.notifying import RemovalHandlers, with_handlers
+from pyplay.planning.remove.execute.probing import probe
+from pyplay.planning.remove.execute.remover import Remover
+from pyplay.planning.remove.orphans.memberships import is_still_revoked
+from pyplay.planning.remove.orphans.search import search_ledger
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.planning.record.recorded_runs import Recording
-    from pyplay.planning.remove.trace import Trace
+    from pyplay.planning.remove.orphans.trace import Trace
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.run import LoadedPlaybook
@@ -85,7 +85,7 @@ def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -
     if not any(plan.replacements) and not any(map(asks_for_replacement, project.loader.tasks.values())):
         orphans, _ = _probe_removals(remover, orphans, replaced=())
         return replace(plan, orphans=orphans)
-    from pyplay.planning.remove import replacing  # noqa: PLC0415  # few plans replace resources
+    from pyplay.planning.remove.replacements import replacing  # noqa: PLC0415  # few plans replace resources
 
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
     replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]

@@ -20,8 +20,8 @@ from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.planning.model.reports import claimant_of, key_of
-from pyplay.planning.remove.dispositions import describe, other_claims, own_disposition
-from pyplay.planning.remove.order import in_order
+from pyplay.planning.remove.common.dispositions import describe, other_claims, own_disposition
+from pyplay.planning.remove.common.order import in_order
 from pyplay.planning.remove.replacements.extent import extent_of
 
 if TYPE_CHECKING:

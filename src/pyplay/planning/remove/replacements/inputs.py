@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.planning.model.removals import Removal
-    from pyplay.planning.remove.dispositions import Rules
+    from pyplay.planning.remove.common.dispositions import Rules
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

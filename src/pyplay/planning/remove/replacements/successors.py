@@ -18,7 +18,7 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.planning.model.reports import claimant_of
-from pyplay.planning.remove.dispositions import describe
+from pyplay.planning.remove.common.dispositions import describe
 from pyplay.planning.remove.replacements.extent import extent_of, outermost
 
 if TYPE_CHECKING:

@@ -1,0 +1,293 @@
+"""Remove or restore a resource by calling the module that manages it, as the module's `undo` table describes.
+
+pyplay knows no general way to remove a user or a database, but the module that made it does. With `undo: {remove:
+{state: absent}}`, the recorded call `{name: app}` is repeated as `{name: app, state: absent}`.
+
+A module does whatever it is told, so the call is first tried in check mode. It is not made if somebody has changed the
+resource since pyplay applied it, or if it would also affect a resource that stays.
+
+A removed resource *returns* in the same way: with its former version or attributes, or else by the call that made it.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source import inputs
+from pyplay.base.source.shapes import is_list
+from pyplay.ledger.drift import groups_of
+from pyplay.ledger.location import project_directory
+from pyplay.ledger.model import SENT_FILES, Unreadable
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId, text_digest
+from pyplay.planning.calls.examine import Finding, Terms, examine
+from pyplay.planning.calls.protocol import IDS
+from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
+from pyplay.planning.model.steps import Call
+from pyplay.planning.remove.common.dispositions import lost_as_a_whole
+from pyplay.planning.remove.common.rules import module_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Mapping
+
+    from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
+    from pyplay.tasks.actions.base import Remote
+
+MAX_REASON_LENGTH = 500
+_CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it", obstacle=Obstacle.CHANGED)
+_DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
+"""Attributes that are derived from another attribute, and have no option of their own."""
+
+
+def failure(result: ResultView) -> RemovalAnswer:
+    """Return the outcome of a call that failed."""
+    return RemovalAnswer(Status.FAILED, quote=" ".join(str(result.get("msg")).split())[:MAX_REASON_LENGTH])
+
+
+def with_loss(change: Resource, loss: str) -> Resource:
+    """Return `change` with a note in its undo data of what it destroys for good, if anything."""
+    return replace(change, kept={**change.kept, "loss": loss}) if loss else change
+
+
+class ModuleUndo:
+    """The module call that removes or restores one resource.
+
+    `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
+    `former` holds the values from before those changes, and `applied` the state that the ledger has now.
+    The attribute `resources` has what the call has changed, or would.
+    """
+
+    def __init__(self, removal: Removal, arguments: ModuleOptions, undo_data: JsonObject) -> None:
+        self._removal, self._undo_data, self._kind = removal, undo_data, kind_of(removal.key.kind)
+        self.resources: tuple[Resource, ...] = ()
+        self._module = module_of(removal.entry, removal.claim)
+        rule = removal.rule
+        former, applied = removal.former or {}, removal.entry.attributes or {}
+        altered = undo_data.get("altered", applied)
+        self._is_absent = removal.returns and removal.entry.attributes is None
+        # What the host must still show. Any other value is somebody's later change, which is not reverted.
+        self._expected = {name: applied[name] for name in rule.same if name in applied}
+        self._sent: dict[str, str | None] = dict(arguments.get(SENT_FILES, {}))
+        if blob := arguments.get("_content"):  # older releases did not record its file
+            self._sent.setdefault(blob, None)
+        self._blobs = {name: str(project_directory() / path) for name, path in self._sent.items() if path} or None
+        self._original_args = arguments = {name: value for name, value in arguments.items() if name != SENT_FILES}
+        self._unrestorable: list[str] = []
+        if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
+            self._undo_options = self._fill_placeholders(rule.remove)
+        elif self._is_absent and removal.claim.present and rule.roll_back and "/" in str(arguments.get("name", "")):
+            self._undo_options = dict(arguments)  # from a file or URL; a repository's package of that name is another
+        elif rule.roll_back:  # back to an earlier version
+            self._undo_options = self._fill_placeholders(rule.roll_back)
+            self._expected = dict(applied)
+        elif self._is_absent:
+            self._undo_options = self._returning_options(former)
+        else:
+            self._undo_options = self._restoring_options(former, altered)
+        repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
+        self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
+        if IDS in arguments:  # the call may have managed several resources
+            self._args[IDS] = [removal.key.identity]
+        is_regrouping = removal.key.kind == "user" and "groups" in self._undo_options
+        self._granted = _granted_groups(former, applied, altered) if is_regrouping else None
+
+    def _known(self, former: Attributes) -> dict[str, Any]:
+        """Return those of the `former` attributes whose values are known."""
+        known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
+        for name in self._kind.saved:
+            digest = known.pop(name, None)
+            if isinstance(saved := self._undo_data.get(name), str) and text_digest(saved) == digest:
+                known[name] = saved
+        return known
+
+    def _returning_options(self, former: Attributes) -> dict[str, Any]:
+        """Return the options that make the resource again, as it was."""
+        fixed, restorable = self._kind.returns_with, self._removal.rule.restore
+        if fixed is None or isinstance(restorable, bool):
+            return dict(self._original_args)
+        options = {name: value for name, value in self._known(former).items() if name in restorable}
+        self._unrestorable = sorted(set(restorable).intersection(former).difference(options))
+        return self._fill_placeholders(fixed) | self._kind.returning(options, self._unrestorable, self._undo_data)
+
+    def _restoring_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
+        """Return the options that give the `altered` attributes their `former` values. Note those that have none."""
+        rule, known = self._removal.rule, self._known(former)
+        restorable = () if isinstance(rule.restore, bool) else rule.restore
+        differing = [name for name in altered if former.get(name) != altered[name]]
+        options = {name: known[name] for name in differing if name in restorable and name in known}
+        self._expected |= {name: altered[name] for name in options}
+        undecryptable = [name for name in self._removal.claim.watched if isinstance(former.get(name), Unreadable)]
+        self._unrestorable = sorted({*differing, *undecryptable} - options.keys() - _DERIVED_ATTRIBUTES)
+        # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
+        unaltered = {name: value for name, value in self._expected.items() if name in restorable}
+        return unaltered | self._kind.restoring(options, known, self._undo_data) if options else {}
+
+    def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
+        """Replace placeholders such as `{name}` in `options` with the resource's name and former attributes."""
+        name = self._removal.key.identity.rpartition("#")[2]  # a part of a file has the identity `FILE#NAME`
+        values = {**(self._removal.former or {}), "name": name, "bare_name": name.partition(":")[0]}
+
+        def fill(value: Any) -> Any:
+            return re.sub(r"\{(\w+)\}", lambda match: str(values.get(match[1], match[0])), value)
+
+        return {option: fill(value) if isinstance(value, str) else value for option, value in options.items()}
+
+    async def run(
+        self, remote: Remote, leaving: Collection[ResourceId], save: Callable[[Resource], None], *, check: bool
+    ) -> RemovalAnswer:
+        """Try the call in check mode, and then make it for real unless `check` is set.
+
+        `leaving` holds all resources that are being removed. If the call would affect a resource outside that set, the
+        call is not made. `save` gets the change before it is made.
+        """
+        note = f"cannot be undone: its {', '.join(self._unrestorable)}" if self._unrestorable else ""
+        if not self._undo_options:
+            return RemovalAnswer(Status.LEFT if note else Status.GONE, note)
+        for blob, path in self._sent.items():
+            if reason := _why_not_sendable(blob, path):
+                return RemovalAnswer(Status.FAILED, quote=reason, obstacle=Obstacle.REFUSED)
+        if self._granted is not None:
+            await self._keep_other_groups(remote, self._granted)
+        probe = await self._call(remote, self._args)
+        outcome = self._reason_to_skip(probe, leaving)
+        if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
+            outcome = await self._reason_if_changed(remote)
+        if outcome is not None:
+            is_there = any(each.id == self._removal.key.id and each.before for each in probe.resources)
+            if outcome.status is Status.GONE and is_there and self._removal.key.kind == "service":
+                save(self._change_among(probe.resources))  # its package would start it on coming back
+            return outcome
+        self.resources = probe.resources
+        if check:
+            return RemovalAnswer(Status.DONE, note, loss=self._loss())
+        save(self._change_among(probe.resources))
+        # The host makes the real call only if it still does what the probe has shown.
+        approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
+        finding = await self._call(remote, self._args, approved)
+        if finding.contradicted:
+            return _CHANGED
+        if finding.result.get("failed"):
+            return failure(finding.result)
+        if any("file" in each.kept for each in finding.resources if each.id == self._removal.key.id):
+            save(self._change_among(finding.resources))  # only the real call shows how the file is edited
+        result = await self._recreate_group(remote, finding.resources)
+        return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note)
+
+    async def repeat(self, remote: Remote, **options: Any) -> RemovalAnswer:
+        """Make the call whether or not it changes an attribute, with further `options`."""
+        result = await remote.module(self._module, self._args | options, check_mode=False, blobs=self._blobs)
+        return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE)
+
+    async def _call(self, remote: Remote, args: ModuleOptions, approved: Call | None = None) -> Finding:
+        """Call the module, and offer it the files of the recorded call. Only an `approved` call changes anything."""
+        terms = Terms(approved=approved)
+        return await examine(remote, self._module, args, terms, check_mode=approved is None, blobs=self._blobs)
+
+    def _loss(self) -> str:
+        removal = self._removal
+        if removal.disposition is not Disposition.REMOVE:
+            return ""
+        return lost_as_a_whole(removal, self._original_args) or self._kind.lost_by_removal
+
+    def _change_among(self, resources: Collection[Resource]) -> Resource:
+        """Return the change of the removal's own resource. A service that is only stopped counts as removed, too."""
+        change = next(resource for resource in resources if resource.id == self._removal.key.id)
+        if self._removal.disposition is Disposition.REMOVE:
+            return with_loss(replace(change, after=None), self._loss())
+        return replace(change, after={**(change.before or {}), **(change.after or {})})
+
+    async def _keep_other_groups(self, remote: Remote, granted: set[str]) -> None:
+        """Make the call take the user out of the `granted` groups, and leave all other memberships as they are now."""
+        probe = await self._call(remote, {**self._args, "groups": []})
+        for resource in probe.resources:
+            if resource.id == self._removal.key.id and resource.before and "groups" in resource.before:
+                self._args["groups"] = sorted(groups_of(resource.before) - granted)
+                self._expected["groups"] = resource.before["groups"]
+
+    async def _reason_if_changed(self, remote: Remote) -> RemovalAnswer | None:
+        """Try the original call in check mode. Return None if the resource is still as that call left it."""
+        result = (await self._call(remote, self._original_args)).result
+        if result.get("failed") or result.get("skipped"):
+            return failure(result)
+        return _CHANGED if result.get("changed") else None
+
+    def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> RemovalAnswer | None:
+        """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""
+        removal = self._removal
+        target = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
+        if target is not None and target.before is None and removal.entry.attributes is not None:
+            return _not_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
+        if probe.result.get("failed") or probe.result.get("skipped"):
+            failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
+            return _not_yet(failed.quote) if removal.returns or (removal.former and removal.rule.roll_back) else failed
+        if not probe.result.get("changed"):
+            if target is not None and "side_by_side" in (target.before or ()):
+                return RemovalAnswer(Status.LEFT, "several versions of it are installed side by side")
+            return RemovalAnswer(Status.GONE)
+        affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
+        if target is None or affects_others:
+            return RemovalAnswer(Status.LEFT, "its module would change another resource, too")
+        observed, former = target.before or {}, removal.former or {}
+        if self._is_absent and observed and removal.rule.same:
+            return RemovalAnswer(Status.LEFT, "it has been created again since, and differs")
+        for name, expected in () if removal.force else self._expected.items():
+            # An attribute that is already back at its former value is no obstacle.
+            if name in observed and observed[name] not in (expected, former.get(name)):
+                return _CHANGED
+        return None
+
+    async def _recreate_group(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
+        """Recreate the group that userdel removed along with its user.
+
+        If the group is meant to be removed, too, a separate removal does that.
+        """
+        for resource in resources:
+            is_removed_group = resource.id.kind == "group" and resource.change is Change.REMOVE
+            if is_removed_group and resource.implied and resource.before:
+                args = {"name": resource.id.identity, "gid": resource.before.get("gid")}
+                return await remote.module("ansible.builtin.group", args, check_mode=False)
+        return {}
+
+
+def _why_not_sendable(blob: str, path: str | None) -> str:
+    """Return why the file of the project at `path` cannot be sent again as `blob`, or "" if it can."""
+    if path is None:
+        return "the file that its task has sent was encrypted, or is not recorded; revert it with a task"
+    try:
+        with inputs.open_bytes(project_directory() / path) as stream:
+            if not blob.startswith("sha1:"):
+                return ""
+            content = inputs.read_rest(stream)
+    except OSError as error:
+        return f"it needs {path}, which cannot be read: {error.strerror or error}; put that file back"
+    if blob != f"sha1:{hashlib.sha1(content, usedforsecurity=False).hexdigest()}":
+        return f"it needs {path}, which has changed since it was applied; put that version back"
+    return ""
+
+
+def _not_yet(quote: str) -> RemovalAnswer:
+    return RemovalAnswer(Status.LEFT, "cannot be undone", quote=quote, obstacle=Obstacle.MISSING)
+
+
+def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes) -> set[str] | None:
+    """Return the groups that pyplay has added a user to, or None if it may also have taken the user out of one.
+
+    `altered` has all groups that the user had after the last change, including those that someone else had added.
+    `applied` lacks those, but still has the groups that someone else had taken away.
+    """
+    if not is_list(applied.get("groups")):
+        return None
+    lost_groups = groups_of(former) - groups_of(applied) - groups_of(altered)
+    if lost_groups:
+        return None
+    return (groups_of(applied) & groups_of(altered)) - groups_of(former)
+
+
+def _is_affected(resource: Resource) -> bool:
+    """Whether a call changes `resource`. For one that it does not name (an *implied* one), only a removal counts."""
+    if resource.implied:  # a user's own group does not count, since `_recreate_group` brings it back
+        return resource.change is Change.REMOVE and resource.id.kind != "group"
+    return resource.changes

@@ -1,0 +1,170 @@
+"""Update a plan and the ledger with the outcomes that hosts report for removals.
+
+The ledger can only propose a removal; the host knows whether it is possible. It answers twice. The answer to the trial
+in check mode corrects the plan (`apply_probe`): a file that somebody has edited is left in place, for example. The
+answer to the real call decides what the ledger holds afterwards (`batch_of`). In between, `save_changes` records
+what `pyplay undo` needs.
+
+A removal drops the claims that have ended. If the resource is kept because another one needs it, a new claim, the
+*heir*, ties it to that one.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.drift import groups_of
+from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership, Transaction
+from pyplay.ledger.resources.model import DIGESTS, Change, Resource
+from pyplay.ledger.writer import store_undo_data
+from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
+from pyplay.planning.remove.common.dispositions import (
+    FORCE,
+    WITH_DATA,
+    can_be_forced,
+    hand_over,
+    left_in_place,
+    other_claims,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
+    from pyplay.ledger.store.sql import Ledger
+
+
+def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
+    """Return the keys of the resources that, according to the host, still need the resource of `removal`.
+
+    The host gives only names. Each is of the same kind, as when a package needs a package, or is one of the
+    `neighbours`: the managed resources that the host was told not to harm, such as the services when a package goes.
+    """
+    kinds = removal.neighbours.kinds
+    return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
+
+
+def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, LedgerEntry]) -> Removal:
+    """Return `removal` updated with the `outcome` of trying it in check mode.
+
+    `entries` are the entries that remain on the same machine. If the host declines, the resource is kept for one that
+    needs it. Without such a one, it becomes a `FORGET`: it stays on the host without a task.
+    """
+    if outcome.status is Status.DONE:
+        return replace(
+            removal,
+            reason=outcome.reason,
+            diff=outcome.diff,
+            contents=outcome.contents,
+            loss=outcome.loss,
+            may_lock_out=outcome.may_lock_out,
+        )
+    if outcome.status is Status.GONE:
+        reason = "it is already gone" if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
+        return replace(removal, disposition=Disposition.FORGET, reason=reason, gone=True)
+    for key in dependents_named(removal, outcome):
+        dependent = entries.get(key)
+        if dependent is not None and dependent.claims:
+            return hand_over(removal, dependent.key.id, dependent.claims[0].stack, outcome.reason)
+        if key.id in removal.neighbours:  # it is managed, but by a new task, so it is not in the ledger yet
+            return hand_over(removal, key.id, "", outcome.reason)
+    if outcome.status is Status.LEFT:
+        return left_in_place(removal, outcome.reason, _options_against(outcome, removal))
+    return replace(
+        removal, disposition=Disposition.FAIL, reason=outcome.reason, is_refused=outcome.obstacle is Obstacle.REFUSED
+    )
+
+
+def _options_against(outcome: RemovalAnswer, removal: Removal) -> tuple[str, ...] | None:
+    """Return the options with which `destroy --only` removes what pyplay has made, in spite of `outcome`."""
+    if removal.entry.ownership is not Ownership.OWNED or not can_be_forced(removal):
+        return None
+    if outcome.obstacle is Obstacle.DATA:
+        return WITH_DATA, FORCE
+    if outcome.obstacle is Obstacle.CHANGED and not removal.force:
+        return (WITH_DATA, FORCE) if removal.rule.data else (FORCE,)
+    return None
+
+
+def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
+    """Return `entry` as it is after `removal`. The caller deletes an entry that has no `last_claims`.
+
+    Three dispositions leave the host alone. `FORGET` drops the claims because pyplay gives the resource up, and
+    `RELEASE` because another task manages it or it is absent. `KEEP` holds on to them, unless an heir replaces them.
+    """
+    if removal.disposition is Disposition.KEEP and removal.heir is None:
+        return entry
+    if removal.revoked:  # a user who has only left some groups
+        groups = sorted(groups_of(entry.attributes or {}).difference(removal.revoked))
+        return replace(entry, attributes={**(entry.attributes or {}), "groups": groups})
+    claims = other_claims(entry, removal.claims)
+    if removal.heir is not None and all(claim.claimant != removal.heir.claimant for claim in claims):
+        claims += (removal.heir,)
+    if removal.disposition is not Disposition.RELEASE:
+        entry = replace(entry, ended=removal.claims if removal.remains and not claims else ())
+    if removal.changes:  # nothing of pyplay's changes is left to undo
+        return replace(
+            entry, claims=claims, attributes=removal.former, ownership=Ownership.OBSERVED, original=None, kept=""
+        )
+    should_exist = removal.claim.present and entry.attributes is not None
+    if removal.disposition is Disposition.RELEASE and should_exist and not claims:
+        return entry  # the task that was to take it over did not run
+    return replace(entry, claims=claims)
+
+
+def batch_of(
+    entries: Mapping[Key, LedgerEntry],
+    completed: Sequence[tuple[Removal, RemovalAnswer]],
+    run: str,
+    update_entry: Callable[[LedgerEntry, Removal], LedgerEntry] = without_claims,
+) -> Transaction:
+    """Return the ledger writes that record the `completed` removals.
+
+    `entries` are the current entries of the machine. `update_entry` returns an entry as it is after a removal.
+    `run` is the one among whose changes the removals count. It is empty for those of an undo.
+    """
+    after: dict[Key, LedgerEntry] = {}
+    for removal, outcome in completed:
+        # Removing a line changes its file's digest. The file's own entry must follow, or that would show as drift.
+        if outcome.edited:
+            path, old_digest, new_digest = outcome.edited
+            key = Key(removal.key.scope, "path", path)
+            file = after.get(key) or entries.get(key)
+            if file is not None and file.attributes is not None and file.attributes.get("content") == old_digest:
+                after[key] = replace(file, attributes={**file.attributes, "content": new_digest})
+        if removal.key in entries or removal.returns:
+            current = after.get(removal.key) or entries.get(removal.key) or LedgerEntry(key=removal.key)
+            entry = update_entry(current, removal)
+            after[removal.key] = replace(entry, run=run) if run and removal.changes else entry
+    altered = [entry for key, entry in after.items() if entry != entries.get(key)]
+    return Transaction(
+        put=[entry for entry in altered if entry.last_claims],
+        remove=[entry for entry in altered if not entry.last_claims],
+        changes=[_record_of(removal, run) for removal, _ in completed if run and removal.is_work],
+    )
+
+
+def _record_of(removal: Removal, run: str) -> ChangeRecord:
+    """Return the record that confirms `removal`. With it alone, an undo brings back only the ledger's entry."""
+    entry = replace(removal.entry, claims=(removal.claim,), attributes=None, original=None, kept="", run=run)
+    return ChangeRecord(change=Change.NONE, entry=entry, previous=removal.entry, is_removal=True)
+
+
+def save_changes(ledger: Ledger, run: str, route: JsonObject, changes: Iterable[tuple[Removal, Resource]]) -> None:
+    """Record what removals are about to do over `route`, as changes of `run`. Raises LedgerError.
+
+    This comes first, so that neither Ctrl-C nor a crash loses what has been removed.
+    """
+    transaction = Transaction(durable=True)
+    for removal, resource in changes:
+        claim, record = replace(removal.claim, route=route), _record_of(removal, run)
+        before, after = own_attributes(resource.before) or {}, own_attributes(resource.after)
+        secret = tuple(sorted({*removal.entry.secret, *DIGESTS.intersection(before)}))
+        reporter = {"users": [claim.limited_user]} if claim.limited_user else {}
+        kept = store_undo_data(ledger.codec, {**resource.kept, **reporter}, secret, transaction)
+        entry = replace(record.entry, claims=(claim,), attributes=after, secret=secret)
+        change = Change.REMOVE if after is None else Change.UPDATE
+        transaction.changes.append(replace(record, change=change, entry=entry, before=before, kept=kept))
+    ledger.write(transaction)

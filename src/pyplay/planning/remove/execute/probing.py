@@ -1,0 +1,155 @@
+"""*Probe* removals: try them on their hosts in check mode, so that the user approves what will really happen.
+
+The ledger can only propose a removal. The host knows whether the resource has been edited, or is still needed.
+"""
+
+from __future__ import annotations
+
+from itertools import chain
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.ledger.model import Key
+from pyplay.ledger.resources.kept import is_original_lost
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
+from pyplay.planning.remove.common.dispositions import waiting_for
+from pyplay.planning.remove.common.needs import may_need_server, needs_of, new_service_state
+from pyplay.planning.remove.common.order import Graph
+from pyplay.planning.remove.execute.outcomes import apply_probe, dependents_named
+from pyplay.report.old_text import Writer
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.remove.execute.remover import Remover
+
+
+def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
+    """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
+    outcomes: dict[Key, RemovalAnswer] = {}
+    removals = [_keep_if_undecryptable(remover.ledger, removal) for removal in removals]
+
+    def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
+        # If a machine has stopped at a failure, that failure also stands for the removals that it did not reach.
+        missing = answers[-1] if answers[-1].status is Status.FAILED else RemovalAnswer(Status.FAILED, "no answer")
+        keys = [removal.key for removal in requested]
+        outcomes.update(dict.fromkeys(keys, missing))
+        outcomes.update(zip(keys, answers, strict=False))
+
+    remover.call_machines(removals, on_outcomes, check=True, diff=diff)
+    staying = _staying_dependents(remover.ledger, removals, outcomes)
+    probed = [apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals]
+    probed = _keeping_working_links(probed, outcomes)
+    units = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
+    probed = [_stopped(each) if each.key in units else each for each in probed]
+    stopping = {each.key for each in probed if new_service_state(each) == "stopped"}
+    probed = [_with_running(each, outcomes, stopping) for each in probed]
+    # `destroy --only` will not reach a database whose server has gone.
+    without_server = {each.machine for each in probed if each.changes and each.key.kind == "service"}
+    without_server.update(scope for scope, _, _ in units)
+    probed = [
+        replace(each, removable_with=None) if each.machine in without_server and may_need_server(each) else each
+        for each in probed
+    ]
+    return tuple(_with_shown_diff(remover, removal) for removal in _with_their_directories([*_with_held_up(probed)]))
+
+
+def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> Iterator[Removal]:
+    """Yield `removals`, of which those fail that would point a link back to a target that is gone."""
+    restored = {removal.key for removal in removals if removal.changes and removal.former}
+    for removal in removals:
+        dangles = removal.changes and outcomes[removal.key].dangles
+        former = dangles and replace(removal.entry, attributes=removal.former).link_target
+        if former and Key(removal.key.scope, *former) not in restored:
+            name = "" if "target" in removal.entry.secret or removal.is_secret else f" {former.identity}"
+            reason = f"its former target{name} is missing; put that back, or use `destroy --force --only` on the link"
+            yield replace(removal, disposition=Disposition.FAIL, reason=reason, diff=None)
+        else:
+            yield removal
+
+
+def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals` so that nothing counts as left in place in a directory that goes with its data."""
+    cleared = {removal.key for removal in removals if removal.changes and removal.contents}
+    for removal in removals:
+        above = needs_of(removal.key.id, ()) if cleared and removal.remains else ()
+        goes = any(Key(removal.key.scope, *directory) in cleared for directory in above)
+        yield replace(removal, remains=False, reason="it goes with its directory") if goes else removal
+
+
+def _with_held_up(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals`, of which those fail, too, that have to wait for a failed one."""
+    failed = [removal for removal in removals if removal.disposition is Disposition.FAIL]
+    groups = by_machine(removals)
+    graphs = {machine: Graph(groups[machine]) for machine in by_machine(failed)}
+    for removal in failed:
+        graphs[removal.machine].hold_up(removal)
+    for removal in removals:
+        cause = graphs[removal.machine].waits_for(removal) if removal.machine in graphs else None
+        yield replace(removal, disposition=Disposition.FAIL, reason=waiting_for(cause)) if cause else removal
+
+
+def _with_running(removal: Removal, outcomes: Mapping[Key, RemovalAnswer], stopping: Collection[Key]) -> Removal:
+    """Return the `removal` of a unit file with a note on those of its running units that nothing stops."""
+    units = outcomes[removal.key].units if removal.changes and removal.key.kind == "path" else ()
+    running = " ".join(unit for unit in units if Key(removal.key.scope, "service", unit) not in stopping)
+    if not running:
+        return removal
+    return replace(
+        removal, runs_on=True, reason=f"its service keeps running without it; end that with `systemctl stop {running}`"
+    )
+
+
+def _stopped(service: Removal) -> Removal:
+    """Return the removal of a service whose unit goes. It is stopped first, which records its state for an undo."""
+    if not service.remains:
+        return service
+    rule, reason = replace(service.rule, remove={"state": "stopped"}), "it goes with its unit"
+    return replace(service, disposition=Disposition.REMOVE, rule=rule, reason=reason, former=None, remains=False)
+
+
+def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
+    """Return `removal` with what may be shown of its diff. Only the text of a task without secrets is safe."""
+    if not removal.diff:
+        return removal
+    files, file = remover.project.secret_files, removal.key.id.file
+    files.add_recorded(remover.ledger, [removal.key.scope])
+    arguments = None
+    if removal.entry.may_show_text:
+        arguments = remover.ledger.arguments(removal.claim.arguments)
+    else:
+        files.add([file])
+    return replace(removal, diff=files.shown(removal.diff, Writer(arguments=arguments), [file]))
+
+
+def _staying_dependents(
+    ledger: Ledger, removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]
+) -> Mapping[Key, LedgerEntry]:
+    """Return the entries that stay in the ledger, and that need the resource of one of `removals`.
+
+    A host may answer that another resource needs the one to be removed, as with packages. That one is then kept
+    for the other's sake, and can go with it later.
+    """
+    dependents_by_key = {
+        removal.key: dependents_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
+    }
+    leaving: set[Key] = set()
+    for removal in removals:
+        # Its `neighbours` are managed resources that stay, as a service does whose package is to be removed.
+        is_held = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
+        if removal.is_work and not is_held:
+            leaving.add(removal.key)
+    dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving
+    return ledger.find(list(dependents)) if dependents else {}
+
+
+def _keep_if_undecryptable(ledger: Ledger, removal: Removal) -> Removal:
+    """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
+    is_restored = removal.disposition is Disposition.RESTORE
+    undo_data = map(ledger.content, removal.kept)  # what was saved with each change that is reverted
+    if is_restored and any(map(is_original_lost, undo_data)):
+        reason = "its previous content is encrypted with another key"
+        return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)
+    return removal

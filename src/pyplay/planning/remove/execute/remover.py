@@ -1,0 +1,354 @@
+"""The controller's side of removals, which prune, destroy, undo and replacements share.
+
+A command first has its removals tried on the hosts in check mode (see `probing`), so that the user approves what will
+really happen. `Remover.carry_out` then makes them, and records them in the ledger and the history.
+
+No playbook runs for this, since the tasks may be deleted. The module calls come from the ledger, and workers make them
+in `removal_calls`.
+
+A removal's *machine* is where its module runs.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from contextlib import contextmanager, nullcontext
+from functools import partial
+from itertools import chain
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.inventory.patterns import select_names
+from pyplay.ledger.documents import new_run, update
+from pyplay.ledger.errors import StaleError
+from pyplay.ledger.location import origin_of_run
+from pyplay.ledger.locks import now
+from pyplay.ledger.machines import aliases, known_machines
+from pyplay.ledger.model import Ownership, Transaction
+from pyplay.ledger.resources.declarations import Declarations
+from pyplay.ledger.runs import amend
+from pyplay.planning.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine, by_scope
+from pyplay.planning.model.steps import CONTROLLER, Plan
+from pyplay.planning.remove.common.aliases import keep_shared
+from pyplay.planning.remove.common.dispositions import describe
+from pyplay.planning.remove.common.order import Edge, Graph
+from pyplay.planning.remove.common.rules import rule_of
+from pyplay.planning.remove.execute.history_steps import HistorySteps
+from pyplay.planning.remove.execute.outcomes import batch_of, without_claims
+from pyplay.planning.remove.undo.undoing import not_undone
+from pyplay.report.shown import one_line
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.resources.undo import UndoRule
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.calls.login_guard import LoginGuard
+    from pyplay.run.console import Console
+    from pyplay.run.project import Project
+
+
+FAILED = 2
+"""The exit code for a failed removal. It is the same as for a failed task."""
+
+_VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "forgotten"}
+_LEFT, _PARTLY, NOTHING = "left in place", "partly undone", "nothing"
+
+
+def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
+    if removal.disposition is Disposition.FORGET and removal.remains:
+        return _LEFT
+    has_gone_by_itself = outcome.status is Status.GONE and removal.disposition is Disposition.REMOVE
+    return _VERBS.get(Disposition.FORGET if has_gone_by_itself else removal.disposition, "")
+
+
+class Remover:
+    """Carries out the removals of one command.
+
+    One that changes hosts needs the command's `guard`. `settle` computes what a ledger entry becomes after its removal.
+
+    The attribute `unknown_hosts` collects the hosts that have claims in the ledger but are not in the inventory, and
+    `done` the removals that have changed a host. `code` is the exit code so far, and `waiting_hosts` are those whose
+    handlers are still pending.
+    """
+
+    def __init__(
+        self,
+        project: Project,
+        console: Console,
+        ledger: Ledger,
+        guard: LoginGuard | None = None,
+        settle: Callable[[LedgerEntry, Removal], LedgerEntry] = without_claims,
+    ) -> None:
+        self.project, self.console, self.ledger, self._settle = project, console, ledger, settle
+        self.guard = guard
+        self.unknown_hosts: set[str] = set()
+        self._counts: Counter[str] = Counter()  # by verb
+        self._run = ""  # the one among whose changes the removals are recorded
+        self._is_undo = False
+        self._stopped: set[str] = set()  # machines
+        self.done: list[Removal] = []
+        self._completed: set[Key] = set()
+        self.code = 0
+        self.waiting_hosts: list[str] = []
+
+    @cached_property
+    def _declarations(self) -> Declarations:
+        return Declarations.load(self.project.all_directories)
+
+    def rule(self, entry: LedgerEntry, claim: Claim) -> UndoRule:
+        """Return the rule that says how to remove or restore the resource of `entry`."""
+        return rule_of(self.ledger, self._declarations, entry, claim)
+
+    def may_take_data(self, stack: str, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `stack` has left the resource of `entry` for its data, which this command may remove."""
+        is_own = claim.stack == stack and entry.ownership is Ownership.OWNED
+        return self.project.request.with_data and is_own and self.rule(entry, claim).data
+
+    @cached_property
+    def _selected_hosts(self) -> set[str]:
+        return set(select_names(self.project.inventory, ["all", CONTROLLER], limit=self.project.options.limit))
+
+    @cached_property
+    def is_limited(self) -> bool:
+        """Whether `--limit` leaves out a host. The implicit localhost counts if a play targets it."""
+        plays = self.project.loader.plays.values()
+        targets_localhost = any(name in str(play.hosts) for play in plays for name in LOCALHOST_NAMES)
+        local = [CONTROLLER] if targets_localhost else []
+        hosts = {*self.project.inventory.hosts, *local}
+        return bool(self.project.options.limit) and not hosts <= self._selected_hosts
+
+    def covers(self, claim: Claim) -> bool:
+        """Whether this command applies to the host of `claim`.
+
+        A host that is not in the inventory is skipped, because it may belong to another inventory that shares the
+        ledger.
+        """
+        if self.guard and self.guard.held:
+            return (claim.machine or claim.host) in self.guard.held
+        if self.project.options.limit:
+            return claim.host in self._selected_hosts
+        if self.project.inventory.get_host(claim.host):
+            return True
+        self.unknown_hosts.add(claim.host)
+        return False
+
+    def notes(self) -> tuple[str, ...]:
+        """Return notes about the hosts that are skipped."""
+        names = ", ".join(sorted(self.unknown_hosts)[:5]) + (" …" if len(self.unknown_hosts) > 5 else "")
+        hint = "Check -i. `undo` and `destroy` reach a host that has left the inventory with `-i NAME, --limit NAME`."
+        return (f"Skipped because they are in the ledger but not in the inventory: {names}.", hint) if names else ()
+
+    @cached_property
+    def machines(self) -> dict[str, Any]:
+        """The ledger's record of each machine, by name."""
+        return known_machines(self.ledger)
+
+    @cached_property
+    def _history(self) -> HistorySteps:
+        return HistorySteps(self.console, self.machines)
+
+    def spare_shared(
+        self,
+        removals: Sequence[Removal],
+        plan: Plan | None = None,
+        new_machines: Mapping[str, Any] | None = None,
+    ) -> Sequence[Removal]:
+        """Return `removals`, changed so that resources which are still in use under another host name are kept.
+
+        Two inventory names may refer to the same machine, so a resource may be an orphan under one name and still be
+        claimed under the other. `new_machines` are the machine records that the plan has collected, in addition to
+        those in the ledger.
+        """
+        if not removals:
+            return removals
+        machines = {**self.machines, **(new_machines or {})}
+        for names in sorted(aliases(machines), key=sorted):
+            removals = keep_shared(removals, names, self.ledger.entries, plan)
+        return removals
+
+    def call_machines(
+        self,
+        removals: Iterable[Removal],
+        on_outcomes: Callable[[Sequence[Removal], Sequence[RemovalAnswer]], None],
+        *,
+        check: bool,
+        diff: bool = False,
+    ) -> None:
+        """Run the module calls of `removals` on their machines. If `check` is true, they run in check mode.
+
+        `on_outcomes` is called once per machine, with the machine's removals and their outcomes. If the machine stopped
+        early, there are fewer outcomes than removals.
+        """
+        changing = by_machine(removal for removal in removals if removal.changes)
+        # Only now are the scopes of a machine together.
+        requested = {machine: Graph(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
+        if not requested:
+            return
+        from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
+        from pyplay.planning.remove.execute.removal_calls import RemovalCall  # noqa: PLC0415
+
+        guard = self.guard if self.guard and (self.guard.held or not check) else None
+
+        def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
+            if isinstance(answer, DirectCallFailure):
+                answer = [RemovalAnswer(Status.FAILED, quote=answer.reason)]
+            answered = list(zip(requested[machine], answer, strict=False))
+            if guard and (changed := [removal for removal, each in answered if each.status is Status.DONE]):
+                guard.changed(machine, machine, f"that of {describe(changed[-1].entry)}")
+            on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
+
+        calls = {
+            name: RemovalCall(self.ledger, group, self._run, check=check, diff=diff)
+            for name, group in requested.items()
+        }
+        call_hosts(self.project, self.ledger, calls, on_answer=on_answer, guard=guard)
+
+    def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, RemovalAnswer] | None = None) -> None:
+        """Record in the ledger that `removals` were carried out. Raises LedgerError."""
+        for scope, group in by_scope(removals).items():
+            completed = [(removal, (outcomes or {}).get(removal.key, RemovalAnswer(Status.DONE))) for removal in group]
+            update(self.ledger, partial(self._batch, scope, completed))
+            self._completed.update(removal.key for removal in group)
+            for removal, outcome in completed:
+                verb = _verb_for(removal, outcome)
+                self._counts[_PARTLY if verb and self._is_undo and not_undone([removal]) else verb] += 1
+                if removal.changes and outcome.status is Status.DONE:
+                    self.done.append(removal)
+
+    def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
+        return batch_of(self.ledger.entries(scope), completed, self._run, self._settle)
+
+    @contextmanager
+    def as_run(
+        self,
+        stack: str,
+        operation: str,
+        removals: Sequence[Removal],
+        undoes: str = "",
+        *,
+        more_hosts: Iterable[str] = (),
+    ) -> Generator[None]:
+        """Record the block, which carries out `removals`, as a run. Raises LedgerError.
+
+        `undoes` names the run that `undo` reverts. While some of that is left to do, the ledger notes it.
+        `more_hosts` take part even without a removal.
+        """
+        project = self.project
+        self._run, self._is_undo = "" if undoes else project.run_id, bool(undoes)
+        name = "" if operation == "prune" else project.run_id  # a prune is part of an apply, which has that id
+        link = {"partly_undoes": undoes} if undoes else {"records_as": self._run}
+        run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
+        self.ledger.write(Transaction(put=[run]))
+        try:
+            in_history = self._history.reverting(
+                project, stack, removals, self._completed, undoes, more_hosts=more_hosts
+            )
+            with in_history if name else nullcontext():
+                yield
+                if self.guard and not self.guard.check():
+                    self.code = max(self.code, FAILED)
+        except KeyboardInterrupt:
+            self.print_line(f"The {operation} was interrupted, and may have reverted more than the ledger knows.")
+            self.print_line("To finish it, repeat the command. A saved plan must be made again.")
+            raise
+        changed = self._counts["removed"] + self._counts["restored"] + self._counts[_PARTLY]
+        kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
+        is_limited = project.options.limit or self.unknown_hosts or (self.guard and self.guard.held)
+        is_unfinished = self.code or self.waiting_hosts or is_limited or any(not each.is_action for each in kept)
+        left = undoes if undoes and is_unfinished else None
+        amend(self.ledger, run.name, ended=now(), seen={}, changed=changed, partly_undoes=left)
+
+    def carry_out(self, removals: Sequence[Removal]) -> None:
+        """Carry out and record `removals`, within `as_run`. Raises AuthorError.
+
+        Those that have failed their probe are skipped, and so are those of a machine with a failure in an earlier call.
+        """
+        due = [
+            each for each in removals if each.machine not in self._stopped and each.disposition is not Disposition.FAIL
+        ]
+        for removal in removals:
+            if removal.disposition is Disposition.FAIL:
+                self.code = max(self.code, FAILED)
+                self._stopped.add(removal.machine)
+                reason = "" if removal.is_secret else removal.reason  # a plan of format 5 has it as the host gave it
+                self._history.add_failure(removal, reason or "its revert has failed")
+        groups = by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
+        for group in groups.values():
+            if not any(removal.changes for removal in group):  # this machine needs no call
+                self.record(group)
+        self.call_machines(chain(*groups.values()), partial(self._record_outcomes, groups), check=False)
+
+    @property
+    def totals(self) -> str:
+        """What has been done, such as `2 removed`."""
+        verbs = (*_VERBS.values(), _LEFT, _PARTLY)
+        return ", ".join(f"{self._counts[verb]} {verb}" for verb in verbs if self._counts[verb]) or NOTHING
+
+    def missed(self, removals: Iterable[Removal]) -> list[Removal]:
+        """Return those of `removals` that were due, but have failed or were not reached."""
+        return [
+            each for each in removals if each.disposition is not Disposition.KEEP and each.key not in self._completed
+        ]
+
+    def _record_outcomes(
+        self,
+        due: Mapping[str, Sequence[Removal]],
+        requested: Sequence[Removal],
+        answers: Sequence[RemovalAnswer],
+    ) -> None:
+        """Record a machine's completed removals in the ledger, and report the others."""
+        machine = requested[0].machine
+        outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
+        completed = {key for key, outcome in outcomes.items() if outcome.is_complete}
+        # A resource that does not come back stops no others.
+        missing = {each.key: each for each in requested[: len(answers)] if each.returns and each.key not in completed}
+        failed = [each for each in requested if each.key not in completed and each.key not in missing]
+        done = [removal for removal in requested if removal.key in completed]
+        # Removals that change only the ledger are recorded only if the machine has completed all the others.
+        all_but_missing = (removal for removal in due[machine] if removal.key not in missing)
+        self.record(done if failed else all_but_missing, outcomes)
+        changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
+        self._history.add_changes(changed)
+        for outcome in answers:
+            self.code = max(self.code, FAILED if outcome.halts else 0)
+            for complaint in outcome.complaints:
+                self.print_line(f"On {machine}, {complaint}")
+        for removal in missing.values():
+            reason = outcomes[removal.key].reason
+            self.code = max(self.code, FAILED)
+            self.print_line(f"Not brought back on {machine}: {describe(removal.entry)}: {reason}")
+            self._history.add_failure(removal, reason)
+        for removal in done:
+            if removal.returns and (reason := outcomes[removal.key].reason) and not removal.reason:
+                self.code = max(self.code, FAILED)
+                self.print_line(f"Only partly back on {machine}: {describe(removal.entry)}: {reason}")
+        answered = [removal for removal in failed if removal.key in outcomes]
+        for removal in answered or failed[:1]:
+            self._stopped.add(machine)
+            self._report_failure(removal, outcomes.get(removal.key, RemovalAnswer(Status.FAILED, "it was not reached")))
+
+    def report_left(self, removals: Iterable[Removal]) -> None:
+        """Tell the status that an undo leaves the changes of `removals`."""
+        for removal in {removal.claim.host: removal for removal in reversed([*removals])}.values():
+            self._history.add_left(removal)
+
+    def _report_failure(self, removal: Removal, outcome: RemovalAnswer) -> None:
+        """Report that `removal` was not made, and set the exit code."""
+        is_stale = outcome.status is Status.LEFT
+        code, problem = (StaleError.exit_code, "no longer matches the plan") if is_stale else (FAILED, "failed")
+        self.code = max(self.code, code)
+        self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {outcome.reason}")
+        self._history.add_failure(removal, outcome.reason or problem)
+
+    def report_deviation(self, removal: Removal, text: str) -> None:
+        """Report that `removal` deviates from the plan, and set the exit code accordingly."""
+        self.code = StaleError.exit_code
+        self.print_line(text)
+        self._history.add_failure(removal, "it no longer matches the plan")
+
+    def print_line(self, text: str) -> None:
+        """Print a line that may contain untrusted text from a host."""
+        self.console.write_note(one_line(self.project.secrets.mask(text)) + "\n")

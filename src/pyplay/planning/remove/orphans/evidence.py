@@ -1,0 +1,69 @@
+"""The rule that decides whether a task has stopped asking for a resource, so that a prune may remove it.
+
+That a plan lacks the resource does not end the claim: its task may have been skipped by accident. A claim ends only for
+one of three reasons:
+
+- its task was deleted;
+- its task was evaluated with all its inputs, and left the resource out;
+- its host is no longer in the task's play.
+
+`in_scope` gathers the evidence. The rule stands apart from that so that it can be read and tested as a whole.
+"""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import NamedTuple
+
+
+class Reason(StrEnum):
+    """The reasons for a ruling that other decisions depend on. Each value is what the user reads."""
+
+    TASK_IS_GONE = "its task is no longer in the project"
+    NOT_ASKED_FOR = "its task no longer asks for it"
+    HOST_HAS_LEFT = "the inventory lists its host, but no longer in the play"
+    UNDECIDED = "it is undecided until the apply"
+    NO_RECORD = "no apply has recorded what its task read"
+
+
+class Evidence(NamedTuple):
+    """What a plan knows about a claim that it does not renew.
+
+    Attributes:
+        gap: What is missing about a task that is, or may be, the claim's task (see `open_tasks`). Empty if nothing is.
+        task_exists: Whether the project has the task, or an include that it may be in and that was not entered.
+        is_in_play: Whether the host is in the task's play.
+        is_evaluated: Whether that task or include was evaluated on the host.
+        has_same_sources: Whether the inventory sources are known to include those with which the claim was made.
+        has_record: Whether the ledger knows what was read when the claim was last renewed.
+    """
+
+    gap: str = ""
+    task_exists: bool = True
+    is_in_play: bool = True
+    is_evaluated: bool = False
+    has_same_sources: bool = False
+    has_record: bool = True
+
+
+class Ruling(NamedTuple):
+    """Whether a claim has ended. `reason` says why, or else what is missing."""
+
+    has_ended: bool
+    reason: str
+
+
+def judge(evidence: Evidence) -> Ruling:
+    """Decide whether a claim has ended."""
+    if evidence.gap:
+        return Ruling(has_ended=False, reason=evidence.gap)
+    if not evidence.task_exists:
+        return Ruling(has_ended=True, reason=Reason.TASK_IS_GONE)
+    if not evidence.has_record:
+        return Ruling(has_ended=False, reason=Reason.NO_RECORD)
+    if evidence.is_in_play and evidence.is_evaluated:
+        return Ruling(has_ended=True, reason=Reason.NOT_ASKED_FOR)
+    if not evidence.is_in_play and evidence.has_same_sources:
+        return Ruling(has_ended=True, reason=Reason.HOST_HAS_LEFT)
+    missing = "its task was not reached" if evidence.is_in_play else "it was recorded without its inventory sources"
+    return Ruling(has_ended=False, reason=missing)

@@ -1,0 +1,325 @@
+"""Find the *open* tasks of a plan: those that may want more than their steps show. A prune keeps what they may want.
+
+A task is closed on a host only if it was evaluated there to the end, from complete configuration (see `doubts`). Every
+other task has a *gap*, a phrase for the user that says what is missing. A gap spreads through variables:
+
+    - set_fact: {wanted: "{{ sites | default([]) }}"}    # open, because `-e sites=…` was forgotten
+    - copy: {dest: "/etc/{{ item }}.conf", content: ""}
+      loop: "{{ wanted }}"                               # open, because `wanted` comes from an open task
+
+It spreads through groups and includes in the same way. A skipped task has no step, so it gets a *stand-in*: a step that
+holds what its text says about its resource. `possible_owners` matches those with the ledger's resources.
+
+An *address* names a task across runs, as in `site.yml > Web > Sites`. To *doubt* a variable is to note why its value
+may not be what the user means. An *evaluation* is one task on one host during the plan, with its *reads*: the
+variables, files and groups that its templates have used.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.read_log import STATE, Read
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.planning.model.steps import HostPlan, Plan, Step, Verdict
+from pyplay.planning.remove.orphans.doubts import Doubts
+from pyplay.planning.remove.orphans.evidence import Reason
+from pyplay.planning.remove.orphans.loaded_tasks import INCLUDES, IncludeReader, LoadedTasks
+from pyplay.planning.remove.orphans.trace import entered_by
+from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator
+
+    from pyplay.planning.record.attachments import TaskReads
+    from pyplay.planning.remove.orphans.trace import Evaluation, Trace
+    from pyplay.planning.remove.orphans.vanished import MissingInputs
+    from pyplay.run.project import Project
+
+_UNFINISHED = {
+    Verdict.FAILURE: "it failed, and that was ignored or rescued",
+    Verdict.UNDECIDED: Reason.UNDECIDED,
+    Verdict.CONTINGENT: "it runs only after a failure",
+}
+_ONLY_IF_NOTIFIED = "it runs only when it is notified"
+_NOT_REACHED = "it was not reached"
+
+
+class OpenTask(NamedTuple):
+    """An open task.
+
+    Attributes:
+        step: One of its steps, or a stand-in whose arguments are only the literal ends of the real ones.
+        gap: What is missing.
+        is_unread: Whether it is an include whose tasks cannot be determined without running it.
+        only_choice_is_open: Whether it is an include that has run, but might have chosen another file or role, as
+            `include_tasks: "{{ flavour }}.yml"` might. It `is_unread`, because that other file is unknown.
+        skipped_include: The address of the include that would load it, if the plan has not entered that.
+        settled_loop: Its reads, if its loop has the right items and only the names of their resources are in doubt.
+    """
+
+    step: Step
+    gap: str
+    is_unread: bool = False
+    only_choice_is_open: bool = False
+    skipped_include: str = ""
+    settled_loop: TaskReads | None = None
+
+
+class _Candidate(NamedTuple):
+    """A task that is open on a host unless its `gap` is empty, and whether it has run there."""
+
+    task: Task
+    gap: str
+    has_run: bool = False
+
+
+class OpenTasks:
+    """The open tasks of `plan`, whose evaluations are in `trace`.
+
+    `missing_inputs` and `limit` say how vanished sources and `--limit` have left the inputs incomplete, if they have.
+
+    Attributes:
+        missing_tasks: Why the project may lack tasks that nobody has deleted, or "".
+    """
+
+    def __init__(
+        self,
+        project: Project,
+        plan: Plan,
+        trace: Trace,
+        loaded: LoadedTasks,
+        *,
+        missing_inputs: MissingInputs,
+        limit: str,
+    ) -> None:
+        self._loader = project.loader
+        self._plan, self._trace, self._loaded, self._limit = plan, trace, loaded, limit
+        self._doubts = doubts = Doubts(project, trace, missing_inputs, limit)
+        self._recorded_conditions = missing_inputs.conditions
+        self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
+        doubts.all_variables = doubts.all_variables or self.missing_tasks
+        self._includes = IncludeReader(project)
+        self._by_host: dict[str, list[OpenTask]] = {}
+        self._stand_ins: dict[_Candidate, list[OpenTask]] = {}
+        self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
+        self._gaps: dict[Evaluation, str] = {}
+        self._name_gaps: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
+        self._evaluated = {evaluation.task for evaluation in trace.evaluations}
+        # The trace has a meta task only if that has ended a host, a role or a play.
+        self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)
+        if limit and any(map(self._may_regroup_elsewhere, loaded.tasks)):
+            doubts.groups = doubts.groups or limit
+        self._doubt_unevaluated_tasks()
+        self._follow_run(project)
+
+    def _doubt_unevaluated_tasks(self) -> None:
+        """Doubt the variables that handlers and unreached tasks would set. An earlier run may have had them."""
+        played = {task.play_id for task in self._evaluated}
+        for task in self._loaded.tasks:
+            if task in self._loaded.handlers:
+                self._pass_on([task], _ONLY_IF_NOTIFIED)
+            elif task not in self._evaluated and task.play_id in played:
+                self._pass_on([task], _NOT_REACHED, doubts_unnamed=False)
+
+    def _follow_run(self, project: Project) -> None:
+        """Add the plays and evaluations in the order of the run, since each casts doubt only on what comes after it."""
+        plays = list(self._loader.plays.values())
+
+        def add_next_play() -> None:
+            play = plays.pop(0)
+            self._add_play(play, project.reads.parts.get(("hosts", play.id), ()))
+
+        for evaluation in self._trace.evaluations:
+            while plays and plays[0].id <= evaluation.task.play_id:
+                add_next_play()
+            self._add(evaluation)
+        while plays:
+            add_next_play()
+
+    def _add_play(self, play: Play, pattern: Iterable[Read]) -> None:
+        """Doubt the hosts of `play` if the reads of its `pattern` are in doubt, as with `hosts: "{{ targets }}"`.
+
+        A host that the play misses also misses the variables that its tasks set.
+        """
+        doubt = self._doubts.about(pattern, play)
+        self._doubts.patterns[play.id] = self._doubts.groups or doubt
+        if doubt:
+            self._pass_on((task for task in self._loaded.tasks if task.play_id == play.id), doubt)
+
+    def _may_regroup_elsewhere(self, task: Task) -> bool:
+        """Whether `task` could have changed the groups on a host that `--limit` leaves out."""
+        return traits_of(task.resolved_action).regroups or (task.kind in INCLUDES and task not in self._evaluated)
+
+    def _add(self, evaluation: Evaluation) -> None:
+        """Find the gap of `evaluation`, and pass it on to the variables and groups that the task sets or would set."""
+        task, doubts = evaluation.task, self._doubts
+        play = self._loader.plays[task.play_id]
+        earlier_doubt = evaluation.earlier_doubt or doubts.about(evaluation.vars_files, play)
+        doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
+        gap = self._gaps[evaluation] = self._gap_of(evaluation, doubt_about)
+        self._earlier.add(task)
+        if not gap:
+            self._name_gaps[evaluation] = doubt_about(evaluation.reads.item_names)
+            # `when: port is undefined` may be true only because `-e port=…` was forgotten. Running that include
+            # leaves no task out, but what its tasks set may be a fallback.
+            if task.kind in INCLUDES and not evaluation.is_skipped and (doubt := doubt_about(evaluation.reads.all)):
+                inside = (other for other in self._loaded.tasks if other.address.startswith(task.address))
+                self._pass_on(inside, doubt, doubts_unnamed=False)
+            return
+        affected = [task]
+        if task.kind is TaskKind.META:  # it has ended a host, a role or the play
+            doubts.play_hosts = doubts.play_hosts or gap
+            affected = [
+                other for other in self._loaded.tasks if other.play_id == play.id and other not in self._earlier
+            ]
+        elif task.kind in INCLUDES:
+            affected = [included.task for included in self._includes.with_included(task)]
+            doubts.add_results(affected)
+            self._doubt_included_variables(task, gap)
+        self._pass_on(affected, gap, doubts_unnamed=evaluation.unfinished is not Verdict.CONTINGENT)
+
+    def _doubt_included_variables(self, include: Task, gap: str) -> None:
+        """Doubt the variables that the open `include` brings: those of public roles, or all if it cannot be read."""
+        doubts = self._doubts
+        itself, *inside = self._includes.with_included(include)
+        if include.args.get("public"):
+            roles = {task.role.path: task.role for task, _ in inside if task.role}
+            for role in roles.values():
+                for name in (*role.defaults, *role.vars):
+                    doubts.variables[name] = f"`{name}` comes from a role, and {gap}"
+        if itself.is_unread or any(included.is_unread for included in inside):
+            doubts.all_variables = doubts.all_variables or f"'{include.label}' may include other tasks, and {gap}"
+
+    def _pass_on(self, tasks: Iterable[Task], gap: str, *, doubts_unnamed: bool = True) -> None:
+        """Doubt the variables and groups that `tasks` set.
+
+        An `include_vars` or `group_by` does not name its variables. With `doubts_unnamed`, it casts doubt on all.
+        """
+        doubts = self._doubts
+        for task in tasks:
+            names = (*names_set_by(task), *self._trace.variables.get(task, ()))
+            traits = traits_of(task.resolved_action)
+            doubts.variables |= {name: f"`{name}` comes from '{task.label}', and {gap}" for name in names}
+            if traits.regroups:
+                doubts.groups = doubts.groups or f"'{task.label}' changes the groups, and {gap}"
+            if doubts_unnamed and (traits.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
+                doubts.all_variables = doubts.all_variables or f"'{task.label}' loads variables, and {gap}"
+
+    def _gap_of(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> str:
+        """Return the gap of `evaluation`, or "". `doubt_about` says why some reads cannot be relied on."""
+        task, reads = evaluation.task, evaluation.reads
+        if evaluation.unfinished is not None:
+            return _UNFINISHED[evaluation.unfinished]
+        traits = traits_of(task.resolved_action)
+        sets_variables = traits.layer in ("set_facts", "include_vars") or traits.regroups
+        if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
+            return self._limit  # another host than usual may have run it
+        # Jinja stops at the first false operand of `version and not installed.stat.exists`.
+        # The ledger has what that condition read during the apply.
+        recorded = (read for condition, read in self._recorded_conditions if condition in reads.false_conditions)
+        return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
+
+    def of(self, host: str) -> list[OpenTask]:
+        """Return the tasks that are open on `host`."""
+        if host not in self._by_host:
+            steps = self._plan.hosts.get(host, HostPlan()).steps
+            open_steps = [OpenTask(step, gap) for step in steps if (gap := _gap_of_step(step))]
+            loops_with_doubtful_names = [
+                OpenTask(_stand_in(evaluation.task), gap, settled_loop=evaluation.reads)
+                for evaluation in self._trace.by_host.get(host, {}).values()
+                if (gap := self._name_gaps.get(evaluation))
+            ]
+            self._by_host[host] = [*open_steps, *loops_with_doubtful_names, *self.stand_ins(host)]
+        return self._by_host[host]
+
+    def stand_ins(self, host: str) -> Iterator[OpenTask]:
+        """Yield a stand-in for each task that is open on `host`, and for the tasks that it may include."""
+        for candidate in self._candidates(host):
+            task, gap, has_run = candidate
+            if not gap:
+                continue
+            if has_run and task.loop is None and task.kind in INCLUDES:
+                yield OpenTask(_stand_in(task), gap, is_unread=True, only_choice_is_open=True)
+                continue
+            if candidate not in self._stand_ins:
+                self._stand_ins[candidate] = list(self._new_stand_ins(task, gap, has_run=has_run))
+            yield from self._stand_ins[candidate]
+
+    def _new_stand_ins(self, task: Task, gap: str, *, has_run: bool) -> Iterator[OpenTask]:
+        if task in self._loaded.handlers:
+            yield OpenTask(replace(_stand_in(task), handler=True), gap)
+            return
+        for inner, is_unread in self._includes.with_included(task):
+            skipped_include = "" if inner is task or has_run else task.address
+            yield OpenTask(_stand_in(inner), gap, is_unread, skipped_include=skipped_include)
+
+    def _candidates(self, host: str) -> Iterator[_Candidate]:
+        """Yield the tasks that may be open on `host`: first those that it has evaluated, and then the others."""
+        evaluations = self._trace.by_host.get(host, {})
+        for evaluation in evaluations.values():
+            if self._gaps[evaluation] and evaluation.task not in self._loaded.handlers:
+                has_run = not (evaluation.is_skipped or evaluation.unfinished)
+                yield _Candidate(evaluation.task, self._gaps[evaluation], has_run)
+        plays = self._plan.hosts.get(host, HostPlan()).plays
+        entered = entered_by(evaluations)
+        role_uses = {_role_use(evaluation.task) for evaluation in evaluations.values()}
+        was_cut_short = host in self._trace.failures or self._has_ended_early
+        for task in self._loaded.tasks:
+            is_in_play = self._loader.plays[task.play_id].address in plays
+            if task in self._loaded.handlers:
+                yield _Candidate(task, _ONLY_IF_NOTIFIED)
+            elif task.address in evaluations or task.kind is TaskKind.META:
+                continue
+            elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
+                yield _Candidate(task, self._gap_of_run_once(task))
+            elif not is_in_play:
+                if gap := self._doubts.patterns[task.play_id]:
+                    yield _Candidate(task, f"its host is not in the play, but {gap}")
+            elif task.role is None or _role_use(task) not in role_uses:  # a role that is listed twice runs once
+                include = self._loaded.include_of(task.address)
+                # If the host has not entered its file, the include itself says whether the task is open.
+                if include is None or include.content in entered or was_cut_short:
+                    yield _Candidate(task, _NOT_REACHED)
+
+    def _gap_of_run_once(self, task: Task) -> str:
+        """Return the gap of a `run_once` task on the hosts that did not run it."""
+        evaluations = [evaluation for evaluation in self._trace.evaluations if evaluation.task is task]
+        is_switched_off = all(evaluation.is_skipped and not self._gaps[evaluation] for evaluation in evaluations)
+        return self._limit or ("" if is_switched_off else "it has `run_once`, and was evaluated on another host")
+
+
+def _doubt_about_imports(loaded: LoadedTasks) -> str:
+    """Return a phrase if an import has read something that is not known to be configuration, and otherwise ""."""
+    phrase = min((read.name for read in loaded.reads if read.kind == STATE), default="")
+    return f"in an import, {phrase}" if phrase else ""
+
+
+def _loads_any_name(task: Task) -> bool:
+    """Whether `task` sets variables whose names cannot be told from its text, as `include_vars` does."""
+    is_loader = traits_of(task.resolved_action).layer in ("set_facts", "include_vars")
+    return is_loader and task.kind not in INCLUDES and sets_any_name(task)
+
+
+def _role_use(task: Task) -> Any:
+    """Return a value that is equal for the copies of one task in a role that its play lists twice."""
+    return task.role and (task.play_id, task.origin, task.role.identity, task.include_params and task.address)
+
+
+def _gap_of_step(step: Step) -> str:
+    if step.verdict in _UNFINISHED or step.open_ended:
+        return _UNFINISHED.get(step.verdict, _UNFINISHED[Verdict.UNDECIDED])
+    return "" if any(step.resources) else "it does not say what it manages"
+
+
+def _stand_in(task: Task) -> Step:
+    """Return a step for `task`. Each argument is reduced to its literal end: `{{ dir }}/a.conf` becomes `/a.conf`."""
+    suffixes = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
+    # Without a path or name, a `run_once` task would resemble every task with its module on the other hosts.
+    is_vague = task.run_once and not any(map(suffixes.get, ("dest", "path", "name")))
+    route = {"ansible_become_user": task.become_user} if isinstance(task.become_user, str) else {}
+    action = "" if is_vague else task.resolved_action
+    return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=suffixes, route=route)

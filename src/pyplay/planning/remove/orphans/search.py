@@ -1,0 +1,158 @@
+"""Search the ledger for a plan's *orphans*: the recorded resources that no task asks for any more.
+
+A `ScopeView` judges which claims have ended, and this module turns that into removals and notes.
+
+A resource is *unproven* if the plan does not manage it, but cannot show that its claim has ended: its task may have
+been skipped only because a variable is missing. It stays, and the user gets the command that removes it.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.model import Ownership
+from pyplay.planning.git import git_of
+from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
+from pyplay.planning.model.removals import Disposition, Orphans, Removal
+from pyplay.planning.model.steps import Verdict
+from pyplay.planning.remove.common.needs import needs_of
+from pyplay.planning.remove.common.order import in_order
+from pyplay.planning.remove.common.selection import count_left, left_note, removal_command, reopened, with_commands
+from pyplay.planning.remove.common.stack_notes import stack_notes
+from pyplay.planning.remove.common.staying import decide
+from pyplay.planning.remove.orphans.coverage import PlanCoverage
+from pyplay.planning.remove.orphans.in_scope import ScopeView
+from pyplay.planning.remove.orphans.memberships import with_revocations
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Sequence
+
+    from pyplay.ledger.model import LedgerEntry
+    from pyplay.planning.model.steps import Basis, Plan
+    from pyplay.planning.record.last_wanted import ClaimId
+    from pyplay.planning.remove.execute.remover import Remover
+    from pyplay.planning.remove.orphans.trace import Trace
+    from pyplay.run.project import Project
+
+
+def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
+    """Return the orphans, and with `--prune` also the unproven resources. `plan` must cover the whole playbook."""
+    project, ledger = remover.project, remover.ledger
+    prunes = project.request.prune
+    removals, unproven = list[Removal](), list[Removal]()
+    undecided: set[str] = set()  # the names of tasks
+    unwanted: list[ClaimId] = []
+    left = 0
+    coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
+    causes = None
+    acting_hosts = _hosts_acting_in_scopes(plan)
+    # The entries of a *void* scope may describe another machine than the one that has its name now.
+    for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
+        entries = reopened(ledger.entries(scope).values(), partial(remover.may_take_data, basis.stack))
+        view = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
+        if found := _removals_in_scope(remover, view, entries):
+            from pyplay.planning.remove.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
+
+            causes = causes or Causes(project, coverage)
+            removals += causes.added_to(found, view)
+        if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
+            left += count_left(entries, basis.stack, [entry.key.id for entry in entries if view.manages(entry)])
+        unwanted += (
+            (claim.host, claim.order) for entry in entries for claim in entry.claims if view.is_unwanted(entry, claim)
+        )
+        if not prunes:
+            continue
+        staying = list[Removal]()
+        for kept in _unproven(view, entries):
+            if (name := view.owners.undecided_task(kept.entry, kept.claim)) is None:
+                staying.append(kept)
+            elif kept.entry.ownership is not Ownership.OBSERVED:
+                undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
+        unproven += _with_commands(remover, staying)
+    removals = remover.spare_shared(removals, plan, basis.machines)
+    notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
+    notes += left_note(left)
+    if prunes:
+        notes += stack_notes(project, ledger, basis.stack, removals)
+        notes += _untracked_modules_note(plan)
+    unwanted += ((removal.claim.host, removal.claim.order) for removal in removals if removal.revoked)
+    orphans = Orphans(
+        removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
+    )
+    return with_commands(orphans, project.request, basis.stack), unproven
+
+
+def _removals_in_scope(remover: Remover, view: ScopeView, entries: Collection[LedgerEntry]) -> list[Removal]:
+    """Return the removals for the ended claims among `entries`, and for the groups that users have to leave."""
+    project = remover.project
+    decided: list[Removal] = []
+    if view.has_ended_claims():
+        decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
+    explained = [_explained(project, view, removal) for removal in decided]
+    return with_revocations(remover, view, entries, explained)
+
+
+def _untracked_modules_note(plan: Plan) -> Iterator[str]:
+    """Name the third-party modules that report no resources. An item dropped from one of those stays on its host."""
+    all_steps = (step for _, host in planned_hosts(plan) for step in host.steps)
+    steps = [step for step in all_steps if not traits_of(step.action).name]  # only built-in modules have a name there
+    probed = (step for step in steps if step.verdict in (Verdict.NONE, Verdict.ACTION))
+    untracked = {step.action for step in probed if not (step.harmless or step.handler)}
+    untracked -= {step.action for step in steps if any(step.resources)}
+    if names := sorted({action.removeprefix(HANDED_OVER_PREFIX) for action in untracked}):
+        yield (
+            f"The ledger does not know what {', '.join(names)} has made, so none of that is pruned. "
+            "Remove it with a task, such as one with `state: absent`."
+        )
+
+
+def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield those of `staying` that pyplay has changed, with commands that work from top to bottom.
+
+    An *observed* resource, which pyplay has never had to change, is not listed. But it keeps what it needs, as
+    `~/.profile` does its owner. So the first command that it would stop names it too, which leaves it in place.
+    """
+    listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
+    positions = {kept.key.id: position for position, kept in enumerate(listed)}
+    entries_by_command = [[kept.entry] for kept in listed]
+    observed = (kept.entry for kept in staying if kept.key.id not in positions)
+    for entry in observed:
+        if needed := [positions[need] for need in needs_of(entry.key.id, entry.needs) if need in positions]:
+            entries_by_command[min(needed)].append(entry)
+    for kept, entries in zip(listed, entries_by_command, strict=True):
+        rule = remover.rule(kept.entry, kept.claim)
+        can_revert = rule.remove if kept.entry.ownership is Ownership.OWNED else rule.restore
+        yield replace(kept, command=removal_command(remover.project.request, entries)) if can_revert else kept
+
+
+def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:
+    """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
+    if removal.disposition is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
+        removal = replace(removal, command=removal_command(project.request, [removal.entry]))
+    ruling = view.ruling(removal.entry, removal.claim)
+    return replace(removal, evidence=str(ruling.reason) if ruling else "")
+
+
+def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
+    """Yield a `KEEP` for each resource that stays only for lack of evidence."""
+    for entry in entries:
+        if entry.attributes is None or view.manages(entry):
+            continue
+        judged = ((claim, view.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
+        for claim, ruling in judged:
+            if ruling is not None and not ruling.has_ended:
+                yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=str(ruling.reason))
+                break
+
+
+def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
+    """Return, for each scope, the hosts whose tasks act on it, by managing a resource or running a command there."""
+    hosts = {scope: dict.fromkeys(names) for scope, names in hosts_by_scope(plan).items()}
+    for name, host in planned_hosts(plan):
+        for scope in {name, *(step.scope or name for step in host.steps)}:
+            hosts.setdefault(scope, {})[name] = None
+    return {scope: list(names) for scope, names in hosts.items()}

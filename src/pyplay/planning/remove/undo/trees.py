@@ -1,0 +1,109 @@
+"""A task that writes a whole tree saves none of its files. So what a later task finds there is no former state."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
+from pyplay.ledger.model import Ownership
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Change, text_digest
+from pyplay.planning.remove.common.needs import is_within
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry
+    from pyplay.ledger.store.sql import Ledger
+
+
+def crediting_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[ChangeRecord]:
+    """Return a run's `changes`, in which a directory that it has cloned and then deleted has no former state."""
+    records = list(changes)
+    clones = defaultdict[str, dict[str, bool]](dict)  # by scope and path: whether the directory itself is new
+    inside = defaultdict[str, list[int]](list)  # by scope: the positions of the changes to cloned paths
+    for position, record in enumerate(records):
+        scope, kind, path = record.entry.key
+        if kind == "checkout" and record.before is None:
+            found = json.loads(ledger.content(record.kept) or "{}").get("directory")
+            if found != "used":
+                clones[scope][path] = found is None
+        elif kind == "path":
+            if clones[scope].get(path) or any(path.startswith(top + "/") for top in clones[scope]):
+                inside[scope].append(position)
+            if record.change is Change.REMOVE and (record.before or {}).get("type") == "directory":
+                for earlier in inside[scope]:
+                    records[earlier] = _gone_with(records[earlier], path)
+    return records
+
+
+def _gone_with(record: ChangeRecord, directory: str) -> ChangeRecord:
+    if not is_within(record.entry.key.identity, directory):
+        return record
+    return replace(record, before=None, kept="", entry=replace(record.entry, attributes=None))
+
+
+def overwritten_first(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[tuple[Key, LedgerEntry]]:
+    """Yield the resources that a run has overwritten with a tree and then set again, each with that tree.
+
+    Reverting the second change would leave, say, the default settings of a release, which the host has never run with.
+    """
+    trees = defaultdict[str, list["ChangeRecord"]](list)  # by scope
+    for record in changes:
+        key = record.entry.key
+        if trees[key.scope] and _was_not_as_recorded(record):
+            yield from ((key, tree.entry) for tree in trees[key.scope] if _has_written(ledger, tree, record.entry))
+        if record.change is Change.UPDATE and not record.is_removal and _saves_no_files(ledger, record):
+            trees[key.scope].append(record)
+
+
+def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool:
+    """Whether `tree` has written the file of `entry`. If its record does not say, it may have, unless that is added."""
+    file = entry.key.id.file
+    if (entry.attributes or {}).get("type") == "directory":  # a tree sets owner and mode of those that it finds, too
+        return is_within(file, tree.entry.key.id.file)
+    if overwritten := json.loads(ledger.content(tree.kept) or "{}").get("overwritten"):
+        return text_digest(file)[:12] in str(overwritten)
+    is_added = entry.key.kind == "path" and entry.ownership is Ownership.OWNED
+    return is_within(file, tree.entry.key.id.file) and not is_added
+
+
+def _was_not_as_recorded(record: ChangeRecord) -> bool:
+    if record.previous is None or record.is_removal or record.entry.claims[0].implied:
+        return False
+    recorded, found = record.previous.attributes, record.before
+    if recorded is None or found is None:
+        return recorded is not found
+    return any(recorded.get(name, value) != value for name, value in found.items())
+
+
+def _saves_no_files(ledger: Ledger, update: ChangeRecord) -> bool:
+    was_modified = update.entry.key.kind == "checkout" and bool((update.before or {}).get("modified"))
+    return was_modified or kind_of(update.entry.key.kind).saves_nothing or _is_recursive(ledger, update, "copy")
+
+
+def _is_recursive(ledger: Ledger, record: ChangeRecord, module: str) -> bool:
+    """Whether `module` has changed a directory together with what it holds."""
+    if (record.before or {}).get("type") != "directory" or short_name(record.entry.claims[0].module) != module:
+        return False
+    return "recursive" in json.loads(ledger.content(record.kept) or "{}")
+
+
+def before_recursion(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[ChangeRecord]:
+    """Yield a run's `changes`, with the recorded owner and mode in place of those that its `recurse` had just set."""
+    trees = defaultdict[str, list["LedgerEntry"]](list)  # by scope
+    for record in changes:
+        scope, kind, path = record.entry.key
+        recorded = record.previous.attributes if record.previous and kind == "path" else None
+        above = (tree for tree in trees[scope] if is_within(path, tree.key.identity))
+        names = {name for tree in above for name in tree.claims[0].watched} & {"owner", "group", "mode"}
+        if names and recorded and record.before:
+            former = {name: recorded[name] for name in names.intersection(recorded, record.before)}
+            yield replace(record, before={**record.before, **former})
+        else:
+            yield record
+        if _is_recursive(ledger, record, "file"):
+            trees[scope].append(record.entry)

@@ -1,0 +1,420 @@
+"""Work out the removals that undo the changes of one run.
+
+The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
+removed or pruned is restored. What it has only found is forgotten, since that may have come with a change.
+
+A resource that a later run has changed again is kept, since undoing would lose that change, too. The run's *actions*,
+such as commands, cannot be undone. They are listed, and what they are built on stays.
+
+The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
+"""
+
+from __future__ import annotations
+
+import json
+import posixpath
+from collections import defaultdict
+from itertools import dropwhile
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.dataclass import replace
+from pyplay.base.source.prefixes import short_name
+from pyplay.base.state import timed_name
+from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes, Change, ResourceId
+from pyplay.ledger.resources.undo import UndoRule
+from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.remove.common.dispositions import (
+    Rules,
+    describe,
+    holds_its_needs,
+    keep_needed,
+    lost_as_a_whole,
+    other_claims,
+    own_disposition,
+)
+from pyplay.planning.remove.common.needs import is_within, needs_of, new_service_state
+from pyplay.planning.remove.common.order import Graph
+from pyplay.planning.remove.common.undo_data import undo_data_of
+from pyplay.planning.remove.undo.trees import before_recursion, crediting_clones, overwritten_first
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.model import Claim
+    from pyplay.ledger.store.sql import Ledger
+
+
+class RunUndo:
+    """Plans how to undo the changes of one run.
+
+    The attribute `scopes` holds the changes by scope, and then by resource.
+    """
+
+    def __init__(self, ledger: Ledger, run: str, changes: Iterable[ChangeRecord]) -> None:
+        self._ledger, self._run = ledger, run
+        self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
+        self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
+        self._built_on: dict[Key, LedgerEntry] = {}  # what the run has created, with a later action that names it
+        self._before_command: set[Key] = set()  # what has changed before a command that has reported a change
+        changes = crediting_clones(ledger, before_recursion(ledger, changes))
+        self._overwritten = dict(overwritten_first(ledger, changes))
+        for record in changes:
+            key = record.entry.key
+            in_scope = self.scopes[key.scope]
+            if key.kind == ACTION:
+                self._add_action(record.entry, in_scope)
+            else:
+                in_scope[key].append(record)
+                if key.kind == "service" and _has_started_again(in_scope[key]):
+                    self._add_restart(key.scope, _claim_of(record))
+
+    def _add_restart(self, scope: str, claim: Claim) -> None:
+        """Note that the service of `claim` will run with what the undo reverts, as after a task that restarts it."""
+        key, attributes = Key(scope, ACTION, short_name(claim.action)), {"reported": True, "restarts": True}
+        self._add_action(LedgerEntry(key=key, attributes=attributes, claims=(claim,)), {})
+
+    def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
+        """Note `action`, and those of the `earlier` changes that it names, or names a directory above.
+
+        A task that reports no change may be a mere test of a file. So it counts only for a directory of this run.
+        """
+        removal, tasks = _left_action(action), self._actions[action.key.scope]
+        is_reported = has_reported_change(removal)
+        if is_reported or removal.claim.claimant not in tasks:
+            tasks[removal.claim.claimant] = removal
+        named = set(action.needs)
+        if not is_reported:
+            made = (key.id for key, records in earlier.items() if _has_made_directory(records[0]))
+            named = (
+                named.intersection(made)
+                if named and traits_of(removal.claim.action).runs_command
+                else set[ResourceId]()
+            )
+        elif traits_of(removal.claim.action).runs_command:
+            self._before_command.update(earlier)
+        for key in earlier if named else ():
+            if key.id in named or not named.isdisjoint(needs_of(key.id, ())):
+                self._built_on[key] = action
+
+    def claims_in(self, scope: str) -> list[Claim]:
+        """Return the claims of the tasks that have made the changes, or whose resources were removed."""
+        claims = [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
+        return claims + [action.claim for action in self._actions[scope].values()]
+
+    def actions_in(self, scope: str) -> list[Removal]:
+        """Return the actions of a scope, as removals that keep everything as it is."""
+        return list(self._actions[scope].values())
+
+    def claims_before_commands(self) -> list[Claim]:
+        """Return the claims of the changes that a command has followed."""
+        return [_claim_of(change) for key in self._before_command for change in self.scopes[key.scope][key]]
+
+    def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
+        """Return the removals of a scope, in order. Changes that were already undone are skipped."""
+        removals = {
+            key: self._removal(entries.get(key), records, rules, with_data=with_data)
+            for key, records in self.scopes[scope].items()
+            if self._is_due(entries.get(key), records)
+        }
+        # A secret name that cannot be decrypted differs between records, so the lookup above misses it. Its
+        # placeholder, the alias, does not differ. Such a resource is listed as kept.
+        changed_entries = (records[0].entry for records in self.scopes[scope].values())
+        aliases = {entry.alias for entry in changed_entries if not entry.is_named}
+        for entry in entries.values():
+            if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
+                removals[entry.key] = own_disposition(entry, entry.last_claims, rules, with_data=with_data)
+        for key in removals.keys() & self._built_on.keys():
+            if removals[key].disposition is Disposition.REMOVE:
+                reason = f"the task '{self._built_on[key].claims[0].shown_name}' is not undone, and may need it"
+                removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
+        for key, reason in self._left_with_trees(removals):
+            removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
+        staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
+        keep_needed(removals, staying)
+        ordered = Graph(reversed(removals.values())).sorted()
+        before_files = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), ordered[::-1])
+        for early in before_files:
+            if new_service_state(early) == "started":
+                self._add_restart(scope, early.claim)
+        unchanged = (entry for key, entry in entries.items() if ordered and key not in self.scopes[scope])
+        return [*ordered, *filter(None, map(self._release, unchanged))]
+
+    def _left_with_trees(self, removals: Mapping[Key, Removal]) -> Iterator[tuple[Key, str]]:
+        """Yield the changes that stay with a tree whose former files are lost, each with the reason."""
+        for key in [key for key in removals.keys() & self._overwritten.keys() if removals[key].changes]:
+            tree = self._overwritten[key]
+            yield key, f"cannot be undone: the task '{tree.claims[0].shown_name}' has overwritten its former state"
+            if tree.key in removals and removals[tree.key].changes:
+                yield tree.key, "cannot be undone: the files that it has overwritten; apply the earlier version"
+
+    def _release(self, entry: LedgerEntry) -> Removal | None:
+        """Return the end of the claims that the run has added to a resource which it has found right."""
+        own = (claim for claim in entry.claims if claim.run == self._run and not claim.lifecycle)
+        claims = tuple(claim for claim in own if timed_name(claim.order / 1e6) > self._run)
+        is_record_needed = entry.ownership is not Ownership.OBSERVED and len(claims) == len(entry.claims)
+        if not claims or is_record_needed or entry.run >= self._run or not entry.is_readable:
+            return None
+        return Removal(entry=entry, claims=claims, disposition=Disposition.RELEASE, gone=True)
+
+    def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
+        """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
+        last, previous = records[-1], records[0].previous
+        if not last.is_removal:
+            return current is not None and current.run >= self._run
+        if current is None or not current.claims:
+            return True
+        if not changes_among(records):
+            return False
+        is_confirmed = last.change is Change.NONE  # otherwise only the host knows whether the removal was made
+        return not (is_confirmed and previous and _version_of(current) == _version_of(previous))
+
+    def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
+        """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
+        if removal is not None:
+            return removal.disposition is Disposition.KEEP or holds_its_needs(removal)
+        is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
+        return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
+
+    def _removal(
+        self, current: LedgerEntry | None, records: list[ChangeRecord], rules: Rules, *, with_data: bool
+    ) -> Removal:
+        """Return the removal that restores one resource to its state before the first change in `records`."""
+        if records[-1].is_removal and (current is None or current.run <= self._run):
+            # A removal rests on what the host has shown at that time, and on no earlier undo data.
+            current = replace(records[-1].previous or records[-1].entry, run=self._run, kept="")
+        current = current or records[-1].entry
+        if not (changes := changes_among(records)):
+            return Removal(
+                entry=current, claims=current.claims, disposition=Disposition.RELEASE, gone=True, returns=True
+            )
+        first, last = changes[0], changes[-1]
+        was_created = first.before is None
+        # Decide as if this run were the only one that had ever touched the resource.
+        ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
+        entry = replace(current, ownership=ownership, original=first.before, attributes=self._state_after(last))
+        claims = (*first.entry.claims, *current.claims)
+        removal = own_disposition(entry, claims, rules, with_data=with_data, undone=current)
+        undo_data_digests = tuple(record.kept for record in records if record.kept)
+        returns = not was_created and (last.is_removal or entry.attributes is None)
+        removal = replace(removal, kept=undo_data_digests, returns=returns, remains=False)
+        if not removal.sealed:
+            removal = self._with_saved_data(removal, was_pruned=last.is_removal)
+        if current.run != self._run:
+            reason = f"run {current.run} changed it later; undo that run first"
+            return replace(removal, disposition=Disposition.KEEP, reason=reason)
+        other_stacks = {claim.stack for claim in current.claims if claim.present} - {_claim_of(first).stack}
+        if was_created and other_stacks:
+            reason = f"the stack {min(other_stacks)} also manages it"
+            return replace(removal, disposition=Disposition.KEEP, reason=reason)
+        if was_created and entry.attributes is None:  # the run has removed it again
+            return replace(removal, disposition=Disposition.RELEASE, gone=True)
+        return removal
+
+    def _state_after(self, change: ChangeRecord) -> Attributes | None:
+        """Return how `change` has left its resource. An entry lacks a `chown` by hand that no task cares about."""
+        recorded, found = change.entry.attributes, change.before
+        if change.is_removal or recorded is None or found is None:
+            return recorded
+        altered = json.loads(self._ledger.content(change.kept) or "{}").get("altered", recorded)
+        names = {"owner", "group", "mode"} if change.entry.key.kind == "path" else set(found)
+        untouched = names.intersection(found, recorded).difference(altered)
+        return {**recorded, **{name: found[name] for name in untouched}}
+
+    def _with_saved_data(self, removal: Removal, *, was_pruned: bool) -> Removal:
+        """Return `removal` with the ways to revert it that only an undo takes, since it has the data of one run."""
+        rule, kind, former = removal.rule, kind_of(removal.key.kind), removal.entry.original
+        undo_data = undo_data_of(self._ledger, removal)
+        if kind.saved and not isinstance(rule.restore, bool):
+            removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
+        if "file" in undo_data and not removal.is_spared:  # the edits of a third-party module
+            removal = replace(removal, rule=UndoRule(remove=True, restore=True))
+        elif not removal.returns:
+            return removal
+        elif removal.entry.attributes is None and rule.restore is not True and not rule.roll_back:
+            lost = lost_as_a_whole(removal, self._ledger.arguments(removal.claim.arguments) or {})
+            has_attributes = rule.restore and kind.returns_with is not None
+            if not (lost or was_pruned or has_attributes):
+                lost = f"{removal.claim.module} has no way to bring it back"
+            if lost:
+                return replace(removal, disposition=Disposition.KEEP, reason=f"cannot be undone: {lost}")
+        disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
+        return replace(removal, disposition=disposition, former=former, reason="")
+
+    def completed(self, probed: Iterable[Removal]) -> list[Removal]:
+        """Return the `probed` removals as they are shown and carried out."""
+        removals = list(_without_losses_in_checkouts(list(map(self._as_shown, probed))))
+        return keeping_tasks_whole(self._keeping_last_copies(removals, not_undone(removals)))
+
+    def _as_shown(self, removal: Removal) -> Removal:
+        removal = replace(removal, loss="", remains=False)  # no undo can be undone
+        if removal.returns and removal.gone:
+            return replace(removal, disposition=Disposition.RELEASE)
+        had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
+        is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
+        undo_data = undo_data_of(self._ledger, removal) if is_restored else dict[str, Any]()
+        if loss := undo_data.get("loss"):
+            removal = replace(removal, reason=f"cannot be undone: {loss}", gone=False)
+            if removal.returns and undo_data.get("content") is False:  # the host may only have missed its directory
+                return replace(removal, disposition=Disposition.KEEP)
+        if kind_of(removal.key.kind).saves_nothing and removal.former and removal.changes and not removal.returns:
+            return replace(removal, disposition=Disposition.KEEP)  # the host has said what it cannot restore
+        stays_on_host = removal.former or not removal.gone
+        if removal.disposition is Disposition.FORGET and stays_on_host:  # the playbook still manages it
+            return replace(removal, disposition=Disposition.KEEP)
+        return removal
+
+    def _keeping_last_copies(self, probed: Sequence[Removal], left: Iterable[Removal]) -> list[Removal]:
+        """Return `probed` without the removals that count on an original which does not come back.
+
+        Such a removal would delete the backup of a lost file, or point a link back to a release that lacks one.
+        `left` are the changes that are not undone.
+        """
+        lost: defaultdict[str, set[str]] = defaultdict(set)
+        for entry in (removal.entry for removal in left):
+            if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
+                lost[entry.key.scope].add(entry.key.identity)
+        removals = {removal.key: removal for removal in probed}
+        staying: list[LedgerEntry] = []
+        for key, removal in removals.items():
+            if not removal.changes or removal.returns:
+                continue
+            if reason := self._why_kept(removal, lost[key.scope]):
+                removals[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
+                staying.append(removal.entry)
+        keep_needed(removals, staying)
+        return list(removals.values())
+
+    def _why_kept(self, removal: Removal, lost: set[str]) -> str:
+        if not (lost or removal.key in self._before_command):
+            return ""
+        target = replace(removal.entry, attributes=removal.former).link_target
+        if target and any(is_within(path, target.identity) for path in lost):
+            return "what it has led to does not come back whole"
+        arguments = self._ledger.arguments(removal.claim.arguments) or {}
+        source = posixpath.normpath(str(arguments.get("src")))
+        is_lost = any(is_within(source, path) or is_within(path, source) for path in lost)
+        if removal.key in self._before_command and removal.key.kind == "path":  # it may have overwritten any original
+            is_lost = is_lost or Key(removal.key.scope, "path", source) not in self.scopes[removal.key.scope]
+        is_copy = arguments.get("remote_src") or arguments.get("state") == "hard"
+        return "it may be the last copy of its source" if is_copy and is_lost else ""
+
+    def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
+        """Return `entry` as it was before the run, if its change was undone."""
+        if not removal.changes and not removal.gone:
+            return entry
+        if not (records := self.scopes[entry.key.scope].get(entry.key)):  # the run has only found it
+            return replace(entry, claims=other_claims(entry, removal.claims))
+        first = records[0]
+        claim, previous = _claim_of(first), first.previous
+        if previous is None:  # the run has added the entry, so only the claims of other playbooks stay
+            claims = tuple(other for other in entry.claims if other.stack != claim.stack)
+            previous = LedgerEntry(key=entry.key, attributes=first.before)
+        else:  # the task that made the change (the *claimant*) gets its earlier claim back
+            others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
+            other_claimants = {other.claimant for other in others}
+            restored = (old for old in previous.claims if old.claimant not in other_claimants)
+            claims = (*others, *restored) or entry.claims  # 0.3.0 did not record the claim of a task that was renamed
+        claims = () if previous.ended else claims
+        secret = entry.secret or previous.secret
+        return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+
+
+def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `probed` so that nothing counts as kept, or as restored only in part, if it goes with its checkout."""
+    going = {each.key for each in probed if each.key.kind == "checkout" and each.disposition is Disposition.REMOVE}
+    for removal in probed:
+        above = needs_of(removal.key.id, ()) if going and _restores(removal) else ()
+        if removal.gone and removal.key._replace(kind="checkout") in going:
+            yield replace(removal, disposition=Disposition.RELEASE)
+        elif any(Key(removal.key.scope, *need) in going for need in above):
+            yield replace(removal, reason="")
+        else:
+            yield removal
+
+
+def keeping_tasks_whole(probed: Sequence[Removal]) -> list[Removal]:
+    """Return `probed` so that a task or loop item of which one change stays keeps its other changes, too.
+
+    Half of a release is worse than either. A directory or file that stays is no such change if the task has only
+    made it to hold the others, and neither is data, such as a user's home. What can come back still does.
+    """
+    tasks: defaultdict[tuple[str, ...], list[Removal]] = defaultdict(list)
+    for removal in probed:
+        if not (removal.returns or removal.gone):
+            tasks[removal.key.scope, *removal.claim.claimant, removal.claim.place].append(removal)
+    removals, staying = {removal.key: removal for removal in probed}, list[LedgerEntry]()
+    for changes in tasks.values():
+        left = [each for each in changes if not (each.changes or each.rule.data or _is_by_product(each))]
+        holders = {need for each in changes if left and not each.is_implied for need in needs_of(each.key.id, ())}
+        if cause := next((each for each in left if each.key.id not in holders), None):
+            reason = f"its task is left whole, since {describe(cause.entry)} stays"
+            for removal in (each for each in changes if each.changes):
+                removals[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
+                staying.append(removal.entry)
+    keep_needed(removals, staying)
+    return list(removals.values())
+
+
+def _left_action(action: LedgerEntry) -> Removal:
+    """Return the removal that names `action`, and says why it is not undone."""
+    removal = Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP)
+    if not has_reported_change(removal):
+        return replace(removal, reason="whatever else it may have changed stays")
+    if (action.attributes or {}).get("restarts"):
+        reason = "it still runs with what is now reverted; restart it"
+    else:
+        reason = "cannot be undone, since pyplay does not know what it has changed"
+    notified = f"; it has notified {', '.join(removal.claim.notify)}" if removal.claim.notify else ""
+    return replace(removal, reason=reason + notified)
+
+
+def _has_started_again(records: Sequence[ChangeRecord]) -> bool:
+    """Whether the last of `records` starts a service that was running before the first."""
+    states = (records[0].before, records[-1].before, records[-1].entry.attributes)
+    return [(attributes or {}).get("state") for attributes in states] == ["started", "stopped", "started"]
+
+
+def _has_made_directory(record: ChangeRecord) -> bool:
+    return record.before is None and (record.entry.attributes or {}).get("type") == "directory"
+
+
+def changes_among(records: Iterable[ChangeRecord]) -> list[ChangeRecord]:
+    """Return the `records` that are about a host, without those that only confirm a removal."""
+    return [record for record in records if record.change is not Change.NONE]
+
+
+def _version_of(entry: LedgerEntry) -> tuple[object, ...]:
+    return entry.run, entry.ownership, entry.attributes is None
+
+
+def _claim_of(change: ChangeRecord) -> Claim:
+    """Return the claim of the task that made `change`. It is the only one that the record holds."""
+    return change.entry.claims[0]
+
+
+def has_reported_change(action: Removal) -> bool:
+    """Whether the task of `action` has said that it has changed something."""
+    return bool((action.entry.attributes or {}).get("reported"))
+
+
+def not_undone(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the changes that an undo does not take back, or only in part.
+
+    By-products, such as a package's dependency, and unreported changes do not by themselves make it incomplete.
+    """
+    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
+    kept = [each for each in kept if not each.is_action or has_reported_change(each)]
+    partial = [each for each in removals if each.runs_on or (each.reason and _restores(each))]
+    return kept + partial if partial or any(each.returns or not _is_by_product(each) for each in kept) else []
+
+
+def _restores(removal: Removal) -> bool:
+    """Whether `removal` restores its resource, or the file of which that is a part."""
+    return removal.disposition is Disposition.RESTORE or (removal.changes and kind_of(removal.key.kind).is_part)
+
+
+def _is_by_product(removal: Removal) -> bool:
+    return removal.is_implied and any(claim.along for claim in removal.claims)
