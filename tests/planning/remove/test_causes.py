@@ -75,3 +75,25 @@ def test_a_variable_is_named_only_if_it_alone_can_be_the_reason(pyplay):
         "deleted-b": "`deleted` is no longer defined",
         "old-a": "the task '{{ prefix }}' no longer asks for it",
     }
+
+
+UNNAMED = {"copy": {"dest": "{{ playbook_dir }}/t/sites-{{ item }}", "content": ""}, "loop": "{{ sites }}"}
+NEW_ADDRESSES = {
+    "a role's parameter": lambda sites: {"roles": [{"role": "named", "sites": sites}]},
+    "the parameter of an unnamed task's role": lambda sites: {"roles": [{"role": "unnamed", "sites": sites}]},
+    "a renamed play": lambda sites: {"name": str(sites), "vars": {"sites": sites}, "tasks": [looped("sites")]},
+    "a renamed task": lambda sites: {"vars": {"sites": ["kept", *sites]}, "tasks": [UNNAMED | {"name": str(sites)}]},
+}
+
+
+@pytest.mark.parametrize("play", NEW_ADDRESSES.values(), ids=NEW_ADDRESSES)
+def test_a_task_with_a_new_address_is_not_called_gone(pyplay, play):
+    roles = {"named": [looped("sites")], "unnamed": [UNNAMED]}
+    pyplay.write({f"roles/{name}/tasks/main.yml": json.dumps(tasks) for name, tasks in roles.items()})
+    write(pyplay, play(["a"]))
+    apply(pyplay, "-ia,")
+    write(pyplay, play([]))
+    assert causes(pyplay, "-ia,")["sites-a"].endswith(" no longer asks for it")
+    said = pyplay("plan", "site.yml", "-clocal", "-ia,", "--prune").out
+    assert "its task no longer asks for it" in said
+    assert "no longer in the project" not in said

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
 from pyplay.planning.remove.orphans.doubts import CONSTANTS
@@ -34,7 +34,16 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 _ROLE_STEP = re.compile(rf"{SEPARATOR}role:([^\s@#]+)\S*(?={SEPARATOR})")
+_ARGUMENTS = re.compile(r"@[0-9a-f]+(#\d+)?")
 _NOT_NEEDED = "nothing needs it any more"
+
+
+class _PlayContents(NamedTuple):
+    """The names of a play's `roles`, the `labels` of its named tasks, and the `places` of the tasks in its roles."""
+
+    roles: set[str]
+    labels: set[str]
+    places: set[str]
 
 
 class Causes:
@@ -42,10 +51,11 @@ class Causes:
 
     def __init__(self, project: Project, coverage: PlanCoverage) -> None:
         self._project, self._coverage = project, coverage
-        self._of_lost_tasks: dict[tuple[str, str], str] = {}  # by address and name
+        self._plays: dict[str, _PlayContents] = {}  # by the start of their tasks' addresses
 
     def added_to(self, removals: Sequence[Removal], view: ScopeView) -> list[Removal]:
         """Return the `removals` of one scope with their causes. What came along with a resource shares its cause."""
+        removals = [self._with_true_evidence(removal, view) for removal in removals]
         causes: dict[ResourceId, str] = {}
         followers: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
         for removal in removals:
@@ -61,35 +71,54 @@ class Causes:
             waiting += new
         return [replace(removal, cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
 
+    def _with_true_evidence(self, removal: Removal, view: ScopeView) -> Removal:
+        if removal.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, view):
+            return replace(removal, evidence=str(Reason.NOT_ASKED_FOR))
+        return removal
+
     def _of_claim(self, entry: LedgerEntry, claim: Claim, view: ScopeView) -> str:
         ruling = view.ruling(entry, claim)  # there is none for a user who only leaves groups
         reason = ruling.reason if ruling else ""
         if reason is Reason.HOST_HAS_LEFT:
             return "the host has left the play"
-        if reason is Reason.TASK_IS_GONE:
-            if claim.secret:  # its address may hold the secret
-                return f"{_task_of(claim)} is gone"
-            key = claim.address, claim.name
-            if key not in self._of_lost_tasks:
-                self._of_lost_tasks[key] = self._of_lost_task(claim)
-            return self._of_lost_tasks[key]
-        return (reason and self._of_variable(entry, claim, view)) or _not_asked_for(claim)
-
-    def _of_lost_task(self, claim: Claim) -> str:
-        """Return the cause if no task has the address of `claim`. A role's new arguments also change that."""
-        loaded, plays = self._coverage.loaded, self._project.loader.plays.values()
-        prefixes = (play.address + SEPARATOR for play in plays)
-        prefix = next(filter(claim.address.startswith, prefixes), "")  # a play that was renamed may be any
-        tasks = [task for task in loaded.tasks if task.address.startswith(prefix)]
-        roles = _roles_in(task.address for task in tasks)
-        roles |= {str(task.args.get("name")) for task in tasks if task.kind is TaskKind.INCLUDE_ROLE}
-        roles |= {role.name for role in loaded.roles} - _roles_in(loaded.addresses)  # those without tasks
-        for role in _ROLE_STEP.findall(claim.address):
-            if role not in roles:
-                return f"role {role} is gone from the play"
-        if any(task.name and task.label == claim.name for task in tasks):
+        if reason is not Reason.TASK_IS_GONE:
+            return (reason and self._of_variable(entry, claim, view)) or _not_asked_for(claim)
+        if self._has_new_address(claim, view):
             return _not_asked_for(claim)
-        return f"the task '{claim.name}' is gone"
+        role = self._lost_role(claim)
+        if role and not claim.secret:  # its address may hold the secret
+            return f"role {role} is gone from the play"
+        return f"{_task_of(claim)} is gone"
+
+    def _has_new_address(self, claim: Claim, view: ScopeView) -> bool:
+        """Whether the task of `claim` still exists, although none has its address.
+
+        An address changes with the name of the task or its play, and with the arguments of its role or include.
+        """
+        if view.is_taken_over(claim):
+            return True
+        play = self._play_of(claim)
+        is_named_alike = claim.name in play.labels and not self._lost_role(claim)
+        return is_named_alike or _place_in_play(claim.address) in play.places
+
+    def _lost_role(self, claim: Claim) -> str:
+        """Return the outermost role around the task of `claim` that its play no longer has, or ""."""
+        roles = self._play_of(claim).roles
+        return next((role for role in _ROLE_STEP.findall(claim.address) if role not in roles), "")
+
+    def _play_of(self, claim: Claim) -> _PlayContents:
+        prefixes = (play.address + SEPARATOR for play in self._project.loader.plays.values())
+        prefix = next(filter(claim.address.startswith, prefixes), "")  # a play that was renamed may be any
+        if prefix not in self._plays:
+            loaded = self._coverage.loaded
+            tasks = [task for task in loaded.tasks if task.address.startswith(prefix)]
+            roles = _roles_in(task.address for task in tasks)
+            roles |= {str(task.args.get("name")) for task in tasks if task.kind is TaskKind.INCLUDE_ROLE}
+            roles |= {role.name for role in loaded.roles} - _roles_in(loaded.addresses)  # those without tasks
+            labels = {task.label for task in tasks if task.name}
+            places = {_place_in_play(task.address) for task in tasks} - {""}
+            self._plays[prefix] = _PlayContents(roles, labels, places)
+        return self._plays[prefix]
 
     def _of_variable(self, entry: LedgerEntry, claim: Claim, view: ScopeView) -> str:
         """Return the cause if the task is as it was, and one variable alone has left the resource out. Else ""."""
@@ -117,6 +146,12 @@ def _not_asked_for(claim: Claim) -> str:
 def _task_of(claim: Claim) -> str:
     name = claim.title if claim.secret else claim.name
     return f"the task '{name}'" if name else "its task"
+
+
+def _place_in_play(address: str) -> str:
+    """Return a task's address from its outermost role on, without the digests of arguments. Outside roles, it is ""."""
+    _, mark, rest = stable_address(address).partition(f"{SEPARATOR}role:")
+    return _ARGUMENTS.sub("", mark + rest)
 
 
 def _roles_in(addresses: Iterable[str]) -> set[str]:

@@ -85,6 +85,20 @@ class ScopeView:
             steps[resource.id].append((host, step))
         return steps
 
+    def is_taken_over(self, claim: Claim) -> bool:
+        """Whether a new task manages a resource that the task of `claim` has managed, as after a rename."""
+        return (claim.host, stable_address(claim.address)) in self._taken_over
+
+    @cached_property
+    def _taken_over(self) -> set[tuple[str, str]]:
+        tasks: set[tuple[str, str]] = set()
+        for entry in self._entries:
+            recorded = {(claim.host, stable_address(claim.address)) for claim in entry.claims if not claim.implied}
+            planned = {(host, stable_address(step.address)) for host, step in self.steps_for(entry)}
+            if planned - recorded:
+                tasks |= recorded - planned
+        return tasks
+
     def has_ended_claims(self) -> bool:
         """Whether any claim in the scope has ended."""
         return any(self.ends(entry, claim) for entry in self._entries for claim in entry.claims)
