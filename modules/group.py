@@ -1,6 +1,6 @@
 """Create, change and remove groups."""
 
-from pyplay.remote.module_utils import account_programs, accounts
+from pyplay.remote.module_utils import account_programs, accounts, kept_files
 
 TRAITS = {
     "touches": {"resource": "group", "database": "accounts"},
@@ -74,6 +74,8 @@ def run(module):
         if not module.check_mode:
             programs.change_group(name)
     entry = accounts.find_group(name, local)
+    if entry is not None:
+        changed |= kept_files.give_back("group", name, entry.gr_gid, module.check_mode)
     result = dict(programs.output(), changed=changed, name=name, state="present", system=args["system"])
     if entry is not None:
         result["gid"] = entry.gr_gid

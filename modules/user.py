@@ -14,6 +14,7 @@ from pyplay.remote.module_utils import (
     file_attributes,
     files,
     foresight,
+    kept_files,
     labels,
     parents,
     phrases,
@@ -375,6 +376,14 @@ def login_seuser(account):
     return None
 
 
+def return_files(account):
+    """Give the user, and the group of that name, the files back that stayed when a prune removed them."""
+    name, entry, check_mode = account.name, account.entry, account.module.check_mode
+    account.changed |= kept_files.give_back("user", name, entry.pw_uid, check_mode)
+    if os.path.exists(kept_files.record_path("group", name)) and files.group_name(entry.pw_gid) == name:
+        account.changed |= kept_files.give_back("group", name, entry.pw_gid, check_mode)
+
+
 def ensure_home(account):
     """Make the home directory of a user if it is missing."""
     args = account.args
@@ -542,6 +551,7 @@ def ensure_present(account):
     if not account.module.check_mode:
         account.reload()
     if account.entry is not None:
+        return_files(account)
         ensure_home(account)
         entry = account.entry
         result.update(uid=entry.pw_uid, group=entry.pw_gid, comment=entry.pw_gecos, home=entry.pw_dir)

@@ -42,6 +42,7 @@ from pyplay.planning.remove.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.planning.remove.execute.outcomes import batch_of, save_changes
 from pyplay.planning.remove.execute.trust import safe_route, untrusted_creator
 from pyplay.planning.remove.execute.undo_module import (
+    account_files_item,
     arguments_for,
     build_undo_module,
     change_in,
@@ -189,7 +190,9 @@ class RemovalCall:
         are_all_done = len(answers) == len(removals) and all(answer.is_complete for answer in answers)
         actions_after = removals[-1].after if are_all_done and not self._check else ()
         later_complaints, halts = await _run_actions(connect, self._ledger, actions_after)
-        answers[-1] = replace(answers[-1], complaints=(*complaints, *later_complaints), halts=halts)
+        last = answers[-1]
+        complaints += (*last.complaints, *later_complaints)
+        answers[-1] = replace(last, complaints=complaints, halts=halts or last.halts)
         return answers
 
     def _calls(self, due: Sequence[Removal]) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
@@ -269,7 +272,23 @@ class RemovalCall:
                 return RemovalAnswer(Status.FAILED, _OTHER_PLACE if place and made_in else _UNKNOWN_PLACE)
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._users.append(removal)
+        is_account = removal.key.kind in ("user", "group")
+        if is_account and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:
+            return await self._keep_files(remote, removal, call.resources)
         return outcome
+
+    async def _keep_files(self, remote: Remote, removal: Removal, changes: Sequence[Resource]) -> RemovalAnswer:
+        """Keep the files of a removed user or group from the next account. Return the outcome of its removal."""
+        account = next(each.before for each in changes if each.id == removal.key.id) or {}
+        item = account_files_item(removal, account, self._ledger.named_entries(removal.key.scope).values())
+        [answer] = await self._remove_directly(remote, [item])
+        if answer.is_complete:
+            return RemovalAnswer(Status.DONE, answer.reason)
+        if self._check:
+            return answer
+        cause = answer.worded_for(removal).reason
+        complaint = f"{describe(removal.entry)} is removed, but files still have its id; give them to another: {cause}"
+        return RemovalAnswer(Status.DONE, complaints=(complaint,), halts=True)
 
     def _save(self, removal: Removal, change: Resource) -> None:
         if self._run:

@@ -5,7 +5,7 @@ The identity is the user's or group's name.
 
 import os
 
-from pyplay.remote.module_utils import accounts, files, replacing
+from pyplay.remote.module_utils import accounts, files, kept_files, replacing
 from pyplay.remote.module_utils.resources.path import path_target, with_parents
 from pyplay.remote.module_utils.resources.real_paths import tree
 from pyplay.remote.module_utils.resources.survey import Survey, digest, with_values
@@ -52,6 +52,11 @@ def _group_target(name, local, wanted, **options):
     return target
 
 
+def _has_kept_files(kind, name):
+    """Whether the account gets files back that it had before it was removed."""
+    return os.path.exists(kept_files.record_path(kind, name))
+
+
 def _default_home(name):
     """Return where useradd puts a home. Source: useradd(8)."""
     try:
@@ -73,6 +78,7 @@ class Group(Survey):
         )
         # Files keep the old gid, so a new gid may affect any file. `opaque` marks effects that cannot be listed.
         group.opaque = group.before is not None and group.wanted not in ({}, group.before)
+        group.opaque |= self.present and _has_kept_files("group", group.identity)
         if not self.present and group.before and accounts.find_group(group.identity, self.args["local"]).gr_mem:
             group.loss = "its list of members"
         return [group]
@@ -97,6 +103,7 @@ class User(Survey):
             user.opaque = user.before is not None  # its files are left with a numeric owner
             return [user] + (self._removed_with_user(user.before) if user.before else [])
         user.wanted = self._wanted(user.before is None)
+        user.opaque = _has_kept_files("user", name) or _has_kept_files("group", name)
         self._want_groups(user)
         implied = []
         if user.before is None:

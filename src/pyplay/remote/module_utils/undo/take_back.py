@@ -27,7 +27,7 @@ import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
-from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths, users
+from pyplay.remote.module_utils.undo import account_files, checkouts, groups, packages, parts, paths, users
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
 OPTIONS = {
@@ -43,7 +43,7 @@ OPTIONS = {
 }
 
 _UNDOERS = {kind: parts for kind in SURVEYS if hasattr(survey_of(kind), "select")}
-_UNDOERS.update(path=paths, checkout=checkouts, group=groups, user=users)
+_UNDOERS.update(path=paths, checkout=checkouts, group=groups, user=users, account_files=account_files)
 _MAX_SIZE = 8000000  # characters of diffs or undo data in one answer
 _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/")
 

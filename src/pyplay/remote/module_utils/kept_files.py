@@ -1,0 +1,110 @@
+"""Keep the files of a removed user or group from the next account, which would get the same id.
+
+Say that a prune removes alice, and her home stays. Her files then go to a *spare* id, which no account gets, and a
+record on the host says so. If the module `user` creates alice again, it finds the record, and gives them back.
+
+Modes stay as they are, so nobody else gains or loses access. A `kind` is "user" or "group".
+"""
+
+import itertools
+import json
+import os
+import stat
+
+from pyplay.remote.module_utils import files, replacing, walks
+
+TYPE_CHECKING = False  # `typing` is slow to import
+if TYPE_CHECKING:
+    from typing import Iterator
+
+RECORDS = "/var/lib/pyplay/kept"
+# No tool hands these out. The first range also exists in containers. Source: systemd's "Users, Groups, UIDs and GIDs".
+_SPARE_IDS = range(60706, 61184), range(65536, 100000)
+_SET_ID = stat.S_ISUID | stat.S_ISGID
+_LOCAL_FILE_SYSTEMS = b"ext2 ext3 ext4 xfs btrfs zfs f2fs bcachefs jfs reiserfs tmpfs overlay".split()
+
+
+def record_path(kind: str, name: str) -> str:
+    """Return where the record of an account is. It exists only while files are kept for it."""
+    return os.path.join(RECORDS, "%s.%s" % (kind, name.replace("/", "_")))
+
+
+def has_id(kind: str, file_stat: os.stat_result, number: int) -> bool:
+    """Whether a file belongs to the user or the group `number`."""
+    return number == (file_stat.st_uid if kind == "user" else file_stat.st_gid)
+
+
+def is_taken(kind: str, number: int) -> bool:
+    """Whether an account has this id."""
+    name = files.user_name(number) if kind == "user" else files.group_name(number)
+    return name != str(number)
+
+
+def shared_devices() -> "set[int]":
+    """Return the file systems that other hosts may use, too. The account may still exist there."""
+    try:
+        lines = files.read_bytes("/proc/self/mountinfo").splitlines()
+    except OSError:
+        return set()
+    shared = (line for line in lines if line.partition(b" - ")[2].split()[0] not in _LOCAL_FILE_SYSTEMS)
+    return {os.makedev(*map(int, line.split()[2].split(b":"))) for line in shared}
+
+
+def keep(kind: str, name: str, number: int, paths: "list[str]") -> None:
+    """Give all that has the id `number` at and below `paths` to a spare id. Raises OSError."""
+    path = record_path(kind, name)
+    record = _read(path) if os.path.exists(path) else {"id": _spare_id(kind), "paths": []}
+    record["paths"] = sorted({*record["paths"], *paths})
+    os.makedirs(RECORDS, 0o700, exist_ok=True)
+    replacing.replace_content(path, json.dumps(record).encode())  # first, so that a crash loses no file
+    _change_id(kind, paths, number, record["id"])
+
+
+def give_back(kind: str, name: str, number: int, check_mode: bool) -> bool:
+    """Give an account, which now has the id `number`, the files that were kept for it. Return whether there are any."""
+    path = record_path(kind, name)
+    if not os.path.exists(path):
+        return False
+    if not check_mode:
+        try:
+            record = _read(path)
+            _change_id(kind, record["paths"], record["id"], number)
+            os.unlink(path)
+        except (OSError, ValueError, KeyError) as error:
+            files.fail(path, "cannot give %s the files back that %s lists: %s" % (name, path, error))
+    return True
+
+
+def _read(path: str) -> dict:
+    return json.loads(files.read_bytes(path).decode())
+
+
+def _spare_id(kind: str) -> int:
+    names = os.listdir(RECORDS) if os.path.isdir(RECORDS) else []
+    used = {_read(os.path.join(RECORDS, name))["id"] for name in names if name.startswith(kind + ".")}
+    free = (number for number in itertools.chain(*_SPARE_IDS) if number not in used)
+    return next(number for number in free if not is_taken(kind, number))
+
+
+def _change_id(kind: str, paths: "list[str]", old: int, new: int) -> None:
+    owners = (new, -1) if kind == "user" else (-1, new)
+    shared = shared_devices()
+    for handle in _open_all(paths):
+        with handle:
+            mode = handle.file_stat.st_mode
+            if has_id(kind, handle.file_stat, old) and handle.file_stat.st_dev not in shared:
+                # Below /proc, the name stands for the link itself. Elsewhere, it would be followed.
+                is_pinned = handle.name.startswith("/proc/")
+                os.chown(handle.name, *owners, follow_symlinks=is_pinned)
+                if mode & _SET_ID and is_pinned:  # chown has cleared those
+                    os.chmod(handle.name, stat.S_IMODE(mode))
+
+
+def _open_all(paths: "list[str]") -> "Iterator[files.FileHandle]":
+    """Yield each of `paths` and all below it, without following a link."""
+    for top in paths:
+        for path, name, directory in itertools.chain([(top, top, None)], walks.entries(top)):
+            try:
+                yield files.FileHandle(name, directory, path)
+            except FileNotFoundError:
+                continue
