@@ -17,7 +17,10 @@ KINDS = (
     "peers", "from_group_vars", "from_vars_file", "from_directory", "from_option_file",
 )  # fmt: skip
 PLACES = ("play", "role", "include")
-EDITS = ("add", "delete", "rename", "move", "item", "switch", "content", "host", "role", "playbook", "play")
+EDITS = (
+    "add", "delete", "rename", "move", "item", "switch", "content", "host", "role", "playbook", "play", "parameter",
+    "file name",
+)  # fmt: skip
 _KILL = """import json, os, sqlite3
 for (body,) in sqlite3.connect('.pyplay/ledger.db').execute('SELECT body FROM pyplay_holders').fetchall():
     os.kill(json.loads(body)['pid'], 9)
@@ -58,6 +61,13 @@ class Task:
     version: int = 0
     items: frozenset[str] = frozenset("xy")
     is_on: bool = True
+    file_renamings: int = 0
+    is_checked: bool = False  # whether its handler refuses two files of the task
+
+    @property
+    def file(self):
+        """The start of the file's name, for the kinds that have only one."""
+        return f"it{self.file_renamings}" if self.kind == "file" else "it"
 
     def wants(self, host, play_hosts):
         """Return the content of each resource that the task asks for on `host`."""
@@ -70,13 +80,14 @@ class Task:
                 f"{host}/list:{self.key} {item}": "" for item in (self.items if self.kind == "lines" else play_hosts)
             }
         return {
-            f"{host}/{item}.{self.key}": str(self.version) for item in (["it"] if self.kind == "file" else self.items)
+            f"{host}/{item}.{self.key}": str(self.version)
+            for item in ([self.file] if self.kind == "file" else self.items)
         }
 
     def written(self):
         """Return the task as it stands in a playbook, after those that it needs."""
         key, name = self.key, {"name": f"{self.key} {self.renamings}"}
-        path = f"{{{{ root }}}}/{'it' if self.kind in ('file', 'guarded') else '{{ item }}'}.{key}"
+        path = f"{{{{ root }}}}/{self.file if self.kind in ('file', 'guarded') else '{{ item }}'}.{key}"
         if self.kind == "guarded":
             guarded = {"copy": {"dest": path, "content": "0"}, "when": f"not found_{key}.stat.exists"}
             return [{"stat": {"path": path}, "register": f"found_{key}"}, name | guarded]
@@ -94,6 +105,8 @@ class Task:
         loops["from_directory"] = (
             f"{{{{ query('fileglob', 'items/{key}/*') | map('basename') | reject('eq', 'README') }}}}"
         )
+        if self.is_checked:
+            task["notify"] = f"Check {key}"
         if self.kind != "file":
             task["loop"] = loops.get(self.kind, f"{{{{ items_{key} | default([]) }}}}")
         if self.kind == "from_environment":
@@ -112,6 +125,7 @@ class Project:
     members: set[str] = field(default_factory=lambda: set(HOSTS[:2]))  # the first is in the static inventory
     role_renamings: int = 0
     play_renamings: int = 0
+    role_parameter: int = 0
     added: int = 0
 
     def wants(self, playbook):
@@ -122,7 +136,8 @@ class Project:
     def dormant_tasks(self, playbook):
         """Return the dormant tasks, each with all that its address is made of."""
         tasks = (task for task in self.tasks if task.kind == "dormant" and task.playbook == playbook)
-        return {(task.key, task.place, task.renamings, self.play_renamings, self.role_renamings) for task in tasks}
+        around = self.play_renamings, self.role_renamings, self.role_parameter
+        return {(task.key, task.place, task.renamings, *around) for task in tasks}
 
     def is_guarded(self, resource):
         return any(task.kind == "guarded" and resource.endswith(f".{task.key}") for task in self.tasks)
@@ -136,6 +151,8 @@ class Project:
             self.members ^= {HOSTS[1 + which % 2]}
         elif edit == "play":
             self.play_renamings += 1
+        elif edit == "parameter":
+            self.role_parameter += 1
         elif edit == "role":  # rename it, or delete it
             self.role_renamings += 1
             self.tasks = [task for task in self.tasks if how % 2 or task.place != "role"]
@@ -145,6 +162,7 @@ class Project:
             task = self.tasks[which % len(self.tasks)]
             changes = {
                 "rename": {"renamings": task.renamings + 1},
+                "file name": {"file_renamings": task.file_renamings + 1},
                 "move": {"place": PLACES[how % len(PLACES)]},
                 "item": {"items": task.items ^ {"xyz"[how % 3]}},
                 "switch": {"is_on": not task.is_on},
@@ -165,7 +183,12 @@ class Project:
             "vars": {f"on_{task.key}": task.is_on for task in tasks}
             | {"root": f"{root}/hosts/{{{{ inventory_hostname }}}}"},
             "vars_files": [f"items/{task.key}.yml" for task in tasks if task.kind == "from_vars_file"],
-            "roles": [role] * bool(at["role"]),
+            "roles": [{"role": role, "parameter": self.role_parameter}] * bool(at["role"]),
+            "handlers": [
+                {"name": f"Check {task.key}", "shell": f"test $(ls {{{{ root }}}}/*.{task.key} | wc -l) -le 1"}
+                for task in tasks
+                if task.is_checked
+            ],
             "tasks": [*at["play"], *kill, *[{"include_tasks": "included.yml"}] * bool(at["include"])],
         }
         items = {task.key: {f"items_{task.key}": sorted(task.items)} for task in tasks}

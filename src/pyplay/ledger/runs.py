@@ -34,6 +34,7 @@ class RunRecord:
         undone: Whether an undo has taken back all that it can.
         trimmed: Whether its change records have been dropped (see `store/trimming.py`).
         replaced: Whether it has replaced a resource that cannot come back.
+        suspects: For an apply that has failed, the `Claim.order` of the approved orphans that its failed hosts keep.
     """
 
     name: str
@@ -53,6 +54,7 @@ class RunRecord:
     undone: bool = False
     trimmed: bool = False
     replaced: bool = False
+    suspects: Sequence[int] = ()
 
     @property
     def reverts(self) -> bool:

@@ -215,6 +215,18 @@ class History(RuleBasedStateMachine):
         self.change(changes)
         self.applied(stack, "--prune", "--max-prune=0")
 
+    @rule(changes=CHANGES, place=NUMBERS, beside=st.sampled_from(("content", "parameter", "play", "rename")))
+    def rename_a_file_under_a_handler_that_refuses_two(self, changes, place, beside):
+        stack, project = PLAYBOOKS[0], self.project
+        self.change([*changes, ("add", KINDS.index("file"), place)])
+        self.applied(stack, "--prune", "--max-prune=0")
+        project.tasks[-1] = replace(project.tasks[-1], is_checked=True)
+        self.change([("file name", -1, 0)])
+        if not project.dormant_tasks(stack):  # with a new address, one of those would keep the old file
+            self.change([(beside, -1, 0)])
+        self.applied(stack, "--prune", "--max-prune=0")
+        project.tasks[-1] = replace(project.tasks[-1], is_checked=False)
+
     @rule(changes=st.just([]) | CHANGES, stack=STACKS, which=st.lists(NUMBERS, min_size=2, max_size=2, unique=True))
     def prune_without_a_source(self, changes, stack, which):
         self.change(changes)

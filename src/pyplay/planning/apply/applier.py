@@ -332,9 +332,10 @@ class Applier(Observer):
         has_failed = self.replacing is not None and host in self.replacing.failed_hosts
         return bool(code) or has_failed or self.has_missed_changes(host)
 
-    def has_missed_changes(self, host: str) -> bool:
+    def has_missed_changes(self, host: str, *, of_handlers: bool = True) -> bool:
         """Whether the plan has a change for `host` that the apply has not made."""
-        return any(step.verdict is Verdict.CHANGE for step in self.not_applied(host))
+        missed = (step for step in self.not_applied(host) if of_handlers or not step.handler)
+        return any(step.verdict is Verdict.CHANGE for step in missed)
 
     def cut_off(self, host: str) -> list[Step]:
         """Return those of the steps `not_applied` whose task was sent to `host`, and not answered."""

@@ -4,6 +4,7 @@ Handlers that were notified but did not run are *pending*. The ledger keeps them
 *contradicted* if its state no longer matches the plan.
 
 Removals come last, and only after tasks that have succeeded, so that a failed apply leaves the old resources in place.
+If only the last handlers have failed, a prune goes ahead and runs them again (see `failures`).
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from pyplay.ledger.runs import amend
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.debts import ApplyDebts
+from pyplay.planning.apply.failures import Failures
 from pyplay.planning.apply.task_checks import OWN_WORK
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
@@ -36,7 +38,8 @@ from pyplay.planning.record.pending_handlers import PendingNotifications, handle
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.common.order import in_order
 from pyplay.planning.remove.execute.remover import FAILED, Remover
-from pyplay.planning.remove.pruning import prune, recheck_orphans, restricting_option
+from pyplay.planning.remove.prune_plan import restricting_option
+from pyplay.planning.remove.pruning import TaskOutcome, name_suspects, prune, recheck_orphans
 from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files
@@ -144,15 +147,16 @@ def apply_plan(
             console.write_note(f"Recorded as run {recording.run}.\n")
         _write_summary(project, console, applier, code)
 
+        retried = _hosts_to_retry(applier, progress, guard, code)
+        through = plan.hosts if code == 0 or retried else ()  # the hosts that have run all their tasks
         # A handler that includes tasks is pending until they have all run, which is certain only after a success.
-        progress.end_includes(finished=() if code else plan.hosts)
-        is_partial_run = code or restricting_option(project)  # it has failed, or has an option such as `--tags`
-        progress.end(finished=() if is_partial_run else plan.hosts)
-        are_removals_due = code == 0
+        progress.end_includes(finished=[host for host in through if host not in retried])
+        progress.end(finished=() if restricting_option(project) else through, keeping_handlers=retried)
+        are_removals_due = code == 0 or bool(retried)
         if recording is not None:
-            code = _end_recording(
-                partial(Remover, project, console, recording.ledger, guard), playbooks, recording, applier, code=code
-            )
+            new_remover = partial(Remover, project, console, recording.ledger, guard)
+            outcome = _outcome_of_tasks(applier, progress, code, retried)
+            code = _end_recording(new_remover, playbooks, recording, applier, outcome)
             AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
@@ -183,17 +187,45 @@ def _check_logins(guard: LoginGuard, recording: ApplyRecording | None, plan: Pla
     return guard.check(partial(recording.last_reading.read_in, may_read=guard.may_read))
 
 
+def _hosts_to_retry(applier: Applier, progress: ApplyProgress, guard: LoginGuard, code: int) -> Collection[str]:
+    """Return the hosts whose failed handlers run again after the prune. There are none if anything else has failed."""
+    plan, failed = applier.plan, progress.unfinished
+    if code != FAILED or not failed <= progress.failures.after_all_tasks:
+        return ()
+    if not failed <= _pruned_hosts(plan):  # then the orphans are not the cause
+        return ()
+    if _replaced_later(plan):  # `create_before_destroy` asks for an apply without any failure
+        return ()
+    if any(applier.has_missed_changes(host, of_handlers=False) or not guard.may_read(host) for host in failed):
+        return ()
+    return failed
+
+
+def _outcome_of_tasks(applier: Applier, progress: ApplyProgress, code: int, retried: Collection[str]) -> TaskOutcome:
+    others = (host for host in applier.plan.hosts if host not in retried)
+    return TaskOutcome(
+        code=code,
+        failed=progress.failures.hosts,
+        incomplete=[host for host in others if applier.plan.orphans.has_work and applier.has_missed_changes(host)],
+        failed_handlers={host: dict(progress.of(host)) for host in retried},
+        on_mended=progress.mended,
+        answers=applier.answers,
+    )
+
+
 def _end_recording(
     new_remover: Callable[[], Remover],
     playbooks: Sequence[LoadedPlaybook],
     recording: ApplyRecording,
     applier: Applier,
-    *,
-    code: int,
+    outcome: TaskOutcome,
 ) -> int:
-    """Carry out the removals, and record how the apply leaves its resources. Return the exit code."""
+    """Remove the replaced resources and then the orphans, and record how that leaves the rest. Return the exit code."""
     replacer, pruner, reading = new_remover(), new_remover(), recording.last_reading
-    code = _run_removals(replacer, pruner, playbooks, recording, applier, code=code)
+    if any(applier.plan.replacements):
+        code = _remove_old_resources(replacer, applier, recording.stack, recording.run, code=outcome.code)
+        outcome = replace(outcome, code=code)
+    code = prune(pruner, playbooks, recording, applier.plan.orphans, outcome)
     # The rest comes last, because a removal refuses an entry that has changed since the plan.
     recording.recorder.taint_watchers(applier.reached_watchers)
     if _has_removals(applier.plan) and code != INTERRUPTED:
@@ -201,23 +233,6 @@ def _end_recording(
     for note in reading.record():
         pruner.console.write_note(note)
     return code
-
-
-def _run_removals(
-    replacer: Remover,
-    pruner: Remover,
-    playbooks: Sequence[LoadedPlaybook],
-    recording: ApplyRecording,
-    applier: Applier,
-    *,
-    code: int,
-) -> int:
-    """Remove the replaced resources, and then the *orphans*, which no task manages any more. Return the exit code."""
-    plan = applier.plan
-    if any(plan.replacements):
-        code = _remove_old_resources(replacer, applier, recording.stack, recording.run, code=code)
-    unfinished = [host for host in plan.hosts if plan.orphans.has_work and applier.has_missed_changes(host)]
-    return prune(pruner, playbooks, recording, plan.orphans, code=code, unfinished=unfinished, answers=applier.answers)
 
 
 def _items_from(project: Project, plan: Approvals, host: str, task_id: int, position: int) -> list[tuple[str, str]]:
@@ -322,17 +337,20 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
     replacing = applier.replacing or ReplacementProgress()
     _taint_missed(remover.ledger, applier.plan, replacing)
     due_removals: list[Removal] = []
+    kept_removals: list[Removal] = []
     kept_hosts: set[str] = set()
     for host, _, replacement in applier.plan.replacements:
         if replacement.removals and not replacement.removes_first:
             if applier.keeps_old_resources(host, code):
                 kept_hosts.add(host)
+                kept_removals += replacement.removals
             else:
                 due_removals += replacement.removals
     if kept_hosts:
         remover.print_line(
             f"The old resources on {', '.join(sorted(kept_hosts))} are kept until an apply finishes without failures."
         )
+        name_suspects(remover, kept_removals, replacing.failed_hosts, run)
     removed = (removal for each in replacing.started.values() if each.removes_first for removal in each.removals)
     if any(removal.changes and removal.loss for removal in (*removed, *due_removals)):
         amend(remover.ledger, run, replaced=True)  # an undo would remove the new resources, and lack the old ones
@@ -390,11 +408,13 @@ class ApplyProgress(PendingNotifications):
         self.plays: list[tuple[Play, Sequence[str]]] = []
         self.batch: Batch | None = None
         self.batched: set[str] = set()  # the hosts of the current play that have been in a batch
+        self.unfinished: set[str] = set()  # the hosts that have failed, or have not come to their end
         self.succeeded: list[str] = []  # the planned hosts that have come through all their tasks
+        self.failures = Failures(plan)
         self._history = console.history() if console.history else None
         if self._history is not None:
             self._history.intend()
-            self._history.attempts.held.update(_hosts_with_removals(plan))
+            self._history.attempts.held.update(_pruned_hosts(plan), _replaced_later(plan))
 
     def begin(self, recording: Recording | None) -> None:
         """Take over the pending handlers. Without a ledger, they are kept where plain runs keep theirs."""
@@ -410,7 +430,8 @@ class ApplyProgress(PendingNotifications):
         return super().rounds(iterator, task, rounds)
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Update what the host is owed."""
+        """Note a failure, and update what the host is owed."""
+        self.failures.result_received(self.plays[-1][0], iterator, result)
         super().result_received(iterator, task, result)
         if self._debts is not None:
             self._debts.result_received(task, result)
@@ -422,11 +443,19 @@ class ApplyProgress(PendingNotifications):
             self._debts.interrupted(stopped)
             self.end(finished=())
 
-    def end(self, finished: Collection[str]) -> None:
-        """Save what the hosts are still owed. Those that are `finished` have come through the whole playbook."""
+    def end(self, finished: Collection[str], keeping_handlers: Collection[str] = ()) -> None:
+        """Save what the hosts are still owed. Those that are `finished` have run all tasks of the playbook."""
         if self._debts is not None:
             self._debts.end([host for host in finished if host not in self.passed_by])
-        self.write(finished)
+        self.write([host for host in finished if host not in keeping_handlers])
+
+    def mended(self, hosts: Collection[str]) -> None:
+        """Record that the failed handlers of `hosts` have succeeded after the prune."""
+        self.unfinished.difference_update(hosts)
+        self.succeeded += hosts
+        if self._history is not None:
+            self._history.mended(hosts)
+            self._history.concluded(self.unfinished)
 
     def removals_ended(self) -> None:
         """Record that the hosts with removals are through, unless one of those has failed."""
@@ -437,10 +466,10 @@ class ApplyProgress(PendingNotifications):
     def tracking(self, context: RunContext) -> Generator[RunContext]:
         """After the scheduler's run, record the hosts that it has left unfinished."""
         yield context
-        unfinished = unfinished_hosts(self, context)
-        self.succeeded = [host for host, _ in planned_hosts(self._plan) if host not in unfinished]
+        self.unfinished = set(unfinished_hosts(self, context))
+        self.succeeded = [host for host, _ in planned_hosts(self._plan) if host not in self.unfinished]
         if self._history is not None:
-            self._history.concluded(unfinished)
+            self._history.concluded(self.unfinished)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Remember the play and its playbook."""
@@ -474,9 +503,13 @@ class ApplyProgress(PendingNotifications):
         self._stored.has_run(host, handler_key(handler))
 
 
-def _hosts_with_removals(plan: Plan) -> set[str]:
-    pruned = {removal.claim.host for removal in plan.orphans.removals if plan.orphans.prunes and removal.changes}
-    return pruned | {host for host, _, each in plan.replacements if each.removals and not each.removes_first}
+def _pruned_hosts(plan: Plan) -> set[str]:
+    return {removal.claim.host for removal in plan.orphans.removals if plan.orphans.prunes and removal.changes}
+
+
+def _replaced_later(plan: Plan) -> set[str]:
+    """Return the hosts with old resources that go only after all tasks."""
+    return {host for host, _, each in plan.replacements if each.removals and not each.removes_first}
 
 
 def _contains(plays: Iterable[Play], play: Play) -> bool:

@@ -48,7 +48,7 @@ from pyplay.planning.record.pending_handlers import PendingNotifications, all_ow
 from pyplay.planning.record.protection import check_tasks, refuse
 from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.orphans.trace import Trace
-from pyplay.planning.remove.pruning import check_options, with_removals
+from pyplay.planning.remove.prune_plan import check_options, with_removals
 from pyplay.planning.render.document import document_of
 from pyplay.planning.render.host_names import host_groups
 from pyplay.planning.render.secret_diffs import with_secret_diffs_marked

@@ -55,6 +55,10 @@ class LastWanted:
         name, serial, checkout = runs["earlier"].get(str(order), runs["latest"])
         return WantingRun(name, serial, Checkout(*checkout))
 
+    def latest_name(self, host: str) -> str:
+        """Return the name of the last run that had `host`, or ""."""
+        return self.hosts[host]["latest"][0] if host in self.hosts else ""
+
 
 def wanted_document(
     ledger: Ledger, stack: str, run: WantingRun, hosts: Collection[str], unwanted: Iterable[ClaimId] = ()

@@ -4,9 +4,9 @@ A claim *ends* when its task no longer manages the resource. A resource with no 
 
 Suppose that the task for `/etc/nginx/conf.d/old.conf` is deleted, and the user runs `apply --prune`:
 
-1. `pruning` asks `orphans` which claims have ended, and gets the file.
+1. `prune_plan` asks `orphans` which claims have ended, and gets the file.
 2. `common` decides that it is removed, since pyplay made it and nothing else needs it.
-3. `execute` tries that in check mode, for the plan. After the apply's tasks it removes the file, and reloads nginx.
+3. `execute` tries that in check mode, for the plan. After the apply's tasks, `pruning` has it remove the file.
 4. If the user then runs `pyplay undo`, `undo` decides that the file returns, and `execute` writes it.
 
 `replacements` removes a resource so that a task can make it anew.

@@ -1,197 +1,147 @@
-"""`--prune`: find the *orphans*, the recorded resources that no task asks for any more, and remove them.
+"""`apply --prune`: remove the *orphans* that `prune_plan` has found, which no task asks for any more.
 
-`with_removals` runs at the end of planning. Every plan lists its orphans, and with `--prune` their removals are also
-tried on the hosts in check mode. A plan that has not seen the whole playbook, as with `--tags`, has none.
+That happens after the tasks of the apply, and only if they have succeeded: a renamed file must not go before its
+successor is there. Each orphan is checked against the ledger again, since an undecided task may have claimed it.
 
-`prune` runs after the tasks of the apply, and only if they have succeeded: a renamed file must not go before its
-successor is there. It checks each orphan against the ledger again, since an undecided task may have claimed it.
+A handler may fail just because both files are there. Its host is then pruned first, of what an undo can bring back. The
+other removals follow only if the handler now succeeds.
 
-To *probe* a removal is to try it in check mode. A `RELEASE` drops claims, and touches no host.
+A `RELEASE` drops claims, and touches no host.
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from typing import TYPE_CHECKING
 
-from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
-from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.resources.kinds import kind_of
+from pyplay.base.dataclass import dataclass, replace
+from pyplay.ledger.runs import amend, read_run
 from pyplay.planning.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.planning.record.last_wanted import LastWanted
-from pyplay.planning.record.protection import check_removals, refuse
 from pyplay.planning.remove.common.dispositions import describe
 from pyplay.planning.remove.common.needs import needs_of
-from pyplay.planning.remove.common.selection import undo_command
-from pyplay.planning.remove.execute.actions import with_actions
-from pyplay.planning.remove.execute.notifying import RemovalHandlers, with_handlers
-from pyplay.planning.remove.execute.probing import probe
-from pyplay.planning.remove.execute.remover import Remover
+from pyplay.planning.remove.common.order import Graph
+from pyplay.planning.remove.common.selection import suspects_note, undo_command
+from pyplay.planning.remove.execute.notifying import RemovalHandlers
 from pyplay.planning.remove.orphans.memberships import is_still_revoked
-from pyplay.planning.remove.orphans.search import search_ledger
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
     from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.model.steps import Basis, Plan
     from pyplay.planning.record.recorded_runs import Recording
-    from pyplay.planning.remove.orphans.trace import Trace
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
+    from pyplay.planning.remove.execute.remover import Remover
+    from pyplay.run.resume.pending_handlers import ByHost
     from pyplay.scheduler.run import LoadedPlaybook
 
 
-def restricting_option(project: Project) -> str:
-    """Return the option, such as `--tags`, that restricts the run to part of the playbook, or "" if none does."""
-    options = project.options
-    restrictions = {
-        "--tags": "all" not in options.tags,
-        "--skip-tags": options.skip_tags,
-        "--start-at-task": options.start_at_task,
-        "--target": project.request.target,
-    }
-    return next((name for name, value in restrictions.items() if value), "")
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TaskOutcome:
+    """How the tasks of an apply have ended.
 
-
-def check_options(project: Project) -> None:
-    """Raise OptionsError if `--prune` or its related options are used in a combination that cannot work."""
-    args = project.request
-    if args.prune and (option := restricting_option(project)):
-        message = f"--prune cannot be used with {option}: finding orphans needs a plan of the whole playbook"
-        raise OptionsError.of("prune-option", message, help=f"remove {option}; you can still select hosts with --limit")
-    if not args.prune and (args.with_data or args.max_prune is not None):
-        raise OptionsError.of("prune-option", "--with-data and --max-prune need --prune", help="add --prune")
-
-
-def with_removals(
-    project: Project, console: Console, ledger: Ledger, plan: Plan, basis: Basis, *, trace: Trace
-) -> Plan:
-    """Return `plan` with its orphans and replacements. Removals are probed on the hosts. Raises AuthorError."""
-    remover = Remover(project, console, ledger)
-    orphans, unproven = _find_orphans(remover, plan, basis, trace)
-    plan = _with_probed(remover, plan, basis, orphans)
-    plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
-    removals = (*with_handlers(project, plays_by_host, plan.orphans.removals), *unproven)
-    return replace(plan, orphans=replace(plan.orphans, removals=removals))
-
-
-def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
-    """Return `plan` with `orphans` and its replacements. Their removals are probed together, since they interact."""
-    project = remover.project
-    if not any(plan.replacements) and not any(map(asks_for_replacement, project.loader.tasks.values())):
-        orphans, _ = _probe_removals(remover, orphans, replaced=())
-        return replace(plan, orphans=orphans)
-    from pyplay.planning.remove.replacements import replacing  # noqa: PLC0415  # few plans replace resources
-
-    plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
-    replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
-    orphans, probed = _probe_removals(remover, orphans, remover.spare_shared(replaced, plan, basis.machines))
-    return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
-
-
-def _probe_removals(
-    remover: Remover,
-    orphans: Orphans,
-    replaced: Sequence[Removal],
-) -> tuple[Orphans, Sequence[Removal]]:
-    """Probe removals on their hosts, and return updated copies of `orphans` and `replaced`.
-
-    `replaced` holds the removals that replacements need, and their resources are dropped from the orphans. The orphans
-    are probed only with `--prune`.
+    Attributes:
+        code: Their exit code.
+        failed: The hosts on which one of them has failed, even if it was rescued.
+        incomplete: The hosts that lack a planned change, for example because a failure was rescued.
+        failed_handlers: If nothing but the last handlers has failed, those that are left to run.
+        on_mended: Is called with the hosts of those, once they have succeeded.
+        answers: What the user has given for `vars_prompt`.
     """
-    replaced_keys = {removal.key for removal in replaced}
-    others = tuple(
-        removal
-        for removal in orphans.removals
-        if removal.key not in replaced_keys or removal.disposition is Disposition.RELEASE
-    )
-    if not orphans.prunes:
-        probed_replaced = probe(remover, replaced) if replaced else ()
-        return replace(orphans, removals=others), probed_replaced
-    _check_prevent_destroy(remover.ledger, others)
-    _check_max_prune(remover.project, others)
-    probed = probe(remover, [*replaced, *others], diff=True)
-    if not remover.project.options.diff:  # the name of a line is often a digest, so only its text says what goes
-        probed = tuple(
-            removal if kind_of(removal.key.kind).is_part else replace(removal, diff=None) for removal in probed
-        )
-    probed_replaced, probed_orphans = probed[: len(replaced)], probed[len(replaced) :]
-    return replace(orphans, removals=tuple(with_actions(probed_orphans))), probed_replaced
 
-
-def _check_prevent_destroy(ledger: Ledger, removals: Sequence[Removal]) -> None:
-    """Raise ProtectedError if `prevent_destroy` forbids one of `removals`."""
-    groups = by_scope(removals).items()
-    refuse(error for scope, group in groups for error in check_removals(group, ledger.entries(scope), "--prune"))
-
-
-def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
-    """Return the orphans, and with `--prune` also the resources that no step manages but that are no proven orphans."""
-    project = remover.project
-    if restricting_option(project) or plan.undecided_plays or not plan.is_complete:
-        reason = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
-        return Orphans(notes=(f"Nothing is pruned: {reason}.",) if project.request.prune else ()), []
-    return search_ledger(remover, plan, basis, trace)
-
-
-def _check_max_prune(project: Project, removals: Sequence[Removal]) -> None:
-    """Raise LedgerError if more resources would be pruned in one scope than `max_prune` allows."""
-    max_prune = project.settings.max_prune if project.request.max_prune is None else project.request.max_prune
-    counts = Counter(removal.key.scope for removal in removals if removal.changes and not removal.is_implied)
-    for scope, count in counts.most_common(1):
-        if 0 < max_prune < count:
-            message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {max_prune}"
-            hint = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
-            raise LedgerError.of("max-prune", message, help=hint)
+    code: int
+    failed: Collection[str]
+    incomplete: Collection[str]
+    failed_handlers: ByHost
+    on_mended: Callable[[Collection[str]], None]
+    answers: Mapping[tuple[str, str], object]
 
 
 def prune(
-    remover: Remover,
-    playbooks: Sequence[LoadedPlaybook],
-    recording: Recording,
-    orphans: Orphans,
-    *,
-    code: int,
-    unfinished: Collection[str],
-    answers: Mapping[tuple[str, str], object],
+    remover: Remover, playbooks: Sequence[LoadedPlaybook], recording: Recording, orphans: Orphans, tasks: TaskOutcome
 ) -> int:
-    """Remove `orphans` after the tasks of an apply, run their handlers, and return the exit code. Raises AuthorError.
+    """Remove `orphans` after the `tasks` of an apply, run their handlers, and return the exit code.
 
-    `code` is the exit code of the tasks; unless that is 0, nothing is removed. Nor are the orphans of the `unfinished`
-    hosts, on which the apply has not made all planned changes, for example because a failure was rescued. `answers` are
-    those that the apply has got for `vars_prompt`.
+    Nothing is removed after a task has failed, and nothing on a host that is incomplete. Raises AuthorError.
     """
-    if code:
+    if tasks.code and not tasks.failed_handlers:
         if orphans.has_work:
             remover.print_line("Nothing was pruned, because not all tasks were applied.")
-        return code
+            name_suspects(remover, orphans.removals, tasks.failed, recording.run)
+        return tasks.code
     orphans = _without_outdated(orphans, recording)
     if not orphans.has_work and not orphans.has_failures:
         remover.record(
             removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
         )
         return 0
-    unfinished_by_scope = {
+    incomplete_by_scope = {
         removal.key.scope: removal.claim.host
         for removal in orphans.removals
-        if removal.changes and removal.claim.host in unfinished
+        if removal.changes and removal.claim.host in tasks.incomplete
     }
-    for host in sorted(set(unfinished_by_scope.values())):
+    for host in sorted(set(incomplete_by_scope.values())):
         remover.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
-    due = [removal for removal in orphans.removals if removal.key.scope not in unfinished_by_scope]
+    name_suspects(remover, orphans.removals, set(tasks.failed).intersection(tasks.incomplete), recording.run)
+    due = [removal for removal in orphans.removals if removal.key.scope not in incomplete_by_scope]
     removals = list(recheck_orphans(remover, due, recording.run))
     with remover.as_run(recording.stack, "prune", removals):
-        handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, answers)
-        code = handlers.around(removals)
+        handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, tasks.answers)
+        if tasks.failed_handlers:
+            code = _prune_with_retry(remover, handlers, removals, tasks, recording.run)
+        else:
+            code = handlers.around(removals)
         handlers.report_debts({claim.host for removal in remover.done for claim in removal.claims})
     remover.print_line(f"Pruned: {remover.totals}.")
     if remover.done and not (remover.guard and remover.guard.locked_out):
         remover.print_line(f"To take it back: {undo_command(remover.project.request, recording.run)}")
     return code or remover.code
+
+
+def _prune_with_retry(
+    remover: Remover, handlers: RemovalHandlers, removals: Sequence[Removal], tasks: TaskOutcome, run: str
+) -> int:
+    """Prune the hosts whose handlers have failed, and run those again. If they succeed, prune the rest."""
+    hosts = sorted(tasks.failed_handlers)
+    first = _reversible([removal for removal in removals if removal.claim.host in hosts])
+    first_keys = {removal.key for removal in first}
+    rest = [removal for removal in removals if removal.key not in first_keys]
+    if first:
+        remover.print_line(f"Only handlers have failed, on {join_names(hosts)}. They run again after the prune.")
+        handlers.also_run(tasks.failed_handlers)
+        code = handlers.around(first)
+        if code == 0 and not remover.code and not remover.waiting_hosts:
+            tasks.on_mended(hosts)
+            return handlers.around(rest)
+    if any(removal.changes for removal in rest):
+        remover.print_line("The other orphans stay until the handlers succeed.")
+        name_suspects(remover, rest, hosts, run)
+    return tasks.code
+
+
+def _reversible(removals: Sequence[Removal]) -> list[Removal]:
+    """Return those of `removals` that change a host, and that an undo takes back whole."""
+    changing = [removal for removal in removals if removal.changes]
+    final = {each.key for each in changing if each.loss or each.contents or each.before or each.after}
+    graph = Graph(changing)
+    for removal in changing:
+        if removal.key in final:
+            graph.hold_up(removal)  # a directory cannot go before such a file
+    return [removal for removal in changing if removal.key not in final and not graph.waits_for(removal)]
+
+
+def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collection[str], run: str) -> None:
+    """Name the orphans of the `failed` hosts, and the command that removes them. They may have caused the failure."""
+    # A user who only leaves a group is not named, since the command would remove the account.
+    named = (each for each in removals if each.changes and not each.is_implied and not each.revoked)
+    suspects: list[LedgerEntry] = []
+    for scope, group in by_scope(each for each in named if each.claim.host in failed).items():
+        entries = remover.ledger.entries(scope)
+        suspects += (each.entry for each in group if not _has_changed(each, entries.get(each.key), run))
+    if suspects:
+        orders = {claim.order for entry in suspects for claim in entry.claims}
+        amend(remover.ledger, run, suspects=sorted(orders.union(read_run(remover.ledger, run).suspects)))
+    for line in suspects_note(remover.project.request, suspects):
+        remover.print_line(line)
 
 
 def _without_outdated(orphans: Orphans, recording: Recording) -> Orphans:

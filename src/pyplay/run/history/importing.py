@@ -32,6 +32,8 @@ def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool
     head = tables["run"][0]
     if "end" not in tables:
         _add_end(tables, is_running=is_running)
+    if "mended" in tables:
+        _count_as_rescued(tables, dict(tables.pop("mended")))
     end, job = tables["end"][0], tables["scope"][0][1] if "scope" in tables else ""
     drop_running(database, "id = ?", head[0])
     drop(database, "id = ?", head[0])
@@ -97,6 +99,19 @@ def _without_false_successes(database: sqlite3.Connection, tables: Tables, findi
     }
     kept = (each for each in findings if each[:4] not in unmended or each.aspect != SUCCESS)
     return [each._replace(result="partial") if each[:4] in unmended and each.aspect == RUN else each for each in kept]
+
+
+def _count_as_rescued(tables: Tables, mended: dict[str, int]) -> None:
+    """Turn the failures of each `mended` host, up to the result with that number, into rescued ones."""
+    for row in tables.get("results", ()):
+        number, _, host, status, *_ = row
+        if status == "failed" and number <= mended.get(host, 0):
+            row[3] = "rescued"
+    failed, rescued = (1 + COUNTS.index(name) for name in ("failed", "rescued"))
+    for row in tables.get("hosts", ()):
+        if row[0] in mended:
+            row[rescued] += row[failed]
+            row[failed] = 0
 
 
 def _add_end(tables: Tables, *, is_running: bool) -> None:

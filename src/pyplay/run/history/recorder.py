@@ -255,6 +255,11 @@ class HistoryRecorder(Reporter):
         """Record that all hosts but the `unfinished` ones have come to the end of the run."""
         self.attempts.conclude(unfinished)
 
+    def mended(self, hosts: Iterable[str]) -> None:
+        """Record that what has failed on `hosts` so far has succeeded at a second attempt."""
+        for host in hosts:
+            self.journal.add("mended", self._name(host), self._result_count)
+
     def reverting(self, playbooks: Iterable[Playbook], hosts: Collection[str]) -> list[str]:
         """Record that `playbooks` are about to be undone or destroyed on `hosts`. Return their names in `attempts`."""
         head = self._run.head

@@ -16,6 +16,8 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key, Ownership
 from pyplay.planning.edit.editing import matching_entries
+from pyplay.planning.remove.common.dispositions import describe
+from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
@@ -112,6 +114,18 @@ def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
     options = _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS, "stack", "with_data"))
     selection = (word for entry in entries for word in ("--only", str(entry.shown)))
     return shlex.join(("pyplay", "destroy", *request.playbooks, *options, *selection))
+
+
+def suspects_note(request: RunRequest, orphans: Sequence[LedgerEntry]) -> tuple[str, ...]:
+    """Return the lines that name the `orphans` of hosts that fail, and the command that removes them."""
+    if not orphans:
+        return ()
+    names = join_names(list(dict.fromkeys(map(describe, orphans))))
+    return (
+        f"These orphans are still there, and may cause the failure: {names}.",
+        "If they do, remove them with this command, and apply again:",
+        f"  {removal_command(request, orphans)}",
+    )
 
 
 def undo_command(request: RunRequest, run: str) -> str:

@@ -171,9 +171,14 @@ class RemovalHandlers(Observer):
         own = {
             host: {key: by for key, by in stored[host] if (host, by.partition(" ")[0]) in notifiers} for host in stored
         }
-        self._undone, self._earlier = undone, {host: handlers for host, handlers in own.items() if handlers}
-        self._stored.adopt(self._earlier)
+        self._undone = undone
+        self.also_run({host: handlers for host, handlers in own.items() if handlers})
         return sorted(self._earlier)
+
+    def also_run(self, pending: ByHost) -> None:
+        """Have the next `around` run these `pending` handlers, too."""
+        self._earlier = pending
+        self._stored.adopt(pending)
 
     def around(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None = None) -> int:
         """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError.
@@ -194,16 +199,19 @@ class RemovalHandlers(Observer):
             self._stored.owe(host, debt)
         self._stored.save(planned)  # first, so that a crash cannot lose them
         late = set["Key"]() if self._is_deferring else _read_by_handlers(removals)
+        done_before = len(remover.done)
         remover.carry_out([removal for removal in removals if removal.key not in late])
-        changed_machines = {removal.machine for removal in remover.done}
+        done = remover.done[done_before:]
+        changed_machines = {removal.machine for removal in done}
         waiting = [removal for removal in removals if removal.key in late]
-        notifying = [*remover.done, *self.put_back, *(each for each in waiting if each.machine in changed_machines)]
+        notifying = [*done, *self.put_back, *(each for each in waiting if each.machine in changed_machines)]
         for host, debt in debts.difference(self._debts_of(notifying, moved_on)):  # those of failed removals are dropped
             self._stored.settle(host, debt, is_told=False)
         due = _pending_for(notifying, self._earlier)
         self._stored.save({host: due.get(host, {}) for host in planned})
         code = self._run_handlers(notifying, due)
         remover.carry_out([each for each in waiting if not (code and each.claim.host in remover.waiting_hosts)])
+        self._earlier = {}
         return code
 
     def around_destroy(self, removals: Sequence[Removal]) -> int:
