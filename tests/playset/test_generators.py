@@ -100,6 +100,10 @@ def test_git_directories_and_files(site):
     assert site.generate({"git": {"repo": "repo", "directories": directories, "path_param_prefix": "p"}}) == [
         {"p": {"path": path}}
     ]
+    with pytest.raises(PlaysetError, match=r"the link apps/old/c\.json leads to no file of the repository"):
+        site.generate({"git": {"repo": "repo", "files": "apps/*/c.*"}})
+    site.git("rm", "-q", "apps/old/c.json")
+    site.commit({})
     sets = site.generate(
         {"git": {"repo": f"file://{site.root}/repo", "files": "apps/*/c.*"}, "values": {"a": "{{ a }}"}}
     )

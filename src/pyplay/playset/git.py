@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import posixpath
 import re
 import tempfile
 from typing import TYPE_CHECKING, NamedTuple
@@ -19,7 +21,7 @@ _MAX_OUTPUT = 64 << 20  # a tiny repository can hold a tree with billions of ent
 _REVISION = re.compile(r"\w[^\s:~^?*\[\\{]*")
 _REPOSITORY_ENV_VARS = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_QUARANTINE_PATH")
 MIRRORS = ".repositories"  # the directory, which no playset can have as its name
-DIRECTORY, SUBMODULE, FILES = "040000", "160000", ("100644", "100755")
+DIRECTORY, SUBMODULE, LINK = "040000", "160000", "120000"
 
 
 class TreeEntry(NamedTuple):
@@ -70,18 +72,14 @@ class Repository:
             self._commits[revision] = commit
         return self._commits[revision]
 
-    def tree(self, commit: str, directory: str) -> str:
-        """Return the tree hash of `directory` in `commit`. `.` is the repository's root."""
-        tree = self._object(f"{commit}:{'' if directory == '.' else directory}", "tree")
-        if tree is None:
-            message = f"{self.url} has no directory '{directory}' at {commit[:8]}"
-            raise PlaysetError.of("playset-git", message, help="correct `playbook.root`")
-        return tree
+    def tree(self, commit: str) -> str:
+        """Return the hash of the tree of `commit`."""
+        return self._git("rev-parse", f"{commit}^{{tree}}").decode().strip()
 
     def entries(self, tree: str) -> list[TreeEntry]:
         """Return everything in a commit or tree, at any depth."""
         if tree not in self._entries:
-            listing = self._git("ls-tree", "-rtlz", "--full-tree", tree).decode(errors="replace")
+            listing = os.fsdecode(self._git("ls-tree", "-rtlz", "--full-tree", tree))
             rows = re.findall(r"(\d+) \w+ (\w+) +(\d*)-?\t([^\0]*)\0", listing)
             self._entries[tree] = [TreeEntry(path, mode, name, int(size or 0)) for mode, name, size, path in rows]
         return self._entries[tree]
@@ -97,13 +95,28 @@ class Repository:
             position = start + file.size + 1
         return contents
 
-    def check_out(self, tree: str, target: Path) -> None:
-        """Write the files of `tree` into the empty directory `target`."""
-        if submodules := [entry.path for entry in self.entries(tree) if entry.mode == SUBMODULE]:
-            message = f"{self.url} has the submodule {submodules[0]}, but submodules are not supported"
-            raise PlaysetError.of("playset-git", message, help="install it with `requirements`")
+    def new_tree(self, root: str, files: Sequence[TreeEntry]) -> str:
+        """Return the hash of a tree that has `files`, relative to their directory `root`."""
+        relative = [file._replace(path=posixpath.relpath(file.path, root or ".")) for file in files]
         with tempfile.TemporaryDirectory() as scratch:
-            self._git("read-tree", "--reset", "-u", tree, GIT_INDEX_FILE=f"{scratch}/index", GIT_WORK_TREE=str(target))
+            index = f"{scratch}/index"
+            self._add_to_index(relative, index)
+            return self._git("write-tree", GIT_INDEX_FILE=index).decode().strip()
+
+    def check_out(self, commit: str, files: Sequence[TreeEntry], work_tree: Path) -> None:
+        """Write `files` into the empty directory `work_tree`, with the `.gitattributes` of the whole `commit`."""
+        with tempfile.TemporaryDirectory() as scratch:
+            index = f"{scratch}/index"
+            self._git("read-tree", commit, GIT_INDEX_FILE=index)
+            self._add_to_index(files, index)
+            paths = "".join(f"{file.path}\0" for file in files)
+            self._git(
+                "checkout-index", "-z", "--stdin", stdin=paths, GIT_INDEX_FILE=index, GIT_WORK_TREE=str(work_tree)
+            )
+
+    def _add_to_index(self, files: Sequence[TreeEntry], index: str) -> None:
+        lines = "".join(f"{file.mode} {file.object}\t{file.path}\0" for file in files)
+        self._git("update-index", "--add", "--replace", "-z", "--index-info", stdin=lines, GIT_INDEX_FILE=index)
 
     def _object(self, name: str, kind: str) -> str | None:
         """Return the hash of the git object `name`, or None if it does not exist or its type is not `kind`."""
@@ -114,7 +127,7 @@ class Repository:
     def _git(self, *args: str, stdin: str = "", **environ: str) -> bytes:
         try:
             process = run_limited(
-                ["git", f"--git-dir={self._directory}", *args], stdin.encode(), cwd=None,
+                ["git", f"--git-dir={self._directory}", *args], os.fsencode(stdin), cwd=None,
                 environ=self._environ | environ, timeout=_TIMEOUT, max_bytes=_MAX_OUTPUT,
             )  # fmt: skip
         except FileNotFoundError as error:

@@ -14,6 +14,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from pyplay.base.lfs import find_pointer
+from pyplay.playset.commit_files import CommitFiles
 from pyplay.playset.definition.model import DAY
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.values import digest
@@ -40,6 +42,7 @@ class Snapshots:
         self._directory, self._project, self._repositories = directory, project, repositories
         self._excluded = set(excluded)
         self._taken: dict[tuple[str | None, ...], tuple[str, str]] = {}
+        self._commits: dict[tuple[str, str], CommitFiles] = {}  # by URL and commit
         self._checked: set[tuple[str | None, ...]] = set()
 
     def exclude(self, paths: Collection[str]) -> None:
@@ -80,11 +83,21 @@ class Snapshots:
     def _take_from_git(self, playbook: Mapping[str, str]) -> tuple[str, str]:
         repository = self._repositories.get(playbook["repo"])
         commit = repository.commit(playbook.get("revision", "HEAD"))
-        tree = repository.tree(commit, playbook["root"])
+        source = f"{repository.url} at {commit[:8]}"
+        if (repository.url, commit) not in self._commits:
+            self._commits[repository.url, commit] = CommitFiles(repository, commit)
+        root, tree, files = self._commits[repository.url, commit].contents_of(playbook["root"])
         if not (self._directory / tree).is_dir():
-            _check_size(f"{repository.url} at {commit[:8]}", [entry.size for entry in repository.entries(tree)])
+            _check_size(source, [file.size for file in files])
             with staging_directory(self._directory / tree) as staging:
-                repository.check_out(tree, staging)
+                work_tree = staging.with_name("checkout")
+                (work_tree / root).mkdir(parents=True)
+                repository.check_out(commit, files, work_tree)
+                (work_tree / root).replace(staging)
+                if pointer := find_pointer(staging):
+                    message = f"{source} keeps {pointer} in Git LFS, which is not supported"
+                    hint = "commit the file itself, or set `playbook.root` to a directory without it"
+                    raise PlaysetError.of("playset-git", message, help=hint)
         return tree, commit
 
     def _take_from_directory(self, name: str) -> tuple[str, str]:
@@ -118,6 +131,9 @@ class Snapshots:
                 yield path
             elif path.is_dir() and real not in ancestors:
                 yield from self._files(path, ancestors)
+            elif not path.exists() and not path.name.startswith(".#"):  # that is the lock of an editor
+                message = f"the link {path} leads to no file"
+                raise PlaysetError.of("playset-snapshot", message, help="restore its target, or remove the link")
 
 
 def _check_size(source: str, sizes: Collection[int]) -> None:

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+import os
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.lfs import is_pointer
 from pyplay.base.source.decoding import decode
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.yaml import load_text
+from pyplay.playset.commit_files import CommitFiles
 from pyplay.playset.definition.selector import as_list
 from pyplay.playset.definition.text_rules import in_parameters
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context, Parameters, normalize, validate_sets
-from pyplay.playset.git import DIRECTORY, FILES, TreeEntry
+from pyplay.playset.git import DIRECTORY, LINK, SUBMODULE, TreeEntry
 from pyplay.playset.limits import Limits
 
 if TYPE_CHECKING:
@@ -25,14 +28,13 @@ _MAX_BYTES = 32 << 20
 def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
     """Yield a parameter set for each matching directory, or the parameter sets that the matching files contain."""
     repository = context.repositories.get(context.templates.repository(options["repo"], context.outer))
-    entries = repository.entries(repository.commit(context.text(options.get("revision", "HEAD"))))
+    tree = CommitFiles(repository, repository.commit(context.text(options.get("revision", "HEAD"))))
     prefix = options.get("path_param_prefix")
     if "directories" in options:
-        visible = [entry for entry in entries if entry.mode == DIRECTORY and "/." not in f"/{entry.path}"]
-        for directory in _select_entries(visible, options["directories"], context):
+        for directory in _Selection(options["directories"], context, is_of_directories=True).find_in(tree):
             yield _path_parameters(directory.path, prefix)
         return
-    files = _select_entries([entry for entry in entries if entry.mode in FILES], options["files"], context)
+    files = _Selection(options["files"], context, is_of_directories=False).find_in(tree)
     if sum(file.size for file in files) > _MAX_BYTES:
         message = f"the matching files in {repository.url} are larger than {_MAX_BYTES >> 20} MB"
         raise PlaysetError.of("playset-generator", message, help="narrow `files`")
@@ -44,6 +46,10 @@ def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameter
 
 
 def _sets_in(content: bytes, source: str, limits: Limits) -> list[Parameters]:
+    if is_pointer(content):
+        raise PlaysetError.of(
+            "playset-git", f"{source} is in Git LFS, which is not supported", help="commit it as it is"
+        )
     try:
         document = load_text(decode(content, source), source, trusted=False, duplicates="error", as_text=in_parameters)
     except AuthorError as error:
@@ -58,25 +64,57 @@ def _path_parameters(directory: str, prefix: str | None, **more: str) -> Paramet
     return {str(prefix): parameters} if prefix else parameters
 
 
-def _select_entries(entries: Sequence[TreeEntry], raw: Any, context: Context) -> list[TreeEntry]:
-    """Return the entries that some pattern includes and none excludes."""
-    included: set[str] = set()
-    excluded: set[str] = set()
-    for item in as_list(raw):
-        rule = item if is_map(item) else {"path": item}
-        pattern = context.text(rule["path"]).removeprefix("./").strip("/").split("/")
-        paths = excluded if rule.get("exclude") else included
-        paths.update(entry.path for entry in entries if _matches(entry.path.split("/"), pattern))
-    return [entry for entry in entries if entry.path in included and entry.path not in excluded]
+class _Selection:
+    """The files or directories that some of the `raw` patterns include, and none excludes."""
+
+    def __init__(self, raw: Any, context: Context, *, is_of_directories: bool) -> None:
+        self._is_of_directories = is_of_directories
+        self._included: list[list[str]] = []
+        self._excluded: list[list[str]] = []
+        for item in as_list(raw):
+            rule = item if is_map(item) else {"path": item}
+            patterns = self._excluded if rule.get("exclude") else self._included
+            patterns.append(context.text(rule["path"]).removeprefix("./").strip("/").split("/"))
+
+    def find_in(self, tree: CommitFiles) -> list[TreeEntry]:
+        """Return what is selected. Raises PlaysetError for what cannot be read, since it may hold an application."""
+        found: list[TreeEntry] = []
+        for entry in tree.walk("", enters=self._may_select_below):
+            if not entry.path or any(() in _left_of(pattern, entry.path) for pattern in self._excluded):
+                continue
+            is_selected = () in self._left_after(entry.path)
+            is_unknown = entry.mode in (LINK, SUBMODULE) and self._may_select_below(entry.path)
+            if is_unknown or (is_selected and entry.mode == LINK):
+                raise tree.unreadable(entry, "to leave it out, add its path with `exclude: true`")
+            if is_selected and (entry.mode in (DIRECTORY, SUBMODULE)) == self._is_of_directories:
+                found.append(entry._replace(path=os.fsencode(entry.path).decode(errors="replace")))
+        return found
+
+    def _may_select_below(self, directory: str) -> bool:
+        return not directory or any(self._left_after(directory))
+
+    def _left_after(self, path: str) -> set[tuple[str, ...]]:
+        hides_dots = self._is_of_directories
+        return {left for pattern in self._included for left in _left_of(pattern, path, hides_dots=hides_dots)}
 
 
-def _matches(path: Sequence[str], pattern: Sequence[str]) -> bool:
-    """Whether a path matches a pattern. Both are already split at `/`.
+def _left_of(pattern: Sequence[str], path: str, *, hides_dots: bool = False) -> set[tuple[str, ...]]:
+    """Return each rest of `pattern` that can be left after it has matched `path`. The empty rest is a whole match.
 
-    `*` matches within one segment, and `**` matches any number of segments.
+    `*` matches within one segment, and `**` matches any number of segments. With `hides_dots`, a name that begins with
+    a dot is matched only by a segment that does, too.
     """
-    if pattern and pattern[0] == "**":
-        return any(_matches(path[start:], pattern[1:]) for start in range(len(path) + 1))
-    if not path or not pattern:
-        return not path and not pattern
-    return fnmatchcase(path[0], pattern[0]) and _matches(path[1:], pattern[1:])
+    rests = _with_skipped_stars(tuple(pattern))
+    for name in path.split("/"):
+        is_hidden = hides_dots and name.startswith(".")
+        matching = [rest for rest in rests if rest and fnmatchcase(name, rest[0])]
+        rests = set[tuple[str, ...]]()
+        for rest in matching:
+            if rest[0].startswith(".") or not is_hidden:
+                rests |= _with_skipped_stars(rest if rest[0] == "**" else rest[1:])
+    return rests
+
+
+def _with_skipped_stars(pattern: tuple[str, ...]) -> set[tuple[str, ...]]:
+    """Return `pattern`, and what is left of it if a leading `**` matches no segment."""
+    return {pattern} | _with_skipped_stars(pattern[1:]) if pattern[:1] == ("**",) else {pattern}
