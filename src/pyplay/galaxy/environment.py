@@ -119,7 +119,7 @@ class InstallEnvironment:
 
     def _provider_source(self, location: ProviderLocation) -> ProviderSource:
         if location.kind == "directory":
-            return ZipDirectory(Path(location.url_or_path))
+            return ZipDirectory(Path(location.url_or_path), self._warn)
         if location.kind == "mirror":
             return NetworkMirror(location.url_or_path, self._mirror_web(), unverified=location.unverified)
         return Registry(

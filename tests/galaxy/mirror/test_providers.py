@@ -498,6 +498,15 @@ def test_a_mirror_is_built_from_a_registry_and_again_without_a_download(origin: 
     assert layout.versions(DEMO) == ["1.0.0", "1.1.0", "2.0.0"]
 
 
+def test_a_zip_that_is_skipped_for_its_name_is_named(tmp_path: Path) -> None:
+    odd = ["terraform-provider-demo_1.3_linux_amd64.zip", "terraform-provider-demo_v1.2.0_linux_amd64.zip"]
+    for name in (*odd, f"terraform-provider-demo_1.0.0_{LINUX}.zip", f"terraform-provider-demo2_1.1.0_{LINUX}.zip"):
+        (tmp_path / name).touch()
+    warnings: list[str] = []
+    assert ZipDirectory(tmp_path, warnings.append).versions(DEMO) == ["1.0.0"]
+    assert [text.partition(" is skipped")[0] for text in warnings] == [str(tmp_path / name) for name in odd]
+
+
 def test_a_mirror_is_built_from_another_mirror_and_from_zips(site: TlsSite, tmp_path: Path) -> None:
     publish(site, tmp_path, "1.0.0", "1.1.0")
     build(tmp_path / "m", tmp_path, mirror(site))

@@ -11,6 +11,7 @@ from pyplay.galaxy.mirror.address import read_archive_name
 from pyplay.galaxy.mirror.provider_source import no_platform_error
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
     from pyplay.galaxy.mirror.address import ProviderAddress
@@ -20,10 +21,11 @@ if TYPE_CHECKING:
 class ZipDirectory:
     """The provider archives directly in `root`, or in `HOSTNAME/NAMESPACE/TYPE/` below it.
 
-    They have no checksums to verify, and are trusted as they are.
+    They have no checksums to verify, and are trusted as they are. `on_warning` is told of a zip that is skipped.
     """
 
-    def __init__(self, root: Path) -> None:
+    def __init__(self, root: Path, on_warning: Callable[[str], None] = lambda _: None) -> None:
+        self._on_warning = on_warning
         self.root, self.shown = root, str(root)
         self._archives_of = cache(self._scan)
 
@@ -61,9 +63,11 @@ class ZipDirectory:
         """
         provider_directory = self.root / str(address)
         archives: dict[str, dict[str, Path]] = {}
-        for path in (provider_directory if provider_directory.is_dir() else self.root).glob(
-            f"terraform-provider-{address.type}_*.zip"
-        ):
-            if name := read_archive_name(path.name):
+        directory = provider_directory if provider_directory.is_dir() else self.root
+        for path in sorted(directory.glob("*.[zZ][iI][pP]")):
+            name = read_archive_name(path.name)
+            if name and name.type == address.type:
                 archives.setdefault(name.version, {})[name.platform] = path
+            elif directory == provider_directory or (name is None and address.type in path.name.lower()):
+                self._on_warning(f"{path} is skipped: name it terraform-provider-{address.type}_VERSION_OS_ARCH.zip")
         return archives
