@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.galaxy.checkouts import copy_outer_links, refuse_lfs_pointers
 from pyplay.galaxy.context import StagedContent, archive_name, check_listed_hashes
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.lock import COMMIT_SEPARATOR, LockEntry
@@ -116,26 +117,30 @@ class CollectionFetcher:
         return stored or self._context.get(requirement, self._new_path(name), position)
 
     def _build_from_source(self, requirement: Requirement, locked: Sequence[LockEntry]) -> list[StagedContent]:
-        source, root = self._context.source_of(requirement), Path(requirement.location)
-        if requirement.type is SourceType.GIT:
-            clone = self._new_path("clone")
-            source += COMMIT_SEPARATOR + self._context.clone(requirement, locked[0].commit if locked else "", clone)[0]
-            root = clone / requirement.subdirectory
+        source = self._context.source_of(requirement)
+        if requirement.type is not SourceType.GIT:
+            roots = _find_roots(Path(requirement.location), requirement)
+            return [self._build(root, source, locked, is_local=True) for root in roots]
+        clone = self._new_path("clone")
+        source += COMMIT_SEPARATOR + self._context.clone(requirement, locked[0].commit if locked else "", clone)[0]
+        top = clone / requirement.subdirectory
+        if not top.resolve().is_relative_to(clone.resolve()):
+            raise ContentError.of(
+                "bad-url", f"{requirement.subdirectory} is outside {requirement.location}", requirement.origin
+            )
+        collections: list[StagedContent] = []
+        for root in _find_roots(top, requirement):
             if not root.resolve().is_relative_to(clone.resolve()):
-                raise ContentError.of(
-                    "bad-url", f"{requirement.subdirectory} is outside {requirement.location}", requirement.origin
-                )
-        for depth in ("", "*/", "*/*/"):
-            roots = sorted({path.parent for name in (GALAXY, MANIFEST) for path in root.glob(depth + name)})
-            if roots:
-                return [self._build(collection_root, source, locked) for collection_root in roots]
-        raise ContentError.of(
-            "no-collection", f"{requirement.location} contains no collection: {GALAXY} is missing", requirement.origin,
-            help="specify the directory that contains it; for a repository, add #/DIRECTORY to the URL",
-        )  # fmt: skip
+                message = f"the link {root.relative_to(clone)} leads out of {requirement.location}"
+                raise ContentError.of("bad-url", message, requirement.origin)
+            copy_outer_links(root, root, within=clone)
+            built = self._build(root, source, locked, is_local=False)
+            refuse_lfs_pointers(built.directory, built.locked.name)
+            collections.append(built)
+        return collections
 
-    def _build(self, root: Path, source: str, locked: Sequence[LockEntry]) -> StagedContent:
-        """Pack the collection in `root`.
+    def _build(self, root: Path, source: str, locked: Sequence[LockEntry], *, is_local: bool) -> StagedContent:
+        """Pack the collection in `root`, which `is_local` if it is the user's own directory.
 
         A lock from 0.1.0 has the hash of a build that ignored `manifest` directives, so that build is tried first.
         """
@@ -143,11 +148,11 @@ class CollectionFetcher:
         if hashes:
             with suppress(ContentError):
                 whole = self._unpack_and_verify(
-                    pack_collection(root, self._new_path("built"), directives=False), source
+                    pack_collection(root, self._new_path("built"), directives=False, is_local=is_local), source
                 )
                 if whole.locked.content_hash in hashes:
                     return whole
-        return self._unpack_and_verify(pack_collection(root, self._new_path("built")), source)
+        return self._unpack_and_verify(pack_collection(root, self._new_path("built"), is_local=is_local), source)
 
     def _unpack_and_verify(self, archive: Path, source: str) -> StagedContent:
         directory = self._new_path("unpacked")
@@ -169,6 +174,17 @@ class CollectionFetcher:
 
     def _new_path(self, name: str) -> Path:
         return Path(tempfile.mkdtemp(dir=self._scratch), name)
+
+
+def _find_roots(top: Path, requirement: Requirement) -> list[Path]:
+    """Return the directories of the collections at or just below `top`. Raises ContentError if there is none."""
+    for depth in ("", "*/", "*/*/"):
+        if roots := {path.parent for name in (GALAXY, MANIFEST) for path in top.glob(depth + name)}:
+            return sorted(roots)
+    raise ContentError.of(
+        "no-collection", f"{requirement.location} contains no collection: {GALAXY} is missing", requirement.origin,
+        help="specify the directory that contains it; for a repository, add #/DIRECTORY to the URL",
+    )  # fmt: skip
 
 
 def check_requirement(requirement: Requirement, entry: LockEntry) -> None:

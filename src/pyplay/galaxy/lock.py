@@ -23,7 +23,7 @@ from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source.decoding import decode_utf8, to_utf8
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import ContentKind, is_collection_name, is_role_name
-from pyplay.galaxy.versions import is_tag, is_version
+from pyplay.galaxy.versions import ANY, is_tag, is_version
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -187,7 +187,9 @@ def _parse_line(line: str) -> LockEntry | LockedProvider | None:
     name, version = fields[:2]
     if kind == _PROVIDER and is_version(version):
         return LockedProvider(name, version, fields[2], fields[3], hashes)
-    is_collection = kind == ContentKind.COLLECTION and is_collection_name(name) and is_version(version)
+    is_collection = (
+        kind == ContentKind.COLLECTION and is_collection_name(name) and (is_version(version) or version == ANY)
+    )
     if is_collection or (kind == ContentKind.ROLE and is_role_name(name)):
         return LockEntry(ContentKind(kind), name, version, fields[2], hashes)
     return None

@@ -20,7 +20,7 @@ from pyplay.base.source.yaml import load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import Requirement, SourceType, is_collection_name
 from pyplay.galaxy.requirements import parse_role, role_source_and_name
-from pyplay.galaxy.versions import Version
+from pyplay.galaxy.versions import ANY, Version
 
 MANIFEST, FILES, GALAXY = "MANIFEST.json", "FILES.json", "galaxy.yml"
 _META_FILES = ("main.yml", "main.yaml")
@@ -52,7 +52,7 @@ def read_collection(directory: Path) -> CollectionInfo:
 def _parse_info(info: Any, directory: Path) -> CollectionInfo:
     table: dict[Any, Any] = info if is_map(info) else {}
     name = f"{table.get('namespace')}.{table.get('name')}"
-    version = str(table.get("version") or "")
+    version = str(table.get("version") or ANY)  # some projects fill it in only for a release
     dependencies: Any = table.get("dependencies") or {}
     if not is_collection_name(name):
         raise ContentError.of("bad-collection", f"{directory}: '{name}' is not a valid collection name")

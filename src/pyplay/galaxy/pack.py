@@ -16,7 +16,7 @@ import tarfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, list_files, read_collection, sha256_of
@@ -30,16 +30,22 @@ _LIST_KEYS = ("authors", "tags", "license")
 _TEXT_KEYS = ("description", "license_file", "repository", "documentation", "homepage", "issues")
 
 
-def pack_collection(directory: Path, output: Path, *, force: bool = False, directives: bool = True) -> Path:
+def pack_collection(
+    directory: Path, output: Path, *, force: bool = False, directives: bool = True, is_local: bool = True
+) -> Path:
     """Write the archive of the collection in `directory` into the directory `output`; return the archive's path.
 
-    If `directives` is false, `manifest` in `galaxy.yml` is ignored.
+    If `directives` is false, `manifest` in `galaxy.yml` is ignored. A link may lead to a file outside only if the
+    directory `is_local`: the user's own, and no clone.
     """
     info = read_collection(directory)
     target = output / f"{info.name.replace('.', '-')}-{info.version}.tar.gz"
     if target.exists() and not force:
         raise ContentError.of("file-exists", f"{target} already exists", help="use --force to replace it")
-    files = _entries(directory, _ignore_test(directory, info, directives=directives))
+    files = _entries(directory, _ignore_test(directory, info, directives=directives), is_local=is_local)
+    if all(entry["ftype"] == "dir" for entry in files) and _has_content(directory):
+        message = f"{directory / GALAXY} leaves out every file of {info.name}"
+        raise ContentError.of("bad-collection", message, help="correct its `build_ignore` or `manifest`")
     listing = _encode_json({"files": [{"name": ".", **_DIRECTORY_ENTRY}, *files], "format": 1})
     manifest = _encode_json(_manifest(directory, info, listing))
     output.mkdir(parents=True, exist_ok=True)
@@ -110,12 +116,18 @@ def _ignore_test(directory: Path, info: CollectionInfo, *, directives: bool) -> 
 
         selected = selected_paths(directory, data) - {MANIFEST, FILES}
         return lambda name: name not in selected
-    patterns: Any = (data.get("build_ignore") if is_map(data) else None) or []
-    ignored = [*_IGNORED, *map(str, patterns), GALAXY, MANIFEST, FILES, f"{info.name.replace('.', '-')}-*.tar.gz"]
+    patterns = _as_list(data.get("build_ignore") if is_map(data) else None)
+    ignored = [*_IGNORED, *patterns, GALAXY, MANIFEST, FILES, f"{info.name.replace('.', '-')}-*.tar.gz"]
     return lambda name: _is_ignored(name, ignored)
 
 
-def _entries(directory: Path, is_ignored: Callable[[str], bool]) -> list[dict[str, Any]]:
+def _has_content(directory: Path) -> bool:
+    """Whether `directory` has a file that is packed by default."""
+    names = (name for name in list_files(directory) if _IGNORED_ANYWHERE.isdisjoint(name.split("/")))
+    return any(not _is_ignored(name, [*_IGNORED, GALAXY, MANIFEST, FILES]) for name in names)
+
+
+def _entries(directory: Path, is_ignored: Callable[[str], bool], *, is_local: bool) -> list[dict[str, Any]]:
     entries: list[dict[str, Any]] = []
     for parent, directories, files in os.walk(directory):
         relative = Path(parent).relative_to(directory)
@@ -127,7 +139,8 @@ def _entries(directory: Path, is_ignored: Callable[[str], bool]) -> list[dict[st
             path = Path(parent, name)
             if is_ignored((relative / name).as_posix()):
                 continue
-            _check_inside(path, directory)
+            if not (is_local and path.is_file()):
+                _check_inside(path, directory)
             entries.append(
                 {"name": (relative / name).as_posix(), "ftype": "file", "chksum_type": "sha256",
                  "chksum_sha256": sha256_of(path), "format": 1}
@@ -165,7 +178,7 @@ def _manifest(directory: Path, info: CollectionInfo, listing: bytes) -> dict[str
 def _as_list(value: Any) -> list[str]:
     if value is None:
         return []
-    return [str(value)] if isinstance(value, str) else [str(item) for item in value]
+    return [str(item) for item in value] if is_list(value) else [str(value)]
 
 
 def _encode_json(data: Any) -> bytes:

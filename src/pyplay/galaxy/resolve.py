@@ -9,7 +9,7 @@ import resolvelib
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import is_collection_name
-from pyplay.galaxy.versions import Range, Version, is_version
+from pyplay.galaxy.versions import ANY, Range, Version, is_version
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -147,7 +147,7 @@ class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str])
         def best_first() -> Iterator[str]:
             if identifier in self._at_hand:
                 yield preferred
-            listed = set(filter(is_version, self._index.versions(identifier)))
+            listed = {text for text in self._index.versions(identifier) if is_version(text) or text == ANY}
             listed -= {preferred} if identifier in self._at_hand else set()
             yield from sorted(
                 listed, key=lambda text: (text == preferred, is_welcome(text), Version(text).key, text), reverse=True

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.galaxy.checkouts import copy_outer_links, refuse_lfs_pointers
 from pyplay.galaxy.context import Commit, StagedContent, archive_name, check_listed_hashes, map_in_threads
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.installed import ROLE_INFO_FILE
@@ -149,10 +150,14 @@ class RoleSelector:
         if requirement.type is SourceType.GIT:
             commit, depth = self._context.clone(requirement, locked.commit if locked else "", directory)
             version, source = version or commit, source + COMMIT_SEPARATOR + commit
+            root = role_root(directory)
+            copy_outer_links(root, root, within=directory)
+            refuse_lfs_pointers(root, requirement.name)
         elif requirement.type is SourceType.DIR:
             shutil.copytree(
                 requirement.location, directory, symlinks=True, ignore=shutil.ignore_patterns(".git", ".hg")
             )
+            copy_outer_links(directory, Path(requirement.location), within=Path("/"))
         else:
             stored = (
                 self._context.find_stored(ContentKind.ROLE, requirement.name, version)

@@ -39,10 +39,13 @@ _MAX_LENGTH = 128
 
 
 class Version:
-    """One semantic version; raises ValueError for invalid text. Build metadata does not count in comparisons."""
+    """One semantic version; raises ValueError for invalid text. Build metadata does not count in comparisons.
+
+    A collection without a version has `ANY`, which is in every range, and sorts as 0.0.0.
+    """
 
     def __init__(self, text: str) -> None:
-        match = _SEMVER.fullmatch(text)
+        match = _SEMVER.fullmatch("0.0.0" if text == ANY else text)
         if match is None or len(text) > _MAX_LENGTH:
             raise ValueError(f"'{text[:_MAX_LENGTH]}' is not a semantic version such as 1.2.3")
         self.text = text
@@ -78,7 +81,7 @@ class Range:
 
     def __contains__(self, version: str) -> bool:
         key = Version(version).key
-        return all(COMPARISONS[sign](key, bound.key) for sign, bound in self._clauses)
+        return version == ANY or all(COMPARISONS[sign](key, bound.key) for sign, bound in self._clauses)
 
     @property
     def names_pre_release(self) -> bool:
