@@ -609,3 +609,55 @@ def test_plugins_import_modules_by_name(project: Path, collection: Settings, lin
     assert world("'acme.tools' | place").startswith(str(project / "collections"))
     assert world("'json.decoder' | other") == "json.decoder"
     assert "ansible_collections.acme.tools" not in sys.modules
+
+
+def test_a_module_may_put_another_in_its_place(project: Path) -> None:
+    path = project / "jar.py"
+    path.write_text("from ansible.module_utils.six.moves.http_cookiejar import CookieJar\n")
+    assert UserPlugins(Settings()).plugin_env().importer.load(str(path), "jar").CookieJar.__module__ == "http.cookiejar"
+
+
+AS_PYTHON = """
+import importlib, importlib.resources, importlib.util, inspect, pickle, pkgutil, sys, typing
+from ansible_collections.a.b.plugins.module_utils.both import KIND
+from ansible_collections.a.b.plugins.module_utils.package import *
+
+PACKAGE = "ansible_collections.a.b.plugins.module_utils.package"
+
+class First:
+    other: "Second"
+
+class Second:
+    pass
+
+def check(_):
+    assert (KIND, sub.VALUE) == ("package", 1)
+    assert sys.modules[__name__].First is First is type(pickle.loads(pickle.dumps(First())))
+    assert "other" in inspect.getsource(First)
+    assert typing.get_type_hints(First) == {"other": Second}
+    assert [each.name for each in pkgutil.iter_modules(importlib.import_module(PACKAGE).__path__)] == ["sub"]
+    assert pkgutil.get_data(PACKAGE, "data") == importlib.resources.files(PACKAGE).joinpath("data").read_bytes()
+    assert importlib.util.find_spec(PACKAGE + ".missing") is None
+    return "as Python"
+
+class FilterModule:
+    def filters(self):
+        return {"check": check}
+"""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", ["a.b.check", "check"])
+def test_a_plugin_is_a_module_like_any_other(pyplay, name: str) -> None:
+    files = {
+        "filter/check.py": AS_PYTHON,
+        "module_utils/both.py": "KIND = 'file'",
+        "module_utils/both/__init__.py": "KIND = 'package'",
+        "module_utils/package/__init__.py": "__all__ = ['sub']",
+        "module_utils/package/sub.py": "VALUE = 1",
+        "module_utils/package/data": "text",
+    }
+    pyplay.write({f"collections/ansible_collections/a/b/plugins/{path}": text for path, text in files.items()})
+    pyplay.write({"filter_plugins/check.py": AS_PYTHON})
+    done = pyplay.play(f"- debug: {{msg: '{{{{ 1 | {name} }}}}'}}")
+    assert '"msg": "as Python"' in done.out, done

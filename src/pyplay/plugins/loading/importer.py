@@ -36,12 +36,12 @@ if TYPE_CHECKING:
 ROOTS = ("ansible", COLLECTIONS_PACKAGE)
 _SHIPPED_MODULE_UTILS = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")
 _SHIMS = Path(api.__file__).parent
-_EXPORTED_PRIVATE_NAMES = ("__version__", "__getattr__", "_get_collection_metadata")
+_EXPORTED_PRIVATE_NAMES = ("__version__", "__getattr__", "_get_collection_metadata", "_AnsibleActionDone")
 _UTILS = "ansible.module_utils."
 
 
 class Importer:
-    """An import system for plugins, with its own modules, separate from `sys.modules`.
+    """An import system for plugins, with its own modules. It never takes one of those from `sys.modules`.
 
     It makes its own copy of each shim for `run`. `module_utils` lists the user's directories for
     `ansible.module_utils`, which are searched before the ones that we ship to hosts. `collections` supplies the
@@ -52,6 +52,7 @@ class Importer:
         self, run: PluginRun, *, module_utils: Sequence[str] = (), collections: Collections | None = None
     ) -> None:
         self._plugin_run = run
+        self.owns_process = False  # whether `ansible` means the shims for all code in this process
         self.module_utils = list(module_utils)
         self.collections = collections
         self._modules: dict[str, ModuleType] = {}
@@ -98,13 +99,25 @@ class Importer:
         """Like `load`, but for compiled `code`."""
         module = ModuleType(name)
         module.__file__, module.__package__ = code.co_filename, package
-        self._run(module, code)
-        return module
+        return self._run(module, code)
 
-    def _run(self, module: ModuleType, code: Any) -> None:
+    def _run(self, module: ModuleType, code: Any) -> ModuleType:
+        """Run `code` in `module`. Return that, or what the code has put into `sys.modules` in its place."""
+        name = module.__name__
         module.__dict__["__builtins__"] = self._builtins
-        with self._lock, _in_sys_modules(module):
+        module.__spec__ = spec = importlib.util.spec_from_file_location(name, code.co_filename)
+        if spec is not None:
+            module.__loader__ = spec.loader
+            if spec.submodule_search_locations:
+                module.__path__ = spec.submodule_search_locations
+        with self._lock, _in_sys_modules(module, stays=self._stays_in_sys_modules(name)):
             exec(code, module.__dict__)  # noqa: S102  # loading a plugin means running it
+            return sys.modules.get(name, module)
+
+    def _stays_in_sys_modules(self, name: str) -> bool:
+        """Whether pickle, inspect and the like may find the module `name`. A program's own ansible-core must not."""
+        is_plugin_code = name.startswith((f"{COLLECTIONS_PACKAGE}.", "ansible.plugins."))
+        return is_plugin_code and (self.owns_process or "ansible" not in sys.modules)
 
     def _import(
         self,
@@ -127,11 +140,13 @@ class Importer:
             self._on_library(full)
             return self._importlib if imported is importlib else imported
         with self._lock:
+            if not fromlist and full == (globals or {}).get("__name__"):  # as pickle asks; the file must not run again
+                return self.module(root)
             module = self.module(full)
             if not fromlist:
                 return self.module(root)
-            for member in fromlist:
-                if member != "*" and not hasattr(module, member):
+            for member in vars(module).get("__all__", ()) if "*" in fromlist else fromlist:
+                if not hasattr(module, member):
                     self._submodule(full, member)
         return module
 
@@ -144,6 +159,12 @@ class Importer:
             return library
         with self._lock:
             return self.module(full)
+
+    def has(self, name: str) -> bool:
+        """Whether there is a module `name`. It is not imported."""
+        if name in self._modules or name in self._extended or name in ROOTS:
+            return True
+        return bool(self._file(name) or self._directory(name)) or self._shim_members(name) is not None
 
     def is_users_module(self, name: str) -> bool:
         """Whether the module `name` comes from one of the user's `module_utils` directories."""
@@ -168,7 +189,7 @@ class Importer:
         module = self._make(name)
         self._modules[name] = module
         try:
-            self._fill(name, module)
+            module = self._modules[name] = self._fill(name, module)
         except BaseException:
             del self._modules[name]
             raise
@@ -192,8 +213,8 @@ class Importer:
         module.__package__ = name
         return module
 
-    def _fill(self, name: str, module: ModuleType) -> None:
-        """Give the empty `module` its contents, from a shim, a source file or a directory.
+    def _fill(self, name: str, module: ModuleType) -> ModuleType:
+        """Give the empty `module` its contents, from a shim, a source file or a directory. Return it, as `_run` does.
 
         Raises ModuleNotFoundError.
         """
@@ -202,20 +223,19 @@ class Importer:
             if name.startswith(_UTILS) and (fallback := self._shipped_members(name)):
                 vars(module)["__getattr__"] = fallback
             vars(module).update({key: value for key, value in members.items() if _is_exported(key, value)})
-            return
+            return module
         path = self._file(name)
         if path is not None:
             if os.path.basename(path) != "__init__.py":
                 module.__package__ = name.rpartition(".")[0]
             module.__file__ = path
-            self._run(module, compile_file(path))
-            return
+            return self._run(module, compile_file(path))
         directory = self._directory(name)
         if directory is not None:
             module.__path__ = [directory]
             module.__file__ = os.path.join(directory, "__synthetic__")
         if name in self._extended or name in ROOTS or directory is not None:
-            return
+            return module
         package = name.rpartition(".")[0]
         siblings = {*_shims_below(package), *(other for other in self._extended if other.startswith(f"{package}."))}
         available = ", ".join(sorted(each for each in siblings if each.count(".") == name.count(".")))
@@ -265,7 +285,7 @@ class Importer:
     def _file(self, name: str) -> str | None:
         """Return the source file of the module `name`, in `module_utils` or a collection, or None."""
         for base in self._candidate_paths(name):
-            for path in (f"{base}.py", os.path.join(base, "__init__.py")):
+            for path in (os.path.join(base, "__init__.py"), f"{base}.py"):
                 if inputs.is_file(path):
                     return path
         return None
@@ -323,14 +343,16 @@ def compile_file(path: str) -> CodeType:
 
 
 @contextmanager
-def _in_sys_modules(module: ModuleType) -> Generator[None]:
-    """Register `module` in `sys.modules` while its code runs, because `dataclass` resolves annotations there."""
-    before = sys.modules.get(module.__name__)
-    sys.modules[module.__name__] = module
+def _in_sys_modules(module: ModuleType, *, stays: bool) -> Generator[None]:
+    """Register `module` in `sys.modules` while its code runs. If that succeeds, it `stays` there or not."""
+    name, is_kept = module.__name__, False
+    before = sys.modules.get(name)
+    sys.modules[name] = module
     try:
         yield
+        is_kept = stays
     finally:
-        if before is not None:
-            sys.modules[module.__name__] = before
-        else:
-            sys.modules.pop(module.__name__, None)
+        if not is_kept:
+            sys.modules.pop(name, None)
+            if before is not None:
+                sys.modules[name] = before

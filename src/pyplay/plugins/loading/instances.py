@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 import gc
 import re
+import sys
 from enum import Enum
 from pathlib import PurePath
 from types import BuiltinFunctionType, CellType, FunctionType, GetSetDescriptorType, MethodType, ModuleType, NoneType
@@ -45,16 +46,22 @@ class Instance:
 
     def __init__(self, module: ModuleType, functions: Mapping[str, Any], *objects: object) -> None:
         self.functions = functions
-        self._name = module.__name__
+        self._module, self._name = module, module.__name__
         self._state: list[Any] = []
         self._at_first: list[Any] = []
         self._is_comparable = True
         pending: list[Any] = [vars(module), *functions.values(), *objects]
-        seen = {id(vars(module).get("__builtins__"))}
+        seen = {id(vars(module).get(name)) for name in ("__builtins__", "__spec__", "__loader__")}
         while pending and self._is_comparable:
             if id(value := pending.pop()) not in seen:
                 seen.add(id(value))
                 pending += self._watch(value)
+
+    def call(self, name: str, /, *args: Any, **kwargs: Any) -> Any:
+        """Call the function `name`."""
+        if self._name in sys.modules:  # pickle looks there for the file's classes, and would find another instance's
+            sys.modules[self._name] = self._module
+        return self.functions[name](*args, **kwargs)
 
     def is_unchanged(self) -> bool:
         """Whether all that the file has created is as it was. That is unknown for a cache or a connection."""
@@ -114,10 +121,10 @@ class Instances:
         if owned is None:
             owned = self._outside_tasks
         if (instance := owned.get(self)) is not None:
-            return instance.functions[name](*args, **kwargs)
+            return instance.call(name, *args, **kwargs)
         instance = owned[self] = self._borrow()
         try:
-            return instance.functions[name](*args, **kwargs)
+            return instance.call(name, *args, **kwargs)
         finally:
             if instance.is_unchanged():
                 owned.pop(self, None)

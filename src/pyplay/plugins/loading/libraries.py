@@ -24,17 +24,17 @@ class _ShimFinder(MetaPathFinder, Loader):
 
     def find_spec(self, fullname: str, path: object = None, target: object = None) -> ModuleSpec | None:
         del path, target
-        return ModuleSpec(fullname, self) if fullname.partition(".")[0] in ROOTS else None
-
-    def create_module(self, spec: ModuleSpec) -> ModuleType:
-        return self._importer.import_module(spec.name)
+        is_ours = fullname.partition(".")[0] in ROOTS and self._importer.has(fullname)
+        return ModuleSpec(fullname, self) if is_ours else None
 
     def exec_module(self, module: ModuleType) -> None:
-        """Do nothing: the importer has filled the module."""
+        """Put the importer's module in the place of the empty one. Python would overwrite the spec of that."""
+        sys.modules[module.__name__] = self._importer.import_module(module.__name__)
 
 
 def serve_libraries(importer: Importer) -> None:
     """Make `importer` handle every import of `ansible` and `ansible_collections` in this process."""
+    importer.owns_process = True
     sys.meta_path[:] = [
         _ShimFinder(importer),
         *(finder for finder in sys.meta_path if not isinstance(finder, _ShimFinder)),

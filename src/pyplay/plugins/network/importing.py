@@ -74,6 +74,10 @@ class PrivateImporter(Importer):
         view = self._libraries["os"] = ModuleType("os")
         vars(view).update(vars(os), environ=environ, getenv=lambda key, default=None: environ.get(key, default))  # pyright: ignore[reportUnknownLambdaType, reportUnknownArgumentType]
 
+    def _stays_in_sys_modules(self, name: str) -> bool:
+        del name
+        return False
+
     def run_main(self, path: str, package: str) -> None:
         """Run a file as a program. Other threads may import meanwhile."""
         names = {"__name__": "__main__", "__file__": path, "__package__": package, "__builtins__": self._builtins}
@@ -99,18 +103,19 @@ class PrivateImporter(Importer):
         is_submodule = name != library and fromlist
         return replacement if not is_submodule else super()._import(name, globals, locals, fromlist, level)
 
-    def _fill(self, name: str, module: ModuleType) -> None:
+    def _fill(self, name: str, module: ModuleType) -> ModuleType:
         is_shared = name == _READS_ENVIRONMENT and not self.call.environment
         if is_shared or (code := self._code.of_module(name)) is None:
             members = vars(self._code.shared.module(name))
             vars(module).update({key: value for key, value in members.items() if not _is_submodule(name, key, value)})
-            return
+            return module
         module.__file__ = code.co_filename
         if not code.co_filename.endswith("__init__.py"):
             module.__package__ = name.rpartition(".")[0]
-        self._run(module, code)
+        module = self._run(module, code)
         if name == BASIC:
             vars(module)["AnsibleModule"] = in_process_class(module, self.call)
+        return module
 
 
 def _is_submodule(package: str, name: str, value: object) -> bool:

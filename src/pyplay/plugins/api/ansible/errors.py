@@ -198,6 +198,10 @@ class AnsibleActionSkip(AnsibleAction):
     """An action is skipped."""
 
 
+class _AnsibleActionDone(AnsibleAction):  # pyright: ignore[reportUnusedClass]
+    """An action ends early, without a failure."""
+
+
 class AnsibleActionNoCheckMode(AnsibleAction):
     """An action cannot run in check mode. Its task is `ok`, not skipped."""
 

@@ -31,6 +31,7 @@ from types import FunctionType, ModuleType, SimpleNamespace
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.portable import possible_descriptors
+from pyplay.plugins.loading.importer import ROOTS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Container, Iterable, Iterator, Mapping
@@ -101,7 +102,8 @@ class Leftovers:
             yield "a running program"
         yield from (f"a change in {module.name}" for module in self._snapshots if not module.is_unchanged())
         yield from (f"a change in {name}" for name in self._libraries.patched_modules(self._modules))
-        if any(sys.modules.get(name, module) is not module for name, module in self._modules.items()):
+        replaced = (name for name, module in self._modules.items() if sys.modules.get(name, module) is not module)
+        if any(name.partition(".")[0] not in ROOTS for name in replaced):  # a plugin's own file runs anew each time
             yield "a change in sys.modules"
         size = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
         self._first_size = self._first_size or size
