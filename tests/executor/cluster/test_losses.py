@@ -161,6 +161,18 @@ def test_a_restart_of_the_broker_loses_and_repeats_nothing(run, logged, broker, 
     assert logged("demo1") == logged("demo2") == ONCE
 
 
+def test_a_worker_that_is_stopped_without_its_broker_cleans_up(tmp_path):
+    with cluster_with(tmp_path, alone="default") as cluster:
+        worker, log = cluster.workers["alone"], cluster.directory / "alone.log"
+        assert any(cluster.directory.glob("pyplay-worker-*"))
+        cluster.kill_server()
+        assert wait_until(lambda: "Cannot reach" in log.read_text())
+        worker.terminate()
+        worker.wait()
+        assert not any(cluster.directory.glob("pyplay-worker-*"))
+        assert "NoneType" not in log.read_text()
+
+
 @contextmanager
 def firewall(port, rate=math.inf):
     """Yield a port that leads to `port`, and a function after which the connections that are open carry nothing.

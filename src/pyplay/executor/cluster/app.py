@@ -7,6 +7,7 @@ It takes tasks from a queue of its own, and passes them to its `sessions`. The q
 
 from __future__ import annotations
 
+import atexit
 import logging
 import os
 import secrets
@@ -178,6 +179,7 @@ def prepare(sender: Any, **_: Any) -> None:
         _sessions = Sessions(parent)
     except OSError as error:
         sys.exit(f"error: cannot create a directory in {parent}: {error.strerror}; correct PYPLAY_WORKER_FILES")
+    atexit.register(_sessions.close_all)  # Celery does not tell of every end, such as one by an error of its own
     sender.pool_cls, sender.consumer_cls = _Threads, PromptConsumer
     app.amqp.queues.select_add(_own_queue)
 

@@ -72,4 +72,12 @@ def lanes(queue: Any) -> type[ConsumerStep]:
             for consumer in self.consumers:
                 consumer.consume()
 
+        def stop(self, c: Any) -> None:
+            if c.connection is not None:  # otherwise the broker has gone, and the lanes with it
+                super().stop(c)
+
+        def shutdown(self, c: Any) -> None:
+            if c.connection is not None:
+                super().shutdown(c)
+
     return Lanes
