@@ -20,7 +20,7 @@ import pytest
 from hosts import drive, embedded, ssh_options, ssh_transport
 from waiting import wait_until
 
-from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.login.config import SshConfigs
 from pyplay.transport.connection.login.table import NeedsSsh
@@ -420,6 +420,17 @@ def test_the_connect_timeout_holds_behind_a_jump_host(tmp_path: Path) -> None:
 
     with socket.create_server(("127.0.0.1", 0)) as silent:
         drive(go(silent.getsockname()[1]))
+
+
+def test_a_jump_host_whose_sshd_is_down_counts_as_no_answer(tmp_path: Path) -> None:
+    async def go(port: int) -> None:
+        async with embedded(tmp_path, 1) as (fleet, connector):
+            with pytest.raises(NoAnswer, match="jump host"):  # the check for a lock-out waits for just these
+                await connector.open(ssh_options(fleet, fleet.hosts[0], ssh_common_args=f"-J 127.0.0.1:{port}"))
+
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        drive(go(closed.getsockname()[1]))
 
 
 def test_a_jump_host_is_shared_whatever_else_differs(tmp_path: Path) -> None:

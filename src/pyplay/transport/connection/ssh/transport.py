@@ -255,7 +255,8 @@ class SshTransport:
         try:
             return await self._jumps.acquire(jump_host_options(options, target.jumps))
         except HostUnreachable as error:
-            raise HostUnreachable(options.host, target.address, f"jump host {error.address}: {error.reason}") from error
+            kind = NoAnswer if isinstance(error, NoAnswer) else HostUnreachable  # its sshd may be restarting
+            raise kind(options.host, target.address, f"jump host {error.address}: {error.reason}") from error
 
 
 class _UnknownKey(Exception):  # noqa: N818  # leads to a prompt, and is not an error yet
