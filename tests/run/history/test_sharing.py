@@ -120,6 +120,20 @@ def test_a_reader_gives_up_on_a_locked_table(tmp_path, settings, url, monkeypatc
     assert "has not answered" in warnings[0].message
 
 
+def test_large_logs_come_in_small_parts_and_long_lists_in_pages(tmp_path, settings, sql, url) -> None:
+    from pyplay.run.history.postgres import connected  # noqa: PLC0415  # needs psycopg
+
+    seen(tmp_path, settings)
+    rows = "SELECT n::text, 99, convert_to(repeat('x', CASE WHEN n < 4 THEN 300000 ELSE 1 END), 'utf8')"
+    sql(f"INSERT INTO pyplay_history (id, version, log) {rows} FROM generate_series(1, 1200) AS n")
+    with connected(url) as server:
+        fetch, sizes, warnings = server.logs, [], []
+        server.logs = lambda part: sizes.append(len(part)) or fetch(part)
+        Sharing(str(tmp_path), settings).download(server, warnings.append)
+    assert sizes[:4] == [1, 1, 1, 50]
+    assert len(warnings) == 1200  # each is of a newer version
+
+
 def test_a_server_that_hangs_does_not_hold_the_run(pyplay) -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         address = f"postgresql://me:hunter-2@127.0.0.1:{silent.getsockname()[1]}/db"

@@ -17,7 +17,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 _WRITER_LOCK = int.from_bytes(b"pyplay")  # the advisory lock that makes writers take turns, as they do in SQLite
-_KEEPALIVES = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 3}
+# Keepalives notice a dead server only while nothing is being sent. After a write, only `tcp_user_timeout` does.
+_LIVENESS = {"keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 3, "tcp_user_timeout": 60_000}
+STANDBY = "the server is a standby or read-only, as after a failover; name the primary in the URL, or list both hosts"
 _OWN_SCHEMA = "choose a schema with ALTER ROLE … SET search_path, or with ?options=-csearch_path%3DNAME in the URL"
 _TABLE = re.compile(r"\bpyplay_")
 SCHEMAS = """
@@ -30,7 +32,7 @@ SCHEMAS = """
 
 
 def options_of(url: str) -> dict[str, Any]:
-    """Return the connection options in `url`. Raises psycopg.Error.
+    """Return the connection options in `url`, over pyplay's defaults. Raises psycopg.Error.
 
     After an unescaped `@` or `/`, libpq takes a part of the login for the host or port, which its errors then quote.
     """
@@ -40,7 +42,18 @@ def options_of(url: str) -> dict[str, Any]:
     has_odd_port = bool(str(options.get("port", "")).strip("0123456789,"))
     if has_odd_host or has_odd_port:
         raise psycopg.ProgrammingError("the login is not escaped")
-    return options
+    defaults: dict[str, Any] = dict(_LIVENESS)
+    if not os.environ.get("PGCONNECT_TIMEOUT"):
+        defaults["connect_timeout"] = 10
+    has_several_hosts = "," in str(options.get("host") or options.get("hostaddr") or os.environ.get("PGHOST"))
+    if has_several_hosts and not os.environ.get("PGTARGETSESSIONATTRS"):
+        defaults["target_session_attrs"] = "read-write"  # libpq would take the first that answers, even a standby
+    return defaults | options | {"client_encoding": "utf8"}
+
+
+def is_from_standby(error: Exception) -> bool:
+    """Whether `error` says that the server takes no writes."""
+    return isinstance(error, psycopg.errors.ReadOnlySqlTransaction)
 
 
 class Postgres(Database):
@@ -59,12 +72,10 @@ class Postgres(Database):
 
     def _connect(self) -> Any:
         try:
-            timeout = {} if os.environ.get("PGCONNECT_TIMEOUT") else {"connect_timeout": 10}
-            options: dict[str, Any] = {**timeout, **_KEEPALIVES, **options_of(self.location)}
+            options = options_of(self.location)
         except psycopg.Error:  # its message quotes the URL with the password
             hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
             raise LedgerError.of("ledger", "the setting `ledger_url` is not a valid URL", help=hint) from None
-        options["client_encoding"] = "utf8"
         # No prepared statements and no session state: a pooler may give each transaction another server connection.
         return psycopg.connect(autocommit=True, prepare_threshold=None, **options)
 
@@ -91,6 +102,8 @@ class Postgres(Database):
     def _hint(self, error: Exception) -> str:
         if isinstance(error, psycopg.errors.InsufficientPrivilege):
             return f"grant this role the use of the schema and of its pyplay_* tables; or {_OWN_SCHEMA}"
+        if is_from_standby(error):
+            return STANDBY
         if isinstance(error, psycopg.OperationalError):
             return "check the setting `ledger_url`, and that the server is running"
         return super()._hint(error)

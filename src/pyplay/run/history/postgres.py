@@ -9,20 +9,22 @@ import os
 import socket
 import threading
 from contextlib import closing, contextmanager, suppress
-from typing import TYPE_CHECKING, Any, LiteralString
+from typing import TYPE_CHECKING, Any, LiteralString, NamedTuple
 
 import psycopg
 from psycopg import errors, sql
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.ledger.store.postgres import SCHEMAS, options_of
+from pyplay.ledger.store.postgres import SCHEMAS, STANDBY, is_from_standby, options_of
 from pyplay.run.history.journal import VERSION
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
 _SECONDS = 10
-"""How long the server may take to connect, and to answer each statement."""
+"""How long the server may take to answer a statement, beside the time that its logs need on the line."""
+_SLOWEST_LINE = 4000  # bytes of logs in a second
+_ROWS_AT_ONCE = 500
 
 _CREATE = """
     CREATE TABLE {} (id text PRIMARY KEY, version integer NOT NULL, log bytea,
@@ -31,12 +33,20 @@ _CREATE = """
 """A run that was deleted keeps its row, without a `log`, so that readers learn of that."""
 
 
+class Arrival(NamedTuple):
+    """A log on the server, without its content."""
+
+    run_id: str
+    received: float
+    version: int
+    size: int
+
+
 @contextmanager
 def connected(url: str) -> Generator[SharedHistory]:
     """Yield the history at `url`, whose table is created if there is none. Raises AuthorError."""
     try:
-        timeout = {} if os.environ.get("PGCONNECT_TIMEOUT") else {"connect_timeout": _SECONDS}
-        options: dict[str, Any] = {**timeout, **options_of(url), "client_encoding": "utf8"}
+        options = options_of(url)
     except psycopg.Error:  # its message quotes the URL with the password
         hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
         raise AuthorError.of("shared-history", "the setting `history_url` is not a valid URL", help=hint) from None
@@ -55,13 +65,16 @@ def _explaining() -> Generator[None]:
                 "a role needs INSERT on pyplay_history to share its runs, and SELECT only to see those of others; "
                 "the database's owner creates that table by running `pyplay runs` once"
             )
+        elif is_from_standby(error):
+            hint = STANDBY
         reason = str(error).partition("\n")[0]
         raise AuthorError.of("shared-history", f"cannot use the shared history: {reason}", help=hint) from error
 
 
 @contextmanager
-def _limited(connection: psycopg.Connection[Any]) -> Generator[None]:
+def _limited(connection: psycopg.Connection[Any], size: int = 0) -> Generator[None]:
     """Cut the connection if the block takes too long. A `statement_timeout` would not help against a frozen server."""
+    seconds = _SECONDS + size // _SLOWEST_LINE
     has_expired = threading.Event()
     with socket.socket(fileno=os.dup(connection.fileno())) as line:
 
@@ -70,7 +83,7 @@ def _limited(connection: psycopg.Connection[Any]) -> Generator[None]:
             with suppress(OSError):
                 line.shutdown(socket.SHUT_RDWR)
 
-        timer = threading.Timer(_SECONDS, cut)
+        timer = threading.Timer(seconds, cut)
         timer.daemon = True
         timer.start()
         try:
@@ -79,7 +92,7 @@ def _limited(connection: psycopg.Connection[Any]) -> Generator[None]:
             timer.cancel()
             timer.join()
             if has_expired.is_set():
-                raise psycopg.OperationalError(f"the database has not answered within {_SECONDS} s")
+                raise psycopg.OperationalError(f"the database has not answered within {seconds} s")
 
 
 class SharedHistory:
@@ -95,27 +108,32 @@ class SharedHistory:
             with _limited(connection), suppress(*another_was_faster):
                 connection.execute(sql.SQL(_CREATE).format(self._table))
 
-    def _execute(self, statement: LiteralString, *values: object) -> psycopg.Cursor[Any]:
-        with _explaining(), _limited(self._connection):
+    def _execute(self, statement: LiteralString, *values: object, size: int = 0) -> psycopg.Cursor[Any]:
+        with _explaining(), _limited(self._connection, size):
             return self._connection.execute(sql.SQL(statement).format(self._table), values or None)
 
     def add(self, run_id: str, log: bytes) -> None:
         """Add a log, unless it is there. Naming the column of the conflict would need the right to read it."""
-        self._execute(
-            "INSERT INTO {} (id, version, log) VALUES (%s, %s, %s) ON CONFLICT DO NOTHING", run_id, VERSION, log
-        )
+        statement = "INSERT INTO {} (id, version, log) VALUES (%s, %s, %s) ON CONFLICT DO NOTHING"
+        self._execute(statement, run_id, VERSION, log, size=len(log))
 
-    def arrivals(self, since: float) -> list[tuple[str, float, int]]:
-        """Return the id, time and version of each log that was added or deleted `since`, oldest first."""
+    def arrivals(self, since: float) -> list[Arrival]:
+        """Return each log that was added or deleted `since`, oldest first."""
         query = (
-            "SELECT id, extract(epoch FROM received)::float8, version FROM {} "
-            "WHERE received BETWEEN to_timestamp(%s) AND clock_timestamp() ORDER BY received"
+            "SELECT id, extract(epoch FROM received)::float8, version, coalesce(octet_length(log), 0) FROM {} "
+            "WHERE received BETWEEN to_timestamp(%s) AND clock_timestamp() ORDER BY received, id LIMIT %s OFFSET %s"
         )
-        return self._execute(query, since).fetchall()
+        arrivals: list[Arrival] = []
+        while True:
+            rows = self._execute(query, since, _ROWS_AT_ONCE, len(arrivals)).fetchall()
+            arrivals += map(Arrival._make, rows)
+            if len(rows) < _ROWS_AT_ONCE:
+                return arrivals
 
-    def logs(self, run_ids: list[str]) -> dict[str, bytes | None]:
+    def logs(self, arrivals: Sequence[Arrival]) -> dict[str, bytes | None]:
         """Return these logs by id. That of a deleted run is None."""
-        return dict(self._execute("SELECT id, log FROM {} WHERE id = ANY (%s)", run_ids).fetchall())
+        run_ids, size = [each.run_id for each in arrivals], sum(each.size for each in arrivals)
+        return dict(self._execute("SELECT id, log FROM {} WHERE id = ANY (%s)", run_ids, size=size).fetchall())
 
     def delete(self, run_ids: list[str]) -> None:
         """Delete these runs, also for the readers that have imported them."""

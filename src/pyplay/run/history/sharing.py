@@ -28,17 +28,17 @@ from pyplay.run.history.shared_logs import pack, unpack
 
 if TYPE_CHECKING:
     import sqlite3
-    from collections.abc import Callable, Generator, Iterable
+    from collections.abc import Callable, Generator, Iterable, Iterator
     from contextlib import AbstractContextManager
 
     from pyplay.base.config.settings import Settings
     from pyplay.run.history.database import Writing
     from pyplay.run.history.journal import Tables
-    from pyplay.run.history.postgres import SharedHistory
+    from pyplay.run.history.postgres import Arrival, SharedHistory
 
 _OVERLAP_SECONDS = 600
 """How far a reader looks back. A row gets its time before it is committed, so rows may appear out of order."""
-_LOGS_AT_ONCE = 50
+_LOGS_AT_ONCE, _BYTES_AT_ONCE = 50, 256 * 1024
 _START = ".start"
 _MEGABYTE = 1024 * 1024
 
@@ -95,19 +95,18 @@ class Sharing:
             row = database.execute("SELECT seen FROM sources WHERE source = ?", (source,)).fetchone()
         seen: dict[str, float] = json.loads(row[0]) if row else {}
         arrivals = server.arrivals(max(seen.values(), default=0) - _OVERLAP_SECONDS)
-        arrivals = [arrival for arrival in arrivals if seen.get(arrival[0]) != arrival[1]]
+        arrivals = [arrival for arrival in arrivals if seen.get(arrival.run_id) != arrival.received]
         limits = self._settings.history_max_days, self._settings.history_max_size * _MEGABYTE
-        for start in range(0, len(arrivals), _LOGS_AT_ONCE):
-            part = arrivals[start : start + _LOGS_AT_ONCE]
-            logs = server.logs([run_id for run_id, *_ in part])
+        for part in _in_parts(arrivals):
+            logs = server.logs(part)
             with self._writing() as database:
-                for run_id, received, version in part:
+                for run_id, received, version, _ in part:
                     seen[run_id] = received
                     if run_id in logs and (problem := _import(database, run_id, received, version, logs[run_id])):
                         message = f"the shared run {one_line(run_id)} is left out: {problem}"
                         warn(Diagnostic("shared-history", message, severity=Severity.WARNING))
                     trimming.set_limits(database, run_id.removesuffix(_START), *limits)
-                seen = {run_id: time for run_id, time in seen.items() if time >= part[-1][1] - _OVERLAP_SECONDS}
+                seen = {run_id: time for run_id, time in seen.items() if time >= part[-1].received - _OVERLAP_SECONDS}
                 database.execute("INSERT OR REPLACE INTO sources VALUES (?, ?)", (source, json.dumps(seen)))
                 trimming.trim(database)
 
@@ -119,6 +118,18 @@ class Sharing:
             with self._writing() as database:
                 kept = [run_id for (run_id,) in database.execute("SELECT DISTINCT id FROM latest")]
             return len({name.removesuffix(_START) for name in server.trim(before, _with_starts(kept))})
+
+
+def _in_parts(arrivals: Iterable[Arrival]) -> Iterator[list[Arrival]]:
+    """Yield `arrivals` in small parts. Each is stored at once, so a command that is cut short has still got further."""
+    part: list[Arrival] = []
+    for arrival in arrivals:
+        part.append(arrival)
+        if len(part) == _LOGS_AT_ONCE or sum(each.size for each in part) >= _BYTES_AT_ONCE:
+            yield part
+            part = []
+    if part:
+        yield part
 
 
 def _with_starts(run_ids: Iterable[str]) -> list[str]:
