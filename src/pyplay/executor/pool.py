@@ -39,7 +39,7 @@ from pyplay.tasks.contract.terminal import Aborted, ControllerTerminal
 
 if TYPE_CHECKING:
     import socket
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
     from typing import Any
 
     from pyplay.executor.shared_tasks import SharedTasks
@@ -80,6 +80,8 @@ class WorkerPool:
     decrypt are added to `secrets`. `terminal` shows the workers' prompts.
 
     If the pool `relays_secrets`, every worker learns the secrets of the others, since variables pass between hosts.
+
+    A task that `needs_one_worker` runs in the first, whatever its hosts.
     """
 
     def __init__(
@@ -90,7 +92,9 @@ class WorkerPool:
         size: int | None = None,
         terminal: Terminal | None = None,
         relays_secrets: bool = False,
+        needs_one_worker: Callable[[Task], bool] = lambda _: False,
     ) -> None:
+        self._needs_one_worker = needs_one_worker
         self._relays_secrets = relays_secrets
         self._shared, self._codec, self._secrets = shared_tasks, shared_tasks.codec, secrets
         self._size = max(1, size or usable_cpus())
@@ -127,6 +131,10 @@ class WorkerPool:
         hosts_by_worker: dict[int, list[str]] = {}
         for host in work.hosts:
             hosts_by_worker.setdefault(self._worker_index_of(host), []).append(host)
+        if (task := self._shared.tasks.get(work.task_id)) and self._needs_one_worker(task):
+            for index in hosts_by_worker:
+                self._worker(index)  # the hosts' own workers must exist from their first task on
+            hosts_by_worker = {0: [*work.hosts]}
         for index, hosts in hosts_by_worker.items():
             worker = self._worker(index)  # forking here lets one worker start its hosts while the next is forked
             for host in hosts:

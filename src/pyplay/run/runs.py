@@ -9,14 +9,18 @@ from __future__ import annotations
 
 import gc
 from contextlib import closing, nullcontext
+from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.executor.inputs import WorkerInputs
 from pyplay.executor.pool import WorkerPool
 from pyplay.executor.send_inputs import send_inputs
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.zygote import relax_garbage_collection
+from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.variables.codec import ValueCodec
 from pyplay.language.variables.log import LogWriter
@@ -120,7 +124,18 @@ def start_workers(
         early_zygote.close()
         early_zygote = None
     if is_local:
-        pool = WorkerPool(shared_tasks, project.secrets, terminal=terminal, relays_secrets=True)
+        # A device's session lives in a worker. So the hosts that delegate to it must share that with each other, and
+        # with the device. For a task that an include loads later, only the first can still be arranged.
+        may_reach_device = partial(_is_delegated_to_device, project)
+        size = 1 if any(map(may_reach_device, loader.tasks.values())) else None
+        pool = WorkerPool(
+            shared_tasks,
+            project.secrets,
+            size=size,
+            terminal=terminal,
+            relays_secrets=True,
+            needs_one_worker=may_reach_device,
+        )
         zygote = send_inputs(inputs, log.fd, early_zygote)
     else:
         from pyplay.run.cluster import open_cluster  # noqa: PLC0415  # only on a cluster
@@ -136,6 +151,20 @@ def start_workers(
         workers.close()
         raise
     return workers
+
+
+def _is_delegated_to_device(project: Project, task: Task) -> bool:
+    """Whether `task` has a module for network devices, and is delegated to a host that may be one."""
+    is_delegated = task.delegate_to and task.delegate_to not in LOCALHOST_NAMES
+    if not is_delegated or not traits_of(task.resolved_action).is_third_party:
+        return False
+    from pyplay.plugins.network.modules import is_for_devices  # noqa: PLC0415  # few runs come this far
+
+    try:
+        file = project.search.find(task.action, roles=task.role_paths, collections=task.collections)
+        return is_for_devices(file, project.search.collections)
+    except (AuthorError, OSError):  # the task reports that, if it runs
+        return False
 
 
 def _check_settings(project: Project) -> None:

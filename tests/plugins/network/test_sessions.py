@@ -212,3 +212,14 @@ def test_netconf_needs_no_platform_but_doctor_names_a_missing_one(rack):
     rack.describe("other", connection="netconf", network_os="acme.boxes.box")
     findings = rack.run("doctor", "site.yml", code=None)
     assert ("acme.boxes" in findings, "'auto'" in findings) == (True, False)
+
+
+@pytest.mark.parametrize("is_included", [False, True])
+def test_hosts_of_several_workers_share_the_session_of_their_delegate(rack, pyplay, is_included):
+    switch = rack.add()
+    for name in "a", "b", "c":
+        rack.describe(name, connection="local")
+    task = "{cisco.ios.ios_command: {commands: show version}, delegate_to: \"{{ 'sw1' }}\"}"
+    pyplay.write({"inner.yml": f"- {task}"})
+    rack.play("- include_tasks: inner.yml" if is_included else f"- {task}", "--limit=a,b,c")
+    assert switch.logins == 1
