@@ -111,6 +111,65 @@ def test_no_part_of_a_canary_is_shown_or_stored(pyplay, seed):
             check(path, path.read_text("latin-1"))
 
 
+INNER_USES = """
+    - {command: cat secrets/items.json, register: found, no_log: true, changed_when: false, check_mode: false}
+    - loop: "{{ (found.stdout | from_json)[:5] }}"
+      loop_control: {index_var: number}
+      block:
+        - when: number == 0
+          name: "Greet {{ item.word }}"
+          copy: {dest: "{{ playbook_dir }}/secrets/copy", content: "{{ item.word }} {{ item.pin + 1 }}"}
+        - {when: number == 1, ping: , loop: [1], loop_control: {loop_var: part, label: "{{ item.word | upper }}"}}
+        - {when: number == 2, include_tasks: inner.yml}
+        - when: number == 3
+          block: [{ping: , when: (item | string | to_datetime).year > 0}]
+          rescue: [debug: {var: ansible_failed_result}]
+        - {when: number == 4, name: "For {{ item.plain }}", ping: }
+    - block:
+        - {loop: "{{ (found.stdout | from_json)[5:6] }}", when: (item.word | to_datetime).year > 0, block: [ping: ]}
+      rescue:
+        - {assert: {that: "ansible_failed_result.results[0].item == (found.stdout | from_json)[5]"}}
+        - {debug: {var: ansible_failed_result}}
+    - {debug: {msg: "public-word"}}
+    - loop: "{{ (found.stdout | from_json)[6:] }}"
+      when: ends is defined
+      block: [{name: "Last {{ item.word }}", ping: , when: (item.word | to_datetime).year > 0}]
+"""
+
+
+@pytest.mark.long
+def test_the_tasks_of_a_block_do_not_show_an_item_from_a_hidden_result(pyplay):
+    dice = random.Random(0)
+    words = ["".join(dice.choices(string.ascii_lowercase, k=20)) for _ in range(7)]
+    items = [{"word": word, "pin": 73914682, "plain": "its-name", "unread": "public-word"} for word in words]
+    del items[3]["unread"], items[5]["unread"]
+    pyplay.write({"secrets/items.json": json.dumps(items), "inner.yml": "- {name: 'In {{ item.word }}', ping: }"})
+    pyplay.write({"ansible.cfg": "[defaults]\nlog_path=log\n"})
+    pyplay.write({"site.yml": "- hosts: localhost\n  gather_facts: false\n  tasks:" + INNER_USES})
+
+    def check(place, text):
+        assert parts_of(text.lower()).isdisjoint(parts_of(" ".join(words))), f"{place}: {text}"
+        assert "73914682" not in text, place
+
+    for command, code in (
+        ("plan site.yml -v -o saved.plan", 0),
+        ("show saved.plan --json", 0),
+        ("apply saved.plan -vvv", 0),
+        ("site.yml -vvv -e ends=1", 2),
+        ("runs show", 0),
+        ("resume", 2),
+    ):
+        done = pyplay(*command.split())
+        assert done.code == code, done.out + done.err
+        check(command, done.out + done.err)
+        if command.startswith("site.yml"):
+            assert "public-word" in done.out, "what no task has read of an item is not masked elsewhere"
+    assert (pyplay.root / "secrets/copy").read_text() == f"{words[0]} 73914683"
+    for path in pyplay.root.rglob("*"):
+        if path.is_file() and path.parent.name != "secrets":
+            check(path, path.read_text("latin-1"))
+
+
 GENERATED = """
     - loop: [skipped, one, two, three]
       when: item != 'skipped'

@@ -3,6 +3,9 @@
 A task's own `no_log` covers its conditions and items. Those of a block belong to tasks that pyplay generates, and the
 task with `no_log` may be anywhere: before the block, or behind an include in it. So this notes the variables that such
 tasks set, and asks whether a generated task reads one of them.
+
+What such a task hands on to others, an item or an error, is marked as secret. It is masked like a vault's value from
+the moment that a template reads it.
 """
 
 from __future__ import annotations
@@ -10,7 +13,11 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.text import Computed, Trusted
+from pyplay.base.source.vault import Secret, as_secret
 from pyplay.language.playbook.model import Repeat
+from pyplay.language.templating.secrets import Derived
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -21,6 +28,22 @@ if TYPE_CHECKING:
     from pyplay.tasks.contract.messages import TaskResult
 
 _INTERPRETER = "discovered_interpreter_python"
+_NAMES_OF_VARIABLES = ("ansible_loop_var", "ansible_index_var")
+
+
+def marked_as_secret(value: Any) -> Any:
+    """Return a copy of `value` whose texts and numbers become secrets when a template reads them."""
+    if is_map(value):
+        return {
+            key: member if key in _NAMES_OF_VARIABLES else marked_as_secret(member) for key, member in value.items()
+        }
+    if is_list(value):
+        return [marked_as_secret(member) for member in value]
+    if type(value) is Trusted:
+        return Secret(value, value.origin)
+    if type(value) in (str, Computed):
+        return Derived(value)  # a host may have chosen it
+    return as_secret(value)
 
 
 class HiddenValues:
@@ -50,10 +73,15 @@ class HiddenValues:
         return not (task.hidden_variables or self._hosts)
 
     def is_among(self, reads: Reads, task: Task) -> bool:
-        """Whether `reads`, which are those of `task`, may include a hidden variable. Any host's counts: `hostvars`."""
-        if reads.any_name:
+        """Whether `reads`, which are those of `task`, may include a hidden variable or the hidden item of a block."""
+        if reads.any_name or self.has_result_among(reads):
             return True
-        return any(name in task.hidden_variables or self._hosts.get(name) for name in reads.names)
+        return any(name in task.hidden_variables for name in reads.names)
+
+    def has_result_among(self, reads: Reads) -> bool:
+        """Whether `reads` may include what a task with `no_log` has set. Any host's counts: `hostvars`."""
+        names = self._hosts if reads.any_name else reads.names
+        return any(self._hosts.get(name) for name in names)
 
 
 class BlockSecrecy:
@@ -71,7 +99,11 @@ class BlockSecrecy:
         if task.repeat is not Repeat.BLOCK or task.loop is None or self._hidden.is_empty_for(task):
             return False
         label = task.loop_control.label if task.loop_control else None
-        return self._reads_hidden(task, "items", [task.loop, label], ())
+        return self._hidden.is_among(self._reads_of(task, "items", [task.loop, label]), task)
+
+    def has_secret_items(self, task: Task) -> bool:
+        """Whether the items of the block `task` come from a result under `no_log`."""
+        return self.hides_items(task) and self._hidden.has_result_among(self._reads_of(task, "loop", [task.loop]))
 
     def hides(self, task: Task, result: ResultView) -> bool:
         """Whether the `result` of a block's generated `task`, or of one of its items, may hold a hidden value."""
@@ -81,9 +113,9 @@ class BlockSecrecy:
         if not (is_error or self._is_planning) or self._hidden.is_empty_for(task):
             return False
         conditions = (*task.when, *task.args.get("that", ()))
-        return self._reads_hidden(task, "errors", [task.retries, task.delay], conditions)
+        return self._hidden.is_among(self._reads_of(task, "errors", [task.retries, task.delay], conditions), task)
 
-    def _reads_hidden(self, task: Task, purpose: str, values: list[Any], conditions: Iterable[Any]) -> bool:
+    def _reads_of(self, task: Task, purpose: str, values: list[Any], conditions: Iterable[Any] = ()) -> Reads:
         # Few runs have both `no_log` and such a block.
         from pyplay.scheduler.graph.variables import PlayVariables, Reads, templates_in  # noqa: PLC0415
 
@@ -95,4 +127,4 @@ class BlockSecrecy:
             for text in conditions:
                 if isinstance(text, str):
                     variables.follow(text, task, reads, bare="{{" not in text)
-        return self._hidden.is_among(self._reads[task, purpose], task)
+        return self._reads[task, purpose]

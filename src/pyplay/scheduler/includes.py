@@ -21,6 +21,7 @@ from pyplay.language.playbook.compile import role_handlers
 from pyplay.language.playbook.model import Block, TaskKind
 from pyplay.language.playbook.unused_plugins import late_plugins, unused_plugins
 from pyplay.language.templating.atoms import Placeholder
+from pyplay.scheduler.hidden_values import marked_as_secret
 from pyplay.scheduler.selection import select
 from pyplay.tasks.contract.events import CENSORED_ITEM
 
@@ -215,6 +216,8 @@ class Includes:
         loader = self._batch.context.loader
         if task.repeat is not None:
             group.path, item = task.origin.shown, self._item_text(task, group)
+            if self._batch.secrecy.has_secret_items(task):
+                params = marked_as_secret(params)
             block = loader.load_block(
                 task, call.args, handler=handler, params=params, key=group.key, item=item, is_hidden=group.is_hidden
             )

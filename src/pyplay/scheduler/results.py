@@ -9,6 +9,7 @@ from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.keywords import TASK_FIELDS
 from pyplay.language.playbook.model import Repeat
+from pyplay.scheduler.hidden_values import marked_as_secret
 from pyplay.scheduler.outcome import author_failure, worker_failure
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 from pyplay.tasks.contract.outcome import without_internal_keys
@@ -156,10 +157,10 @@ class Results:
         elif self.fail_host(task, host):
             is_rescued = not count_as_failed
             (self._context.stats.rescued if is_rescued else self._context.stats.failed)(host)
-            values = {
-                "ansible_failed_task": _describe_task(task, result),
-                "ansible_failed_result": without_internal_keys(result.result),
-            }
+            failure = without_internal_keys(result.result)
+            if task.repeat is not None and result.private:
+                failure = marked_as_secret(failure)
+            values = {"ansible_failed_task": _describe_task(task, result), "ansible_failed_result": failure}
             self._context.recorder.write_all(hosts, "set_facts", values)
         else:
             self._context.stats.failed(host)

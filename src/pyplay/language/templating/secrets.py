@@ -40,7 +40,7 @@ class SecretWord(str):
 
 
 class Derived(str):
-    """A secret that a template computed from another secret.
+    """A secret that a template computed from another secret, or that a block has taken from a hidden result.
 
     A host that knows the original secret may be able to choose this text, so `mask_originals` leaves it visible.
     """

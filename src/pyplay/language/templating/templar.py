@@ -32,6 +32,7 @@ from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import MAY_HOLD_INTEGERS, check_integers
 from pyplay.language.templating.scope import MISSING, OverlayScope, SelfReference, unwrapped
 from pyplay.language.templating.secrecy.short import is_from_vault, is_short
+from pyplay.language.templating.secrets import Derived
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import Undefined, UndefinedUse, deferred_error
 from pyplay.language.templating.values import UnstorableError, cache_for, defined_members, finish
@@ -288,6 +289,9 @@ class Templar:
             return DecryptedText(str.__str__(secret), value)
         if isinstance(value, Secret):
             return self._render_secret(value)
+        if isinstance(value, Derived):
+            self.environment.secrets.add(value)
+            return str.__str__(value)
         if isinstance(value, Trusted):
             return self._render_template(value) if has_template(value) and may_be_evaluated(value) else value
         if type(value) is Verbatim:
