@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import json
+from contextlib import closing
 
 import pytest
 from vendors import vendor_device
 
+from pyplay.planning.predict.forecast_log import ForecastLog
+from pyplay.planning.predict.removed_lines import RemovedLines
 from pyplay.plugins.network.commands import only_shows
 from pyplay.plugins.network.gate import Effect
 from pyplay.plugins.network.httpapi import HttpMessage
@@ -153,6 +156,81 @@ def test_a_line_that_one_task_removes_is_added_back_by_the_next(rack):
     assert 'lines: ["logging host one"]' in rack.run("plan", "site.yml", "-o", "site.plan")
     rack.run("apply", "site.plan")
     assert [line for line in switch.heard if "logging" in line][1:] == ["no logging host one", "logging host one"]
+
+
+PORT = "GigabitEthernet1"
+SHUT = f"ios_config: {{parents: interface {PORT}, lines: [shutdown]}}"
+DOWN, UP = (f"ios_interfaces: {{config: [{{name: {PORT}, enabled: {word}}}]}}" for word in ("false", "true"))
+
+
+@pytest.mark.long
+@pytest.mark.sample(2)
+@pytest.mark.parametrize(
+    ("first", "second", "sent"),
+    [(SHUT, UP, ["shutdown", "no shutdown"]), (DOWN, UP, ["shutdown", "no shutdown"]), (UP, DOWN, ["no shutdown", "shutdown"])],
+)  # fmt: skip
+def test_a_port_that_one_task_switches_is_switched_back_by_the_next(rack, first, second, sent):
+    switch = rack.add()
+    rack.play(f"- cisco.ios.{second}")
+    switch.heard.clear()
+    rack.write(f"- cisco.ios.{first}\n- cisco.ios.{second}")
+    assert "1 undecided" in rack.run("plan", "site.yml", "-o", "site.plan")
+    rack.run("apply", "site.plan")
+    assert [line for line in switch.heard if line.endswith("shutdown")] == sent
+
+
+@pytest.mark.parametrize(
+    ("earlier", "arguments", "own", "is_deferred"),
+    [
+        (["interface Gi1", "shutdown"], {"config": [{"name": PORT, "enabled": True}]}, [], True),
+        (["interface Gi2", "shutdown"], {"config": [{"name": PORT, "enabled": True}]}, [], False),
+        ([f"interface {PORT}", "shutdown"], {"config": [{"name": PORT, "mode": "access"}]}, [], False),
+        ([f"interface {PORT}", "mtu 9000"], {"config": [{"name": PORT, "enabled": True}]}, [], False),
+        (["set interfaces ethernet eth1 disable"], {"config": [{"name": "eth1", "enabled": True}]}, [], True),
+        (["<name>ge-0/0/1</name><disable/>"], {"config": [{"name": "ge-0/0/1", "enabled": True}]}, [], True),
+        (["ip http server"], {"lines": ["no ip http server"]}, [], True),
+        (["ip http server"], {"lines": ["no ip http server"]}, ["no ip http server"], False),
+    ],
+)
+def test_a_task_that_may_reverse_an_earlier_one_is_found(tmp_path, earlier, arguments, own, is_deferred):
+    (tmp_path / "journal").touch()
+    with closing(ForecastLog(str(tmp_path / "journal"))) as journal:
+        lines = RemovedLines(journal, "sw1")
+        lines.add("Earlier", earlier)
+        assert lines.remover_of(arguments, own) == ("Earlier" if is_deferred else "")
+
+
+@pytest.mark.long
+def test_a_task_that_the_plan_could_not_list_sends_only_reads(rack):
+    switch = rack.add()
+    inner = "- cisco.ios.ios_command: {commands: show clock}\n- cisco.ios.ios_config: {lines: [logging host two]}"
+    rack.pyplay.write({"inner.yml": inner})
+    switch.answers["show clock"] = "noon"
+    rack.write("""
+        - {command: echo inner, register: asked}
+        - include_tasks: "{{ asked.stdout }}.yml"
+    """)
+    assert "did not show: logging host two" in rack.run("apply", "site.yml", "--auto-approve", code=6)
+    assert ("show clock" in switch.heard, "logging host two" in switch.heard) == (True, False)
+    assert "not planned: logging host two" in rack.run(
+        "apply", "site.yml", "--auto-approve", "--allow-unplanned-commands"
+    )
+    assert "logging host two" in switch.heard
+
+
+@pytest.mark.long
+def test_a_further_attempt_of_a_block_sends_what_the_plan_has_shown(rack):
+    switch = rack.add()
+    rack.write("""
+        - until: tries.stdout | int == 2
+          delay: 0
+          block:
+            - cisco.ios.ios_config: {lines: [logging host one]}
+            - cisco.ios.ios_command: {commands: write memory}
+            - {shell: "echo >> tries; wc -l < tries", register: tries}
+    """)
+    rack.run("apply", "site.yml", "--auto-approve")
+    assert (switch.heard.count("logging host one"), switch.heard.count("write memory")) == (1, 2)
 
 
 @pytest.mark.long

@@ -203,13 +203,13 @@ def test_only_the_apply_replaces_a_named_backup(rack):
 def test_commands_that_an_earlier_task_makes_necessary_are_sent_only_on_request(rack, is_allowed):
     switch = rack.add()
     rack.write("""
-        - cisco.ios.ios_config: {lines: [shutdown], parents: interface GigabitEthernet1}
-        - cisco.ios.ios_interfaces: {config: [{name: GigabitEthernet1, enabled: true}]}
+        - cisco.ios.ios_config: {lines: [description spare], parents: interface GigabitEthernet1}
+        - cisco.ios.ios_interfaces: {config: [{name: GigabitEthernet1, description: uplink}]}
     """)
     rack.run("plan", "site.yml", "-o", "site.plan")
     options = ["--allow-unplanned-commands"] * is_allowed
-    assert "no shutdown" in rack.run("apply", "site.plan", *options, code=0 if is_allowed else 6)
-    assert ("no shutdown" in switch.heard) is is_allowed
+    assert "description uplink" in rack.run("apply", "site.plan", *options, code=0 if is_allowed else 6)
+    assert ("description uplink" in switch.heard) is is_allowed
 
 
 @pytest.mark.long

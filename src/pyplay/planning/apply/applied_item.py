@@ -336,6 +336,7 @@ class AppliedItem:
             raise HaltError(make_result(f"The host is skipped, because the plan lists it as {status}."))
         actual = to_stored(args)
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
+        self._device.steps = matching  # a network device gets only their commands, even if the task is exempt
         if self._exemption.granted or self._is_on_added_host():  # it follows from what the plan could not know
             return None
         if not matching and self._checks.excuses():
@@ -345,7 +346,6 @@ class AppliedItem:
             raise contradiction(["the plan does not include this task for this host", *causes])
         if not matching:
             raise contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
-        self._device.steps = matching  # a network device's commands are compared with these
         step = matching[0]
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None

@@ -29,6 +29,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.predict.probes import content_diffs
+from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.planning.snapshot.reserve import plugin_source
 from pyplay.tasks.actions.base import ActionFailed
@@ -86,6 +87,7 @@ class DeviceCheck:
     """The middleware that checks one item of an apply, if its host is a device.
 
     `steps` are the planned steps that match the item. Only a handler that runs at several flushes has more than one.
+    An item without any, such as one behind an include that the plan could not load, may only read.
     """
 
     def __init__(self, recorder: ItemRecorder, exemption: PlanExemption, *, strict: bool, allows_more: bool) -> None:
@@ -97,7 +99,7 @@ class DeviceCheck:
 
     async def act(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action behind the gate. Raises HaltError if the gate has stopped it."""
-        if not self.steps or not traits_of(call.task.resolved_action).is_third_party:
+        if not (contacts_host(call.task) and traits_of(call.task.resolved_action).is_third_party):
             return await proceed(call)
         device = self._device = cast("Device | None", await cast("TaskRemote", call.remote).device())
         predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]
@@ -115,11 +117,11 @@ class DeviceCheck:
         result = await proceed(call)
         if device.review is None or not device.review.unplanned:
             return result
-        step = self.steps[0]
-        mask = _masker(step, self._recorder.probe_request())
+        mask = _masker(self._recorder.probe_request(), is_private=self._recorder.item.outcome.private)
         unplanned = mask(_listed(device.review.unplanned))
         if not self._allows_more:
-            line = f"'{step.name}' was stopped before commands that the plan did not show: {unplanned}"
+            name = self.steps[0].name if self.steps else call.task.label
+            line = f"'{name}' was stopped before commands that the plan did not show: {unplanned}"
             raise HaltError(halting_result([line, _ALLOW]))
         warning = f"it has sent commands that were not planned: {unplanned}"
         return result | {"warnings": [*result.get("warnings", ()), warning]}
@@ -136,13 +138,11 @@ class DeviceCheck:
 
     async def call(self, proceed: SendCall, call: RemoteCall) -> Result:
         """Make a module call, unless it would send other commands than planned. Raises HaltError then."""
-        if (device := self._device) is not None:
-            if self._exemption.granted:  # reading a template file may grant it after the step was found
-                device.review = None  # this opens the gate
-            elif len(self.steps) == 1 and _has_prediction(self.steps[0]) and not self._is_compared:
-                self._is_compared = True  # a retry finds the device changed by the first attempt
-                self.has_failed_probe = True  # stays set if `_compare` raises
-                await self._compare(self.steps[0], device, call)
+        has_prediction = len(self.steps) == 1 and _has_prediction(self.steps[0])
+        if self._device is not None and has_prediction and not self._is_compared:
+            self._is_compared = True  # a retry finds the device changed by the first attempt
+            self.has_failed_probe = True  # stays set if `_compare` raises
+            await self._compare(self.steps[0], self._device, call)
         self.has_failed_probe = False
         return await proceed(call)
 
@@ -152,7 +152,9 @@ class DeviceCheck:
             return
         request = self._recorder.probe_request()
         now = await _probe(call.name, call.args, self._recorder.item.context, request)
-        if lines := _differences(step, now, request, is_exact=step.settled or self._strict):
+        # An exempt task, as in a further attempt of a block, may find some of its work done.
+        is_exact = (step.settled or self._strict) and not self._exemption.granted
+        if lines := _differences(step, now, request, is_exact=is_exact):
             raise HaltError(halting_result([*lines, _ALLOW]))
         if now and device.review is not None:
             device.review.expect(_prediction(now)[REQUESTS])
@@ -186,7 +188,7 @@ def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: 
     if is_same or (not is_exact and _is_part(new, old, in_any_order=DEVICE_STATE in now)):
         has_effect = _has_planned_effect(step.diffs, diffs, is_exact=is_exact)
         return [] if has_effect else [f"'{step.name}' would not make the planned changes to the device"]
-    return _describe_commands(step, old, new, _masker(step, request))
+    return _describe_commands(step, old, new, _masker(request, is_private=step.private))
 
 
 def _describe_commands(step: Step, old: Sequence[str], new: Sequence[str], mask: Callable[[str], str]) -> list[str]:
@@ -257,8 +259,8 @@ def _words(commands: Sequence[str]) -> list[str]:
     return sorted(re.split(r"[\s,\[\]{}]+", " ".join(commands)))
 
 
-def _masker(step: Step, request: RemoteRequest) -> Callable[[str], str]:
-    if step.private or request.task.diff not in (None, True):
+def _masker(request: RemoteRequest, *, is_private: bool) -> Callable[[str], str]:
+    if is_private or request.task.diff not in (None, True):
         return lambda _: "(hidden)"
     return request.templar.environment.secrets.mask
 

@@ -8,6 +8,7 @@ cut off, such as the clean-up in a `rescue`.
 
 These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
 run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
+So are the commands to a network device (see `device_commands`).
 
 `UnplannedTasks` tracks those tasks and variables in the controller, and sends them to the worker in an
 `OpenEndedRound`. There, `PlanExemption` decides about one task.

@@ -290,10 +290,11 @@ class ItemProbe:
         diffs = content_diffs(answer.get("diff"))
         if not diffs or REQUESTS not in diffs[-1]:  # its module only reads
             return
+        commands = [diffs[-1][REQUESTS], diffs[-1][COMMANDS]]
         # The arguments of the module have the text of a `src`, too.
-        if remover := self.removed_lines.remover_of([each.args for each in self.recorder.calls]):
+        if remover := self.removed_lines.remover_of([each.args for each in self.recorder.calls], commands):
             Unknown(f"what '{remover}' removes, which this task may add back").refuse()
-        self.removed_lines.add(self._item.task.label, [diffs[-1][REQUESTS], diffs[-1][COMMANDS]])
+        self.removed_lines.add(self._item.task.label, commands)
 
     @property
     def removed_lines(self) -> RemovedLines:

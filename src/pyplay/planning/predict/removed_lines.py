@@ -3,6 +3,8 @@
 Say that one task sends `no ntp server 192.0.2.1`, and the next wants `ntp server 192.0.2.1`. The second finds its line
 there now, so its probe has no commands. An apply would stop before it, and leave the device without the line. Such a
 task is therefore left undecided, and its entry shows its arguments.
+
+The same goes for `ip http server` before `no ip http server`, and for a port that both tasks shut or enable.
 """
 
 from __future__ import annotations
@@ -18,28 +20,50 @@ if TYPE_CHECKING:
 
     from pyplay.planning.predict.forecast_log import ForecastLog
 
-_REMOVAL = re.compile(r"(?:^|>)[ \t]*(?:no|default|undo|delete|DELETE) ([^\n<]+)", re.MULTILINE)
+_REMOVAL = re.compile(r"(?:^|>) ?(?:no|default|undo|delete|DELETE) ([^<]*[^< ])")
+# A command, an XML element or an option of a resource module that says whether a port is up.
+_SWITCH = re.compile(r"(?:no |undo )?shut(?:down)?|(?:(?:set|delete) .* )?disable|.*<disable\b.*|enabled|admin_state")
+_PORT = re.compile(r"\b([A-Za-z]{2})[A-Za-z-]*(\d[\d/.:]*)")  # `Gi0/1` is short for `GigabitEthernet0/1`
 
 
 class RemovedLines:
     """The lines that the tasks planned so far remove from `device`. `journal` shares them with the other workers."""
 
     def __init__(self, journal: ForecastLog, device: str) -> None:
-        self._journal, self._name = journal, f"removed lines of {device}"
+        self._journal = journal
+        self._removed, self._set, self._switched = (f"{what} of {device}" for what in ("removals", "lines", "ports"))
 
     def add(self, task: str, commands: object) -> None:
         """Note what `task` removes with `commands`, which may also be its arguments."""
-        lines = tuple(" ".join(line.split()) for text in _texts(commands) for line in _REMOVAL.findall(text))
-        if lines:
-            self._journal.add(self._name, Effect(task=task, marks=lines))
+        lines = _lines(commands)
+        removed = [removal for line in sorted(lines) for removal in _REMOVAL.findall(line)]
+        for name, marks in ((self._removed, removed), (self._set, lines), (self._switched, _switched_ports(lines))):
+            if marks:
+                self._journal.add(name, Effect(task=task, marks=tuple(marks)))
 
-    def remover_of(self, arguments: object) -> str:
-        """Return an earlier task that removes something which `arguments` ask for, or ""."""
-        removed = self._journal.forecast(self._name).marks
-        if not removed:
-            return ""
-        asked = {" ".join(line.split()).removeprefix("set ") for text in _texts(arguments) for line in text.split("\n")}
-        return next((task for line, task in removed.items() if _is_asked_for(line, asked)), "")
+    def remover_of(self, arguments: object, commands: object) -> str:
+        """Return an earlier task that removes something which `arguments` ask for, or "". They now yield `commands`."""
+        lines, forecast = _lines(arguments), self._journal.forecast
+        asked = {line.removeprefix("set ") for line in lines}
+        for line, task in forecast(self._removed).marks.items():
+            if _is_asked_for(line, asked):
+                return task
+        negated = sorted(line.removeprefix("no ") for line in lines - _lines(commands) if line.startswith("no "))
+        if setter := forecast(self._set).task_with_mark(*negated):
+            return setter
+        return forecast(self._switched).task_with_mark(*_switched_ports(lines))
+
+
+def _lines(value: object) -> set[str]:
+    """Return the lines of all texts in `value`, with single spaces."""
+    return {" ".join(line.split()) for text in _texts(value) for line in text.split("\n")}
+
+
+def _switched_ports(lines: Collection[str]) -> list[str]:
+    """Return the ports that `lines` name, if one of them shuts or enables a port."""
+    if not any(map(_SWITCH.fullmatch, lines)):
+        return []
+    return sorted({kind.lower() + number for line in lines for kind, number in _PORT.findall(line)})
 
 
 def _is_asked_for(removed: str, asked: Collection[str]) -> bool:
