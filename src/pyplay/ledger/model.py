@@ -211,7 +211,7 @@ class LedgerEntry:
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
         reading: How the last apply has left the resource (see `readings.py`). Empty if no apply has read it.
-        override: The digests of the differences that are no drift: those below a recursive ACL at the reading, those
+        override: The digests of the differences that are no drift: those of a recursive call at the reading, those
             that were accepted, or those that later tasks have made in an apply of release 0.7.
         secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.

@@ -28,6 +28,7 @@ from pyplay.ledger.drift import watched_attributes
 from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.writer import Writer
+from pyplay.planning.drift.read_options import is_read_in_full
 from pyplay.planning.drift.state_reader import StateReader
 
 KEY, OTHER_KEY = (f"ssh-ed25519 {base64.b64encode(bytes(16) + tail).decode()} c" for tail in (b"one", b"two"))
@@ -138,6 +139,23 @@ def test_the_tables_follow_the_options_of_the_modules(pyplay):
         assert observed <= {*documented[module], *aliases}, module
         for option in documented[module].keys() - observed:
             assert not traits_of(module).is_observed({option: "x"}), (module, option)
+
+
+@pytest.mark.parametrize(
+    ("module", "args", "is_read"),
+    [
+        ("file", {"path": "/a", "mode": "0644", "recurse": True}, True),
+        ("file", {"path": "/a", "access_time": "202001010000.00"}, False),
+        ("file", {"path": "/a", "src": "/b", "state": "hard"}, False),
+        ("authorized_key", {"user": "a", "key": KEY, "exclusive": False}, True),
+        ("authorized_key", {"user": "a", "key": KEY, "exclusive": True}, False),
+        ("unarchive", {"src": "/a.tar", "dest": "/a", "setype": "var_t"}, False),
+        ("lineinfile", {"path": "/a", "line": "a", "an_option_to_come": "a"}, False),
+        ("some.collection.lineinfile", {"path": "/a", "line": "a"}, False),
+    ],
+)
+def test_only_listed_options_are_left_to_the_reading(module, args, is_read):
+    assert is_read_in_full(module, args) is is_read
 
 
 @pytest.mark.long

@@ -1,6 +1,7 @@
 """`drift` looks as the module does, and only a run that has looked ends what it has found."""
 
 import json
+import subprocess
 import tarfile
 
 import pytest
@@ -86,3 +87,41 @@ def test_an_old_release_that_a_command_clears_away_is_no_drift(pyplay):
     write_play(pyplay, release, {"shell": "rm -rf {{ playbook_dir }}/release-[!{{ v }}]"})
     assert [pyplay(*APPLY, f"-ev={version}").code for version in "12"] == [0, 0]
     assert (drift := pyplay("drift")).code == 0, drift.out
+
+
+def shell(pyplay, line):
+    subprocess.run(["sh", "-ec", line], cwd=pyplay.root, check=True)
+
+
+@pytest.mark.needs("setfacl")
+@pytest.mark.parametrize("has_later_file", [False, True])
+@pytest.mark.sample(1)
+def test_a_file_below_a_recursive_acl_is_watched(pyplay, has_later_file):
+    pyplay.write({"app/main": "x"})
+    acl = {"path": f"{pyplay.root}/app", "entry": "user:nobody:rwx", "state": "present", "recursive": True}
+    later = [{"copy": {"dest": f"{pyplay.root}/app/later", "content": "x"}}] if has_later_file else []
+    write_play(pyplay, {"acl": acl}, *later)
+    assert [pyplay(*APPLY).code, pyplay("drift").code] == [0, 0]
+    shell(pyplay, "setfacl -b app/main")
+    assert pyplay("drift").code == 2
+
+
+@pytest.mark.parametrize("option", ["access_time", "modification_time"])
+@pytest.mark.sample(1)
+def test_an_option_that_no_reading_covers_is_watched_by_repeating_its_call(pyplay, option):
+    pyplay.write({"stamp": ""})
+    path = f"{pyplay.root}/stamp"
+    write_play(pyplay, {"file": {"path": path, option: "209901010000.00"}}, {"file": {"path": path, "mode": "0644"}})
+    assert [pyplay(*APPLY).code, pyplay("drift").code] == [0, 0]
+    shell(pyplay, "touch -t 209801010000 stamp")
+    assert pyplay("drift").code == 2
+
+
+def test_a_call_that_another_playbook_has_overridden_is_no_drift(pyplay):
+    pyplay.write({"stamp": ""})
+    for name, year in (("old.yml", 2020), ("site.yml", 2021)):
+        write_play(
+            pyplay, {"file": {"path": f"{pyplay.root}/stamp", "modification_time": f"{year}01010000.00"}}, name=name
+        )
+    commands = [("apply", "old.yml", "--auto-approve"), APPLY, ("drift",), APPLY, ("drift",)]
+    assert [pyplay(*command).code for command in commands] == [0, 0, 0, 0, 0]

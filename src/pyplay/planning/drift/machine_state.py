@@ -27,7 +27,7 @@ class MachineState:
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
             that change by themselves, such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.
-        differences: For recursive ACLs and entries without a reading: how their files differ from what is wanted.
+        differences: For recursive calls and entries without a reading: how their files differ from what is wanted.
         versions: The version of each ledger entry when it was read.
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
     """

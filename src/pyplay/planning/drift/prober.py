@@ -70,6 +70,13 @@ class Prober:
         """Whether the call of `claim` has been repeated."""
         return (claim.module, claim.arguments) in self._probes
 
+    def has_probed_tree(self, claim: Claim) -> bool:
+        """Whether the call of `claim` has been repeated, and may write all that is below a directory."""
+        probe = self._probes.get((claim.module, claim.arguments), {})
+        if isinstance(probe, NotProbed):
+            return False
+        return any(path.endswith("/") for resource in probe.values() for path in resource.writes)
+
     async def differences(self, claim: Claim) -> Sequence[Difference]:
         """Return what the call of `claim` would change or fail at."""
         await self.probe(claim)

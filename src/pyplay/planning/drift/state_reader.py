@@ -20,7 +20,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import BecomeError
-from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import DATA
@@ -46,13 +45,13 @@ from pyplay.planning.drift.prober import (
     needs_repair,
     repair_in,
 )
+from pyplay.planning.drift.read_options import is_read_in_full
 from pyplay.planning.drift.replaying import Replayer
 from pyplay.planning.drift.trees import tree_request, tree_state
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.model import ResourceId
     from pyplay.ledger.store.sql import Ledger
@@ -63,7 +62,6 @@ if TYPE_CHECKING:
 
 _OTHER_MACHINE = NotProbed("another machine has reported it")
 _UNREAD_TREE = NotProbed("its files cannot be read")
-_UNREAD_OPTIONS = ("exclusive", "attributes", "attr", "seuser", "serole", "setype", "selevel")
 
 
 class Request(NamedTuple):
@@ -134,6 +132,8 @@ class StateReader:
                 for key in () if self.of_intents else asked:
                     if entries[key].reading or self.requests is not None:
                         await self._probe_unread_options(entries[key], claims[key], prober, answer)
+                        if prober.has_probed_tree(claims[key]):  # no attribute shows which of its files are unmet
+                            answer.differences[key] = set(await prober.differences(claims[key]))
                         if self.requests is None:
                             await replayer.excuse_unmanaged(entries[key], claims[key])
                     else:
@@ -283,20 +283,18 @@ class StateReader:
     ) -> None:
         """Repeat the calls of `entry` that manage something which has no name to read it by, as `exclusive` does."""
         key = entry.key
-        if key.kind == "acl" and prober.has_probed(deciding):  # with `recursive`, each file below it counts
-            answer.differences[key] = set(await prober.differences(deciding))
         if not self.probes or key not in answer.observed or key in answer.unmet:
             return
         for claim in entry.claims:
             if claim.implied or (claim.machine, claim.route) != (deciding.machine, deciding.route):
                 continue
             args = self.ledger.arguments(claim.arguments) or {}
-            if not sets_unread_options(args) or may_change_without_drift(claim, args):
+            if is_read_in_full(claim.module, args) or may_change_without_drift(claim, args):
                 continue
             probe = await prober.probe(claim)
             if isinstance(probe, NotProbed):
                 answer.unprobed[key] = probe._replace(missed=False)  # its attributes have been compared
-            elif repair := repair_in(probe, entry, claim, args, answer.versions, decides=False):
+            elif repair := repair_in(probe, entry, claim, args, answer.versions, decides=True):
                 answer.unmet[key] = repair
 
     def _read_as(self, key: Key, claim: Claim) -> ResourceId:
@@ -315,13 +313,6 @@ class StateReader:
         made_in = json.loads(self.ledger.content(entry.kept) or "{}").get(PLACE)
         remote, args = connect.again(claim.route, args, check_mode=True)
         return bool(made_in) and await place_of(remote, claim.module, args) != made_in
-
-
-def sets_unread_options(args: ModuleOptions) -> bool:
-    """Whether a call with `args` manages something that no attribute of its resources shows."""
-    if args.get("state") == "hard" or str(args.get("modification_time"))[:1].isdigit():
-        return True
-    return any(args.get(name) and read_boolean(args[name]) is not False for name in _UNREAD_OPTIONS)
 
 
 def _add_probe_result(key: Key, probe: Probe | NotProbed, answer: MachineState) -> None:

@@ -164,7 +164,7 @@ class LastReading:
             return None
         if not ran and not (own and (own.may_concern(key.id.file) or self._has_changed_member(entry))):
             return None
-        if entry.override and not entry.reading and len(ran) < sum(not claim.implied for claim in entry.claims):
+        if entry.override and not entry.reading and len(ran) < _count_of_tasks(entry):
             return None  # what release 0.7 has recorded of the other tasks would be lost
         claim = deciding if deciding in ran or not ran else ran[-1]
         if way := self._senders.get((key.scope, claim.host)):
@@ -198,7 +198,7 @@ class LastReading:
             listings=tuple(sorted(listings)),
             listed=frozenset[str]().union(*map(member_aspects, writers)),
             below=frozenset[str]().union(*below),
-            are_all=len(ran) == sum(not claim.implied for claim in entry.claims),
+            are_all=len(ran) == _count_of_tasks(entry),
         )
 
     # -- recording -----------------------------------------------------------------------------------------------
@@ -247,7 +247,11 @@ class LastReading:
         if key in answer.observed:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own)
         is_unmet = key in answer.unmet or key in answer.unprobed
-        reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet if ran else old.is_unmet)
+        if not ran:
+            is_unmet = old.is_unmet
+        elif not self._has_acted and len(ran) < _count_of_tasks(entry):  # the others' calls have not been repeated
+            is_unmet |= old.is_unmet
+        reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet)
         if ran and state != expected and drifted_attributes(entry, state):
             altered.add(_name_of(entry))
         if tree := answer.trees.get(key):
@@ -292,6 +296,10 @@ class LastReading:
         """Whether `entry` is a file that the stack writes, but whose content this command has not checked."""
         writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
         return bool(writers) and not any(claim.claimant in self._ran.get(entry.key, ()) for claim in writers)
+
+
+def _count_of_tasks(entry: LedgerEntry) -> int:
+    return sum(not claim.implied for claim in entry.claims)
 
 
 def _task_of(claim: Claim) -> tuple[str, ...]:
