@@ -125,3 +125,22 @@ def test_a_call_that_another_playbook_has_overridden_is_no_drift(pyplay):
         )
     commands = [("apply", "old.yml", "--auto-approve"), APPLY, ("drift",), APPLY, ("drift",)]
     assert [pyplay(*command).code for command in commands] == [0, 0, 0, 0, 0]
+
+
+@pytest.mark.parametrize("is_included", [False, True])
+@pytest.mark.sample(1)
+def test_what_a_command_does_to_the_resource_of_a_skipped_task_is_no_drift(pyplay, is_included):
+    copy = {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}}
+    other = {"copy": {"dest": f"{pyplay.root}/other", "content": "x"}, "tags": "other"}
+    pyplay.write({"inner.yml": json.dumps([copy])})
+    first = {"include_tasks": "inner.yml"} if is_included else copy
+    command = {"shell": f"echo more >> {pyplay.root}/conf", "changed_when": False}
+    write_play(pyplay, first | {"when": "later is undefined"}, other, command)
+    assert pyplay(*APPLY).code == 0
+    done = pyplay(*APPLY, "-elater=1")
+    assert (done.code, f"does not count as drift: {pyplay.root}/conf" in done.out) == (0, True), done.out
+    assert pyplay("drift").code == 0
+    pyplay.write({"other": "by hand"})
+    assert pyplay(*APPLY, "-elater=1", "--skip-tags=other").code == 0
+    drifted = json.loads(pyplay("drift", "--json").out)["hosts"]["localhost"]["drifted"]
+    assert [each["id"] for each in drifted] == [f"{pyplay.root}/other"]

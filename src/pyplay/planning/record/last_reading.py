@@ -32,6 +32,7 @@ from pyplay.planning.drift.trees import recursive_aspects
 from pyplay.planning.record.attachments import notes_of
 from pyplay.planning.record.new_readings import TreeTasks, altered_members, member_aspects, new_manifest, new_state
 from pyplay.planning.record.own_changes import OwnChanges
+from pyplay.planning.record.skipped_tasks import SkippedTasks
 from pyplay.report.old_text import layout_of
 from pyplay.report.shown import join_names, one_line
 
@@ -68,6 +69,8 @@ class LastReading:
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
         # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
+        self._skipped = SkippedTasks(stack)
+        self._unchecked: set[tuple[Key, tuple[str, ...]]] = set()  # the skipped tasks in `_ran`
         self._written_trees: set[Key] = set()
         self._ways: dict[str, _Way] = {}  # by machine
         self._senders: dict[tuple[str, str], _Way] = {}  # by scope and host
@@ -85,9 +88,12 @@ class LastReading:
         self._has_private_task |= result.private and not result.skipped
         if result.in_doubt:
             self._busy.update((result.host, result.delegate or result.host))
+        way = _Way(result.host, result.delegate or result.host, result.task_id)
+        if self._refreshes and (task := self._project.loader.tasks.get(result.task_id)):
+            for machine in self._skipped.add(task, result):
+                self._senders[machine, result.host] = way
         if (notes := notes_of(result)) is None:
             return
-        way = _Way(result.host, result.delegate or result.host, result.task_id)
         for key, claimant in notes.confirmed if self._refreshes else ():
             self._ran[key].setdefault(claimant, "")
             self._senders[key.scope, result.host] = way
@@ -140,12 +146,13 @@ class LastReading:
     def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
         requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
         changed = [name for name, own in self._own.items() if own]
-        for scope in {key.scope for key in self._ran}.union(changed, self._unreported):
+        for scope in {key.scope for key in self._ran}.union(changed, self._unreported, self._skipped.machines):
             unreported = self._unreported.get(scope)
             for entry in self._ledger.named_entries(scope).values():
                 for claim in entry.claims if unreported else ():
                     if _task_of(claim) in (unreported or ()) and not claim.implied:
                         self._ran[entry.key].setdefault(claim.claimant, "")
+                self._take_in_skipped(entry)
                 if request := self._request_for(entry):
                     requests[request.claim.machine][entry.key] = request
         # If nothing was changed, a repeated call would only find what its task has just found.
@@ -154,6 +161,16 @@ class LastReading:
             for machine, own in requests.items()
             if may_read(machine) and machine not in self._busy
         }
+
+    def _take_in_skipped(self, entry: LedgerEntry) -> None:
+        """Have `entry` read as if its skipped tasks had run, if a command may have changed it."""
+        for claim in entry.claims:
+            if claim.claimant in self._ran.get(entry.key, ()) or claim.machine != entry.key.scope:
+                continue
+            if self._skipped.is_exposed(claim):
+                self._ran[entry.key][claim.claimant] = ""
+                self._unchecked.add((entry.key, claim.claimant))
+                self._has_acted = True  # whatever the command has reported
 
     def _request_for(self, entry: LedgerEntry) -> Request | None:
         key, own = entry.key, self._own[entry.key.scope]
@@ -294,8 +311,9 @@ class LastReading:
 
     def _is_left_out(self, entry: LedgerEntry) -> bool:
         """Whether `entry` is a file that the stack writes, but whose content this command has not checked."""
-        writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
-        return bool(writers) and not any(claim.claimant in self._ran.get(entry.key, ()) for claim in writers)
+        writers = {claim.claimant for claim in content_claims(entry) if claim.stack == self._stack}
+        checked = (each for each in self._ran.get(entry.key, ()) if (entry.key, each) not in self._unchecked)
+        return bool(writers) and writers.isdisjoint(checked)
 
 
 def _count_of_tasks(entry: LedgerEntry) -> int:

@@ -2,6 +2,7 @@
 
 Only a task that has run has made sure of its resource. So a reading takes from the host what those tasks manage, and
 what the command has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
+`skipped_tasks` has the one exception.
 """
 
 from __future__ import annotations
