@@ -31,6 +31,7 @@ from pyplay.planning.record.hosts import settle_intents
 from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import is_superseded, is_unwanted
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
+from pyplay.planning.record.unread_trees import unread_trees
 from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
 from pyplay.report.diffs import diff_text
@@ -124,6 +125,9 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
         for machine, answer in answers.items():
             if machine not in machines:
                 add_report(machine, answer)
+    for host, tree in unread_trees(ledger, stack):
+        if host in hosts:
+            machines.setdefault(host, _empty_report() | {"stacks": []})["not_probed"].append(tree)
     # A host that the inventory lacks may have been retired. Only a whole inventory of these machines can say so.
     is_related = project.options.limit or not project.inventory.hosts.keys().isdisjoint(machines)
     if not_in_inventory and not (is_related and all(project.inventory.parsed.values())):
@@ -178,6 +182,10 @@ def _scopes_by_machine(
     return dict(scopes), not_in_inventory
 
 
+def _empty_report() -> dict[str, Any]:
+    return {"status": "probed", "reason": "", "unchanged": 0, "drifted": [], "not_probed": []}
+
+
 def _machine_report(
     ledger: Ledger,
     scopes: Sequence[str],
@@ -186,7 +194,7 @@ def _machine_report(
     accepts: bool,
 ) -> dict[str, Any]:
     """Return one machine's part of the drift report. If `accepts` is true, also write the drift to the ledger."""
-    report: dict[str, Any] = {"status": "probed", "reason": "", "unchanged": 0, "drifted": [], "not_probed": []}
+    report = _empty_report()
     if isinstance(answer, DirectCallFailure):
         return report | {"status": "unreachable" if answer.unreachable else "failed", "reason": answer.reason}
     if answer.is_replaced:

@@ -58,6 +58,9 @@ WANTED = "wanted"
 STEPS = "steps"
 """One document per stack and host, with the keyed digests of the actions of its last successful apply."""
 
+TREES = "trees"
+"""One document per stack and host. By its destination, it has the task of each tree that came from another machine."""
+
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""
 

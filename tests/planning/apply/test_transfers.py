@@ -102,3 +102,23 @@ def test_a_build_excuses_no_deletion_in_a_strict_apply(pyplay, run):
     assert shipped(pyplay) == ["old"]
     run("apply site.yml --auto-approve --strict -e version=one")
     assert shipped(pyplay) == ["one"]
+
+
+def test_drift_counts_a_tree_from_the_controller_as_not_probed(pyplay, run):
+    def not_probed():
+        report = json.loads(run("drift --json"))["hosts"]["box"]
+        return [(each["id"], each["tasks"], each["missed"]) for each in report["not_probed"]]
+
+    other = {"copy": {"dest": f"{TOP}/other", "content": "x"}, "tags": "other"}
+    write(pyplay, ship(), other)
+    pyplay.write({"dist/page": "one"})
+    for options in ("", "", "--tags other"):
+        run(f"apply site.yml --auto-approve {options}")
+        assert not_probed() == [(f"{pyplay.root}/site/", ["Ship"], False)]
+    assert "1 not probed" in run("drift")
+    write(pyplay, ship() | {"no_log": True}, other)
+    run("apply site.yml --auto-approve")
+    assert not_probed() == [("(secret)", ["(secret)"], False)]
+    write(pyplay, other)
+    run("apply site.yml --auto-approve")
+    assert not_probed() == []

@@ -154,6 +154,7 @@ def apply_plan(
                 partial(Remover, project, console, recording.ledger, guard), playbooks, recording, applier, code=code
             )
             AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
+            recording.unread_trees.record(() if is_partial_run else progress.succeeded, project.secrets.mask)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code

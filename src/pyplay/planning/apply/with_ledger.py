@@ -31,6 +31,7 @@ from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.recorded_runs import Recording, join_stack
+from pyplay.planning.record.unread_trees import UnreadTrees
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
@@ -39,6 +40,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
     from pyplay.run.project import Project
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 class EarlyLocks(ExitStack):
@@ -68,7 +70,12 @@ class ApplyRecording(Recording):
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.locks, self._fingerprint = locks, ""
         self.last_reading = LastReading(project, ledger, stack, refreshes=not project.request.no_refresh)
-        self.recorder.on_result = self.last_reading.add
+        self.unread_trees = UnreadTrees(ledger, stack)
+        self.recorder.on_result = self._result_received
+
+    def _result_received(self, result: TaskResult) -> None:
+        self.last_reading.add(result)
+        self.unread_trees.add(result)
 
     def claim_plan(self, fingerprint: str) -> None:
         """Mark the saved plan as applied by this run. Raises LedgerError if another run has marked it meanwhile."""
