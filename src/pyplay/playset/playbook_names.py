@@ -18,9 +18,9 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import RESERVED
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
+from pyplay.language.playbook.mentions import Mentions, literal_parts
 from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.playset.definition.selector import as_list
-from pyplay.scheduler.graph.mentions import Mentions, literal_parts
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping

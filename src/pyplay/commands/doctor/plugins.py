@@ -15,12 +15,12 @@ from jinja2 import nodes
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.diagnostics.libraries import PACKAGES
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.commands.doctor.differences import DIFFERENCES, SET_FILTERS
 from pyplay.commands.doctor.findings import Finding
 from pyplay.commands.doctor.plugin_imports import Need, outside_imports, source_of, syntax_error
 from pyplay.language.collections.finder import split_name
 from pyplay.language.collections.homes import full_name, home_hint
-from pyplay.language.templating.compiler.codegen import parse_expression
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.syntax import has_template
 from pyplay.plugins.isolation.containment import contain_errors

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.mentions import names_in_conditions
+from pyplay.language.playbook.mentions import variables_in
 from pyplay.language.playbook.parallel import registered_names
 
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ def warn_if_misleading(
             hint="to mend between attempts, move the tasks and the 'rescue' into an inner block, and end that 'rescue' "
             "with 'fail'; to run it after the last attempt, move it to a block around this one",
         )  # fmt: skip
-    if include.loop is not None and (names := names_in_conditions(when) & _names_set_by(tasks)):
+    if include.loop is not None and (names := variables_in(when) & _names_set_by(tasks)):
         workspace.warn(
             "when-before-items",
             f"this 'when' is judged for all items before the first one runs, so it never sees the '{min(names)}' "

@@ -12,7 +12,7 @@ from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.keywords import PARALLEL_VARIABLE
-from pyplay.language.playbook.mentions import names_in_conditions, names_in_templates
+from pyplay.language.playbook.mentions import variables_in
 from pyplay.language.playbook.workspace import is_template
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ def why_in_turn(task: Task) -> str:
         return "'pause' waits between one item and the next"
     if task.lifecycle is not None and task.lifecycle.actions:
         return "the actions of 'lifecycle' run between one item and the next"
-    read_before = names_in_conditions(task.when) | names_in_templates([task.args, task.delegate_to, *task.environment])
+    read_before = variables_in(task.when, [task.args, task.delegate_to, *task.environment])
     if names := read_before & {*registered_names(task), "_task"}:
         return reads_earlier_item(min(names))
     if any("loop_result" in str(condition) for condition in (*task.until, *task.changed_when, *task.failed_when)):

@@ -24,10 +24,11 @@ from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import BOM
 from pyplay.base.source.inputs import stat
+from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating import functions
 from pyplay.language.templating.compiler.calls import CallTable
-from pyplay.language.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
+from pyplay.language.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load
 from pyplay.language.templating.compiler.lexer import TemplateLexer
 from pyplay.language.templating.compiler.members import BIT_METHODS, DATA_METHODS, is_hidden
 from pyplay.language.templating.context import ScopeContext, ScopedTemplate, globals_of

@@ -16,9 +16,9 @@ from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.diagnostic_text import source_line
 from pyplay.base.source.read_log import unlogged
+from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.base.source.vault import Secret
 from pyplay.language.collections.homes import home_hint
-from pyplay.language.templating.compiler.codegen import parse_expression
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.old_forms import OLD_VALUE_HINT, may_have_worked
 from pyplay.language.templating.scope import MISSING

@@ -10,9 +10,9 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source.splitter import is_one_template
+from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.base.source.text import Trusted, origin_of
 from pyplay.language.templating import errors
-from pyplay.language.templating.compiler.codegen import parse_expression
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.conditional import with_compat_note
 from pyplay.language.templating.scope import MapScope

@@ -26,9 +26,10 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.language.playbook.action_table import DATA, traits_of
 from pyplay.language.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules
-from pyplay.language.templating.compiler.codegen import SELF, parse_expression
+from pyplay.language.templating.compiler.codegen import SELF
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, WATCHES, Key, LedgerEntry

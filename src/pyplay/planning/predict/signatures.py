@@ -22,6 +22,7 @@ from pyplay.base.blocking import BlockingLookup
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.syntax_trees import INDIRECT_ACCESS
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.lookups.search import find_file
 from pyplay.language.templating.scope import MISSING
@@ -33,7 +34,7 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.record.attachments import Signature
 from pyplay.planning.record.claiming import may_destroy
 from pyplay.planning.record.item_recorder import contacts_host
-from pyplay.scheduler.graph.expressions import INDIRECT_ACCESS, analyze_text
+from pyplay.scheduler.graph.expressions import analyze_text
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -26,8 +26,8 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.mentions import Mentions, literal_parts, reference_in
 from pyplay.language.templating.scope import MISSING
-from pyplay.scheduler.graph.mentions import Mentions, literal_parts, reference_in
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -7,19 +7,22 @@ from typing import TYPE_CHECKING, NamedTuple
 import jinja2
 from jinja2 import nodes
 
-from pyplay.base.source.prefixes import BUILTIN_PREFIX
-from pyplay.language.templating.compiler.codegen import parse_expression
+from pyplay.base.source.syntax_trees import (
+    IMPORTS,
+    INDIRECT_ACCESS,
+    candidate_names,
+    lookup_name,
+    parse_expression,
+    string_constant,
+)
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.effects import Effects, Reads, effects_by_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-_LOOKUPS = frozenset({"lookup", "query", "q"})
-INDIRECT_ACCESS = frozenset({"hostvars", "vars", *_LOOKUPS})
 _GUARDS = frozenset({"d", "default", "defined", "undefined", "select", "reject", "ternary", "type_debug"})
 _BRANCHES = (nodes.If, nodes.CondExpr, nodes.And, nodes.Or, nodes.For, nodes.Macro, nodes.Assign, nodes.AssignBlock)
-IMPORTS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
 
 
 class TextReads(NamedTuple):
@@ -67,14 +70,6 @@ def analyze_text(jinja: jinja2.Environment, text: str, *, bare: bool = False) ->
     )
 
 
-def candidate_names(parts: list[nodes.Node]) -> Iterator[str]:
-    """Yield everything that may be the name of a variable in `hostvars[x].name` or `lookup('vars', 'name')`."""
-    for part in parts:
-        word = part.attr if isinstance(part, nodes.Getattr) else string_constant(part)
-        if word.isidentifier():
-            yield word
-
-
 def _opaque_reasons(parts: list[nodes.Node], functions: dict[tuple[str, str], Effects]) -> Iterator[str]:
     for (kind, name), effects in functions.items():
         if effects.reads is Reads.ANYTHING:
@@ -96,15 +91,3 @@ def _included_file(part: nodes.Node) -> str:
     if isinstance(part, nodes.Call) and lookup_name(part) == "template":
         return string_constant(part.args[-1])
     return string_constant(part.template) if isinstance(part, IMPORTS) else ""
-
-
-def lookup_name(part: nodes.Node) -> str | None:
-    """Return the name of the lookup that `part` calls, "" if it is computed, or None if `part` is no such call."""
-    if isinstance(part, nodes.Call) and isinstance(part.node, nodes.Name) and part.node.name in _LOOKUPS:
-        return string_constant(part.args[0]).removeprefix(BUILTIN_PREFIX) if part.args else ""
-    return None
-
-
-def string_constant(part: nodes.Node) -> str:
-    """Return the text of a string constant, or "" for any other node."""
-    return part.value if isinstance(part, nodes.Const) and isinstance(part.value, str) else ""

@@ -8,10 +8,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-import jinja2
 from jinja2 import nodes
 from jinja2.compiler import CodeGenerator, Frame, has_safe_repr
-from jinja2.parser import Parser
 
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.values import concat
@@ -148,15 +146,3 @@ def _replace_node(node: nodes.Node) -> nodes.Node:
         return node
     _replace_constants(node)
     return node
-
-
-def parse_expression(environment: jinja2.Environment, text: str) -> nodes.Template:
-    """Return the tree of a template that consists only of the expression `text`. Raises jinja2.TemplateSyntaxError."""
-    parser = Parser(environment, text, state="variable")
-    expression = parser.parse_expression()
-    if not parser.stream.eos:
-        token = parser.stream.current
-        raise jinja2.TemplateSyntaxError(f"'{token.value}' after the end of the expression", token.lineno)
-    tree = nodes.Template([nodes.Output([expression], lineno=1)], lineno=1)
-    tree.set_environment(environment)
-    return tree

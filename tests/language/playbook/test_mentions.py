@@ -3,7 +3,8 @@
 import jinja2
 import pytest
 
-from pyplay.scheduler.graph.mentions import Mentions, literal_parts, reference_in
+from pyplay.base.source.text import Trusted
+from pyplay.language.playbook.mentions import Mentions, literal_parts, reference_in, variables_in
 
 JINJA = jinja2.Environment(autoescape=True)
 
@@ -35,3 +36,15 @@ def test_the_literal_parts_of_a_path(path, parts):
 def test_a_reference_is_a_variable_with_keys_and_one_filter():
     assert reference_in(JINJA, "{{ a.b | dict2items }}") == (["a", "b"], "dict2items")
     assert reference_in(JINJA, "{{ a + b }}") is None
+
+
+@pytest.mark.parametrize(
+    ("condition", "template", "variables"),
+    [
+        ("a.b is defined", "{{ c | d(e=1) }}", {"a", "c"}),
+        ("{{ a.b }}", "{% raw %}{{ c }}{% endraw %}{# {{ d }} #}", {"a"}),
+        ("a and not b", "{{ '}}' ~ c }}", {"a", "b", "c"}),
+    ],
+)
+def test_the_variables_of_a_task(condition, template, variables):
+    assert variables_in([Trusted(condition), True], {"key": [Trusted(template), "{{ data }}"]}) == variables
