@@ -6,12 +6,12 @@ import re
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin
-from pyplay.remote.module_utils.no_log import MASK
+from pyplay.remote.module_utils.no_log import MASK, mask_logins
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
 
 _BEFORE_CREDENTIAL = (
     rf"(?i)(?:(?<!update_){SECRET_WORD}"
-    r"""["']?(?:=|: {0,80}+)|--password |://[^/:@\s]{0,200}+:(?=[^/@\s]{1,200}+@))"""
+    r"""["']?(?:=|: {0,80}+)|--password )"""
     r"""(?!["']?\{\{ ?[\w.]{1,200}+ ?\}\}|$)"""  # a variable's name is not secret
 )
 
@@ -43,7 +43,8 @@ def excerpt(origin: Origin | None, *, private: bool = False) -> str:
 
 
 def without_password_in(text: str) -> str:
-    """Return `text`, cut off where a password begins."""
+    """Return `text`, without the logins of its URLs, and cut off where any other password begins."""
+    text = mask_logins(text)
     password = re.search(_BEFORE_CREDENTIAL, text)
     return text[: password.end()] + MASK if password else text
 

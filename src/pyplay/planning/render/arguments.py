@@ -20,7 +20,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.resources.model import DIGESTS
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import Pending, is_known
-from pyplay.remote.module_utils.no_log import MASK
+from pyplay.remote.module_utils.no_log import MASK, mask_logins
 from pyplay.remote.module_utils.secret_names import may_be_secret, names_secret
 from pyplay.report.places import without_password_in
 from pyplay.tasks.actions.spec import options_in
@@ -36,7 +36,6 @@ SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
 """The options that say what a task acts on, such as a path. They are shown for any module."""
 
 _FILE_OPTIONS = options_in({"options": {}, "file_options": True})
-_LOGIN = re.compile(r"(?<=://)[^/\s]{1,2000}(?=@)")
 _NEXT_FIELD = re.compile(r"(?=[?&][\w.%\[\]-]++=)")  # of a query or a form
 _NAME = re.compile(r"""(?<![\w./@%\[\]-])([\w.%\[\]-]++)\\?["']? *+[=:>] *+""")
 _SCHEME = re.compile(r"\b((?:Bearer|Basic) )\S+")  # of HTTP authentication
@@ -70,7 +69,7 @@ class ShownArguments:
         words = list(value) if is_list(value) else [value]
         if "state" in self._in_subject()[1:]:
             words.append(f"({self._given['state']})")
-        return without_logins(self._hide(" ".join(map(str, words)).strip()))
+        return mask_logins(self._hide(" ".join(map(str, words)).strip()))
 
     def requested(self, resource: Resource) -> dict[str, Any]:
         """Return what the task asks of those attributes of `resource` whose full value is not known."""
@@ -210,11 +209,6 @@ def without_credentials(value: Any) -> Any:
     return _text(value) if isinstance(value, str) else value
 
 
-def without_logins(text: str) -> str:
-    """Return `text` without the users and passwords in its URLs. The user's place often holds a token."""
-    return _LOGIN.sub(MASK, text)
-
-
 def _named(name: str, value: Any) -> Any:
     return MASK if may_be_secret(name) and not isinstance(value, bool) else without_credentials(value)
 
@@ -232,7 +226,7 @@ def _text(text: str) -> str:
             data = json.loads(text)
             shown = without_credentials(data)
             return text if shown == data else json.dumps(shown)
-    text = _SCHEME.sub(rf"\1{MASK}", without_logins(text))
+    text = _SCHEME.sub(rf"\1{MASK}", mask_logins(text))
     return "".join(map(_field, _NEXT_FIELD.split(text)))
 
 
