@@ -17,23 +17,20 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
-from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
+from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
 from pyplay.ledger.readings import Reading, expected_state, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT
-from pyplay.ledger.secret_runs import content_claims, with_stack_read
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.planning.drift.differences import Override
-from pyplay.planning.drift.file_texts import applied_text
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
 from pyplay.planning.drift.trees import recursive_aspects
 from pyplay.planning.record.attachments import notes_of
 from pyplay.planning.record.new_readings import TreeTasks, altered_members, member_aspects, new_manifest, new_state
 from pyplay.planning.record.own_changes import OwnChanges
+from pyplay.planning.record.secret_writes import SecretWrites
 from pyplay.planning.record.skipped_tasks import SkippedTasks
-from pyplay.report.old_text import layout_of
 from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
@@ -75,7 +72,8 @@ class LastReading:
         self._ways: dict[str, _Way] = {}  # by machine
         self._senders: dict[tuple[str, str], _Way] = {}  # by scope and host
         self._busy: set[str] = set()  # the machines on which a task may still be running
-        self._has_acted = self._has_private_task = False
+        self._has_acted = False
+        self._secrets = SecretWrites(project, ledger, stack)
         self._tasks: dict[Key, TreeTasks] = {}
         self._answers: dict[str, object] = {}  # by machine
         self._altered: dict[str, list[str]] = {}  # by machine: what to name
@@ -85,7 +83,7 @@ class LastReading:
     def add(self, result: TaskResult) -> None:
         """Note what a task has done on one host."""
         self._has_acted |= result.changed
-        self._has_private_task |= result.private and not result.skipped
+        self._secrets.add(result)
         if result.in_doubt:
             self._busy.update((result.host, result.delegate or result.host))
         way = _Way(result.host, result.delegate or result.host, result.task_id)
@@ -189,7 +187,7 @@ class LastReading:
             is_local = claim.machine == CONTROLLER and way.target == way.host
             self._ways.setdefault(claim.machine, way if is_local else way._replace(target=claim.machine))
         tasks = self._tasks[key] = self._tree_tasks(entry, ran)
-        needs_content = self._may_have_written_secret and key.id.file in own.contents
+        needs_content = self._has_acted and self._secrets.are_in_use and key.id.file in own.contents
         return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
 
     def _has_changed_member(self, entry: LedgerEntry) -> bool:
@@ -247,10 +245,12 @@ class LastReading:
                 if read != entry:
                     transaction.put.append(read)
             if scope == answer.machine and self._ran:
-                left_out = filter(self._is_left_out, entries.values())
-                transaction.put += with_stack_read(self._ledger, scope, self._stack, left_out)
+                transaction.put += self._secrets.with_checked(scope, entries.values(), self._has_checked)
         self._altered[answer.machine] = sorted(altered)
         return transaction
+
+    def _has_checked(self, key: Key, claim: Claim) -> bool:
+        return claim.claimant in self._ran.get(key, ()) and (key, claim.claimant) not in self._unchecked
 
     def _with_reading(
         self, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
@@ -286,34 +286,10 @@ class LastReading:
         elif key in answer.unprobed:
             reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
         override = Override.text(self._ledger.codec, answer.differences.get(key, ())) if ran else entry.override
-        return replace(entry, reading=reading.text, override=override, secret=self._secret_of(entry, answer))
-
-    # -- secrets -------------------------------------------------------------------------------------------------
-
-    @property
-    def _may_have_written_secret(self) -> bool:
-        return self._has_acted and (self._has_private_task or bool(self._project.secrets))
-
-    def _secret_of(self, entry: LedgerEntry, answer: MachineState) -> tuple[str, ...]:
-        """Return `entry.secret`, which now hides the file's text if lines have come in that no task has rendered."""
-        if not self._may_have_written_secret or SECRET_TEXT in entry.secret or entry.key not in self._ran:
-            return entry.secret
-        is_path = entry.key.kind == "path"
-        found = (answer.observed.get(entry.key) or {}).get("content" if is_path else FILE_CONTENT)
-        recorded = (entry.attributes or {}).get("content") if is_path else None
-        written = self._own[entry.key.scope].contents.get(entry.key.id.file, recorded)
-        if not found or not written or found == written:
-            return entry.secret
-        markers = [SECRET_TEXT]
-        if is_path and (data := applied_text(self._ledger, entry)) is not None:  # that text stays public
-            markers.append(LAYOUT + layout_of(data.decode("utf-8", "replace"), ()))
-        return tuple(sorted({*entry.secret, *markers}))
-
-    def _is_left_out(self, entry: LedgerEntry) -> bool:
-        """Whether `entry` is a file that the stack writes, but whose content this command has not checked."""
-        writers = {claim.claimant for claim in content_claims(entry) if claim.stack == self._stack}
-        checked = (each for each in self._ran.get(entry.key, ()) if (entry.key, each) not in self._unchecked)
-        return bool(writers) and writers.isdisjoint(checked)
+        secret = entry.secret
+        if self._has_acted and key in self._ran:
+            secret = self._secrets.markers_of(entry, answer.observed.get(key), own)
+        return replace(entry, reading=reading.text, override=override, secret=secret)
 
 
 def _count_of_tasks(entry: LedgerEntry) -> int:

@@ -1,0 +1,64 @@
+"""Decide, from the last reading of a command, which files may hold a secret that no task has rendered."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import LAYOUT, SECRET_TEXT
+from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.secret_runs import content_claims, with_stack_read
+from pyplay.planning.drift.file_texts import applied_text
+from pyplay.report.old_text import layout_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable
+
+    from pyplay.ledger.model import Claim, Document, Key, LedgerEntry
+    from pyplay.ledger.resources.model import Attributes
+    from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.record.own_changes import OwnChanges
+    from pyplay.run.project import Project
+    from pyplay.tasks.contract.messages import TaskResult
+
+
+class SecretWrites:
+    """Follows one command of `stack`."""
+
+    def __init__(self, project: Project, ledger: Ledger, stack: str) -> None:
+        self._project, self._ledger, self._stack = project, ledger, stack
+        self._has_private_task = False
+
+    def add(self, result: TaskResult) -> None:
+        """Note whether a task has run under `no_log`."""
+        self._has_private_task |= result.private and not result.skipped
+
+    @property
+    def are_in_use(self) -> bool:
+        """Whether the command has had a secret, or a task with `no_log`."""
+        return self._has_private_task or bool(self._project.secrets)
+
+    def markers_of(self, entry: LedgerEntry, observed: Attributes | None, own: OwnChanges) -> tuple[str, ...]:
+        """Return `entry.secret`, which now hides the file's text if lines have come in that no task has rendered."""
+        if not self.are_in_use or SECRET_TEXT in entry.secret:
+            return entry.secret
+        is_path = entry.key.kind == "path"
+        found = (observed or {}).get("content" if is_path else FILE_CONTENT)
+        recorded = (entry.attributes or {}).get("content") if is_path else None
+        written = own.contents.get(entry.key.id.file, recorded)
+        if not found or not written or found == written:
+            return entry.secret
+        markers = [SECRET_TEXT]
+        if is_path and (data := applied_text(self._ledger, entry)) is not None:  # that text stays public
+            markers.append(LAYOUT + layout_of(data.decode("utf-8", "replace"), ()))
+        return tuple(sorted({*entry.secret, *markers}))
+
+    def with_checked(
+        self, machine: str, entries: Iterable[LedgerEntry], has_checked: Callable[[Key, Claim], bool]
+    ) -> Iterable[Document]:
+        """Return the documents that clear the stack's files on `machine`, but for those that no task `has_checked`."""
+        left_out: list[LedgerEntry] = []
+        for entry in entries:
+            writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
+            if writers and not any(has_checked(entry.key, claim) for claim in writers):
+                left_out.append(entry)
+        return with_stack_read(self._ledger, machine, self._stack, left_out)
