@@ -52,7 +52,7 @@ class UnreadTrees:
             for host in {*self._trees, *finished}:
                 name = dumps([self._stack, host])
                 document = stored.get(name) or Document(TREES, name)
-                kept = {} if host in finished else document.body or {}
+                kept: dict[str, str] = {} if host in finished else document.body or {}
                 body = kept | {mask(dest): mask(task) for dest, task in self._trees.get(host, {}).items()}
                 if body and body != document.body:
                     changes.put.append(replace(document, body=body))
