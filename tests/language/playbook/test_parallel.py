@@ -3,7 +3,7 @@
 import pytest
 
 from pyplay.base.source.text import Trusted
-from pyplay.language.playbook.mentions import names_in_conditions, names_in_templates
+from pyplay.language.playbook.mentions import variables_in
 
 AT_ONCE = "loop: [1, 2], loop_control: {parallel: 2}"
 BY_VARIABLE = "loop: [1, 2], vars: {pyplay_parallel: 2}"
@@ -92,5 +92,5 @@ def test_doctor_names_the_variable_for_ansible(pyplay):
     ],
 )
 def test_only_variables_count_as_named(code, names):
-    assert names_in_conditions([Trusted(code), True]) == names
-    assert names_in_templates({"cmd": [Trusted(f"other {{{{ {code} }}}} words")]}) == names
+    assert variables_in([Trusted(code), True]) == names
+    assert variables_in((), {"cmd": [Trusted(f"other {{{{ {code} }}}} words")]}) == names
