@@ -158,6 +158,7 @@ def apply_plan(
             outcome = _outcome_of_tasks(applier, progress, code, retried)
             code = _end_recording(new_remover, playbooks, recording, applier, outcome)
             AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
+            recording.unread_trees.record(() if is_partial_run else progress.succeeded, project.secrets.mask)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code

@@ -17,22 +17,20 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
-from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, LAYOUT, SECRET_TEXT, Transaction
+from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
 from pyplay.ledger.readings import Reading, expected_state, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT
-from pyplay.ledger.secret_runs import content_claims, with_stack_read
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.planning.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.planning.drift.differences import Override
-from pyplay.planning.drift.file_texts import applied_text
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
 from pyplay.planning.drift.trees import recursive_aspects
 from pyplay.planning.record.attachments import notes_of
 from pyplay.planning.record.new_readings import TreeTasks, altered_members, member_aspects, new_manifest, new_state
 from pyplay.planning.record.own_changes import OwnChanges
-from pyplay.report.old_text import layout_of
+from pyplay.planning.record.secret_writes import SecretWrites
+from pyplay.planning.record.skipped_tasks import SkippedTasks
 from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
@@ -68,11 +66,14 @@ class LastReading:
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
         # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
+        self._skipped = SkippedTasks(stack)
+        self._unchecked: set[tuple[Key, tuple[str, ...]]] = set()  # the skipped tasks in `_ran`
         self._written_trees: set[Key] = set()
         self._ways: dict[str, _Way] = {}  # by machine
         self._senders: dict[tuple[str, str], _Way] = {}  # by scope and host
         self._busy: set[str] = set()  # the machines on which a task may still be running
-        self._has_acted = self._has_private_task = False
+        self._has_acted = False
+        self._secrets = SecretWrites(project, ledger, stack)
         self._tasks: dict[Key, TreeTasks] = {}
         self._answers: dict[str, object] = {}  # by machine
         self._altered: dict[str, list[str]] = {}  # by machine: what to name
@@ -82,12 +83,15 @@ class LastReading:
     def add(self, result: TaskResult) -> None:
         """Note what a task has done on one host."""
         self._has_acted |= result.changed
-        self._has_private_task |= result.private and not result.skipped
+        self._secrets.add(result)
         if result.in_doubt:
             self._busy.update((result.host, result.delegate or result.host))
+        way = _Way(result.host, result.delegate or result.host, result.task_id)
+        if self._refreshes and (task := self._project.loader.tasks.get(result.task_id)):
+            for machine in self._skipped.add(task, result):
+                self._senders[machine, result.host] = way
         if (notes := notes_of(result)) is None:
             return
-        way = _Way(result.host, result.delegate or result.host, result.task_id)
         for key, claimant in notes.confirmed if self._refreshes else ():
             self._ran[key].setdefault(claimant, "")
             self._senders[key.scope, result.host] = way
@@ -140,12 +144,13 @@ class LastReading:
     def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
         requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
         changed = [name for name, own in self._own.items() if own]
-        for scope in {key.scope for key in self._ran}.union(changed, self._unreported):
+        for scope in {key.scope for key in self._ran}.union(changed, self._unreported, self._skipped.machines):
             unreported = self._unreported.get(scope)
             for entry in self._ledger.named_entries(scope).values():
                 for claim in entry.claims if unreported else ():
                     if _task_of(claim) in (unreported or ()) and not claim.implied:
                         self._ran[entry.key].setdefault(claim.claimant, "")
+                self._take_in_skipped(entry)
                 if request := self._request_for(entry):
                     requests[request.claim.machine][entry.key] = request
         # If nothing was changed, a repeated call would only find what its task has just found.
@@ -154,6 +159,16 @@ class LastReading:
             for machine, own in requests.items()
             if may_read(machine) and machine not in self._busy
         }
+
+    def _take_in_skipped(self, entry: LedgerEntry) -> None:
+        """Have `entry` read as if its skipped tasks had run, if a command may have changed it."""
+        for claim in entry.claims:
+            if claim.claimant in self._ran.get(entry.key, ()) or claim.machine != entry.key.scope:
+                continue
+            if self._skipped.is_exposed(claim):
+                self._ran[entry.key][claim.claimant] = ""
+                self._unchecked.add((entry.key, claim.claimant))
+                self._has_acted = True  # whatever the command has reported
 
     def _request_for(self, entry: LedgerEntry) -> Request | None:
         key, own = entry.key, self._own[entry.key.scope]
@@ -164,7 +179,7 @@ class LastReading:
             return None
         if not ran and not (own and (own.may_concern(key.id.file) or self._has_changed_member(entry))):
             return None
-        if entry.override and not entry.reading and len(ran) < sum(not claim.implied for claim in entry.claims):
+        if entry.override and not entry.reading and len(ran) < _count_of_tasks(entry):
             return None  # what release 0.7 has recorded of the other tasks would be lost
         claim = deciding if deciding in ran or not ran else ran[-1]
         if way := self._senders.get((key.scope, claim.host)):
@@ -172,7 +187,7 @@ class LastReading:
             is_local = claim.machine == CONTROLLER and way.target == way.host
             self._ways.setdefault(claim.machine, way if is_local else way._replace(target=claim.machine))
         tasks = self._tasks[key] = self._tree_tasks(entry, ran)
-        needs_content = self._may_have_written_secret and key.id.file in own.contents
+        needs_content = self._has_acted and self._secrets.are_in_use and key.id.file in own.contents
         return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
 
     def _has_changed_member(self, entry: LedgerEntry) -> bool:
@@ -198,7 +213,7 @@ class LastReading:
             listings=tuple(sorted(listings)),
             listed=frozenset[str]().union(*map(member_aspects, writers)),
             below=frozenset[str]().union(*below),
-            are_all=len(ran) == sum(not claim.implied for claim in entry.claims),
+            are_all=len(ran) == _count_of_tasks(entry),
         )
 
     # -- recording -----------------------------------------------------------------------------------------------
@@ -230,10 +245,12 @@ class LastReading:
                 if read != entry:
                     transaction.put.append(read)
             if scope == answer.machine and self._ran:
-                left_out = filter(self._is_left_out, entries.values())
-                transaction.put += with_stack_read(self._ledger, scope, self._stack, left_out)
+                transaction.put += self._secrets.with_checked(scope, entries.values(), self._has_checked)
         self._altered[answer.machine] = sorted(altered)
         return transaction
+
+    def _has_checked(self, key: Key, claim: Claim) -> bool:
+        return claim.claimant in self._ran.get(key, ()) and (key, claim.claimant) not in self._unchecked
 
     def _with_reading(
         self, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
@@ -247,7 +264,11 @@ class LastReading:
         if key in answer.observed:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own)
         is_unmet = key in answer.unmet or key in answer.unprobed
-        reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet if ran else old.is_unmet)
+        if not ran:
+            is_unmet = old.is_unmet
+        elif not self._has_acted and len(ran) < _count_of_tasks(entry):  # the others' calls have not been repeated
+            is_unmet |= old.is_unmet
+        reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet)
         if ran and state != expected and drifted_attributes(entry, state):
             altered.add(_name_of(entry))
         if tree := answer.trees.get(key):
@@ -265,33 +286,14 @@ class LastReading:
         elif key in answer.unprobed:
             reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
         override = Override.text(self._ledger.codec, answer.differences.get(key, ())) if ran else entry.override
-        return replace(entry, reading=reading.text, override=override, secret=self._secret_of(entry, answer))
+        secret = entry.secret
+        if self._has_acted and key in self._ran:
+            secret = self._secrets.markers_of(entry, answer.observed.get(key), own)
+        return replace(entry, reading=reading.text, override=override, secret=secret)
 
-    # -- secrets -------------------------------------------------------------------------------------------------
 
-    @property
-    def _may_have_written_secret(self) -> bool:
-        return self._has_acted and (self._has_private_task or bool(self._project.secrets))
-
-    def _secret_of(self, entry: LedgerEntry, answer: MachineState) -> tuple[str, ...]:
-        """Return `entry.secret`, which now hides the file's text if lines have come in that no task has rendered."""
-        if not self._may_have_written_secret or SECRET_TEXT in entry.secret or entry.key not in self._ran:
-            return entry.secret
-        is_path = entry.key.kind == "path"
-        found = (answer.observed.get(entry.key) or {}).get("content" if is_path else FILE_CONTENT)
-        recorded = (entry.attributes or {}).get("content") if is_path else None
-        written = self._own[entry.key.scope].contents.get(entry.key.id.file, recorded)
-        if not found or not written or found == written:
-            return entry.secret
-        markers = [SECRET_TEXT]
-        if is_path and (data := applied_text(self._ledger, entry)) is not None:  # that text stays public
-            markers.append(LAYOUT + layout_of(data.decode("utf-8", "replace"), ()))
-        return tuple(sorted({*entry.secret, *markers}))
-
-    def _is_left_out(self, entry: LedgerEntry) -> bool:
-        """Whether `entry` is a file that the stack writes, but whose content this command has not checked."""
-        writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
-        return bool(writers) and not any(claim.claimant in self._ran.get(entry.key, ()) for claim in writers)
+def _count_of_tasks(entry: LedgerEntry) -> int:
+    return sum(not claim.implied for claim in entry.claims)
 
 
 def _task_of(claim: Claim) -> tuple[str, ...]:
