@@ -1,11 +1,12 @@
 """An undo takes a task back whole, or leaves it whole."""
 
 import pytest
+from ledger_rows import ledger_at
 
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
-from pyplay.planning.remove.undo.undoing import keeping_tasks_whole
+from pyplay.planning.remove.undo.undoing import RunUndo
 
 SIGNS = {"-": Disposition.REMOVE, "~": Disposition.RESTORE, "+": Disposition.RESTORE, "=": Disposition.KEEP}
 
@@ -33,6 +34,7 @@ TABLE = {
 
 
 @pytest.mark.parametrize(("probed", "changing"), TABLE.values(), ids=TABLE)
-def test_the_steps_that_are_made(probed, changing):
-    steps = keeping_tasks_whole([step(text) for text in probed.split(", ")])
+def test_the_steps_that_are_made(tmp_path, probed, changing):
+    undo = RunUndo(ledger_at(tmp_path / "ledger.db"), "run", [])
+    steps = undo.completed([step(text) for text in probed.split(", ")])
     assert " ".join(each.key.identity for each in steps if each.changes) == changing

@@ -1,1 +1,11 @@
-"""Decide what `pyplay undo` takes back of one run. `undoing` does that, and `trees` helps with unpacked files."""
+"""Decide what `pyplay undo` takes back of one run.
+
+Suppose that an apply has unpacked a new release over the old one, set a line in its `app.conf` again, and written
+`/etc/motd`:
+
+1. `undoing` reads the three changes from the ledger, and makes a removal for each that restores what was there before.
+2. `trees` finds that the archive had overwritten `app.conf`. What the ledger has saved of the line is only a default.
+3. So the rules in `keeping` keep the line and the archive, each with a reason. What those need stays, too.
+4. The command probes the rest on the host. If somebody has edited `/etc/motd` since, a further rule keeps that.
+5. When `execute` has restored the file, `undoing` says what its entry in the ledger becomes.
+"""

@@ -3,8 +3,7 @@
 The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
 removed or pruned is restored. What it has only found is forgotten, since that may have come with a change.
 
-A resource that a later run has changed again is kept, since undoing would lose that change, too. The run's *actions*,
-such as commands, cannot be undone. They are listed, and what they are built on stays.
+The rules in `keeping` say which changes stay. The run's *actions*, such as commands, cannot be undone, and are listed.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
@@ -12,7 +11,6 @@ The names of runs sort by time, so `entry.run > run` means that a later run has 
 from __future__ import annotations
 
 import json
-import posixpath
 from collections import defaultdict
 from itertools import dropwhile
 from typing import TYPE_CHECKING, Any
@@ -28,16 +26,22 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.common.dispositions import (
     Rules,
-    describe,
     holds_its_needs,
     keep_needed,
-    lost_as_a_whole,
     other_claims,
     own_disposition,
 )
-from pyplay.planning.remove.common.needs import is_within, needs_of, new_service_state
+from pyplay.planning.remove.common.needs import needs_of, new_service_state
 from pyplay.planning.remove.common.order import Graph
 from pyplay.planning.remove.common.undo_data import undo_data_of
+from pyplay.planning.remove.undo.keeping import (
+    AFTER_PROBE,
+    BEFORE_PROBE,
+    HOST_ANSWERS,
+    RunFacts,
+    is_by_product,
+    kept_by,
+)
 from pyplay.planning.remove.undo.trees import before_recursion, crediting_clones, overwritten_first
 
 if TYPE_CHECKING:
@@ -57,10 +61,8 @@ class RunUndo:
         self._ledger, self._run = ledger, run
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
         self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
-        self._built_on: dict[Key, LedgerEntry] = {}  # what the run has created, with a later action that names it
-        self._before_command: set[Key] = set()  # what has changed before a command that has reported a change
         changes = crediting_clones(ledger, before_recursion(ledger, changes))
-        self._overwritten = dict(overwritten_first(ledger, changes))
+        self._facts = RunFacts(ledger=ledger, name=run, overwritten=dict(overwritten_first(ledger, changes)))
         for record in changes:
             key = record.entry.key
             in_scope = self.scopes[key.scope]
@@ -68,8 +70,20 @@ class RunUndo:
                 self._add_action(record.entry, in_scope)
             else:
                 in_scope[key].append(record)
+                self._note_change(record)
                 if key.kind == "service" and _has_started_again(in_scope[key]):
                     self._add_restart(key.scope, _claim_of(record))
+
+    def _note_change(self, record: ChangeRecord) -> None:
+        """Note for the rules who has changed the resource of `record`."""
+        if record.change is Change.NONE:
+            return
+        key = record.entry.key
+        self._facts.stacks.setdefault(key, _claim_of(record).stack)
+        if record.is_removal:
+            self._facts.pruned.add(key)
+        else:
+            self._facts.pruned.discard(key)
 
     def _add_restart(self, scope: str, claim: Claim) -> None:
         """Note that the service of `claim` will run with what the undo reverts, as after a task that restarts it."""
@@ -94,10 +108,10 @@ class RunUndo:
                 else set[ResourceId]()
             )
         elif traits_of(removal.claim.action).runs_command:
-            self._before_command.update(earlier)
+            self._facts.before_command.update(earlier)
         for key in earlier if named else ():
             if key.id in named or not named.isdisjoint(needs_of(key.id, ())):
-                self._built_on[key] = action
+                self._facts.built_on[key] = action
 
     def claims_in(self, scope: str) -> list[Claim]:
         """Return the claims of the tasks that have made the changes, or whose resources were removed."""
@@ -110,7 +124,7 @@ class RunUndo:
 
     def claims_before_commands(self) -> list[Claim]:
         """Return the claims of the changes that a command has followed."""
-        return [_claim_of(change) for key in self._before_command for change in self.scopes[key.scope][key]]
+        return [_claim_of(change) for key in self._facts.before_command for change in self.scopes[key.scope][key]]
 
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
         """Return the removals of a scope, in order. Changes that were already undone are skipped."""
@@ -119,6 +133,10 @@ class RunUndo:
             for key, records in self.scopes[scope].items()
             if self._is_due(entries.get(key), records)
         }
+        removals |= kept_by(BEFORE_PROBE, removals, self._facts)
+        for key, removal in removals.items():
+            if removal.disposition is Disposition.RELEASE:  # only its entry is left to set back
+                removals[key] = replace(removal, gone=True)
         # A secret name that cannot be decrypted differs between records, so the lookup above misses it. Its
         # placeholder, the alias, does not differ. Such a resource is listed as kept.
         changed_entries = (records[0].entry for records in self.scopes[scope].values())
@@ -126,12 +144,6 @@ class RunUndo:
         for entry in entries.values():
             if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
                 removals[entry.key] = own_disposition(entry, entry.last_claims, rules, with_data=with_data)
-        for key in removals.keys() & self._built_on.keys():
-            if removals[key].disposition is Disposition.REMOVE:
-                reason = f"the task '{self._built_on[key].claims[0].shown_name}' is not undone, and may need it"
-                removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
-        for key, reason in self._left_with_trees(removals):
-            removals[key] = replace(removals[key], disposition=Disposition.KEEP, reason=reason)
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
         ordered = Graph(reversed(removals.values())).sorted()
@@ -141,14 +153,6 @@ class RunUndo:
                 self._add_restart(scope, early.claim)
         unchanged = (entry for key, entry in entries.items() if ordered and key not in self.scopes[scope])
         return [*ordered, *filter(None, map(self._release, unchanged))]
-
-    def _left_with_trees(self, removals: Mapping[Key, Removal]) -> Iterator[tuple[Key, str]]:
-        """Yield the changes that stay with a tree whose former files are lost, each with the reason."""
-        for key in [key for key in removals.keys() & self._overwritten.keys() if removals[key].changes]:
-            tree = self._overwritten[key]
-            yield key, f"cannot be undone: the task '{tree.claims[0].shown_name}' has overwritten its former state"
-            if tree.key in removals and removals[tree.key].changes:
-                yield tree.key, "cannot be undone: the files that it has overwritten; apply the earlier version"
 
     def _release(self, entry: LedgerEntry) -> Removal | None:
         """Return the end of the claims that the run has added to a resource which it has found right."""
@@ -201,16 +205,9 @@ class RunUndo:
         returns = not was_created and (last.is_removal or entry.attributes is None)
         removal = replace(removal, kept=undo_data_digests, returns=returns, remains=False)
         if not removal.sealed:
-            removal = self._with_saved_data(removal, was_pruned=last.is_removal)
-        if current.run != self._run:
-            reason = f"run {current.run} changed it later; undo that run first"
-            return replace(removal, disposition=Disposition.KEEP, reason=reason)
-        other_stacks = {claim.stack for claim in current.claims if claim.present} - {_claim_of(first).stack}
-        if was_created and other_stacks:
-            reason = f"the stack {min(other_stacks)} also manages it"
-            return replace(removal, disposition=Disposition.KEEP, reason=reason)
+            removal = self._with_saved_data(removal)
         if was_created and entry.attributes is None:  # the run has removed it again
-            return replace(removal, disposition=Disposition.RELEASE, gone=True)
+            return replace(removal, disposition=Disposition.RELEASE)
         return removal
 
     def _state_after(self, change: ChangeRecord) -> Attributes | None:
@@ -223,7 +220,7 @@ class RunUndo:
         untouched = names.intersection(found, recorded).difference(altered)
         return {**recorded, **{name: found[name] for name in untouched}}
 
-    def _with_saved_data(self, removal: Removal, *, was_pruned: bool) -> Removal:
+    def _with_saved_data(self, removal: Removal) -> Removal:
         """Return `removal` with the ways to revert it that only an undo takes, since it has the data of one run."""
         rule, kind, former = removal.rule, kind_of(removal.key.kind), removal.entry.original
         undo_data = undo_data_of(self._ledger, removal)
@@ -233,22 +230,22 @@ class RunUndo:
             removal = replace(removal, rule=UndoRule(remove=True, restore=True))
         elif not removal.returns:
             return removal
-        elif removal.entry.attributes is None and rule.restore is not True and not rule.roll_back:
-            lost = lost_as_a_whole(removal, self._ledger.arguments(removal.claim.arguments) or {})
-            has_attributes = rule.restore and kind.returns_with is not None
-            if not (lost or was_pruned or has_attributes):
-                lost = f"{removal.claim.module} has no way to bring it back"
-            if lost:
-                return replace(removal, disposition=Disposition.KEEP, reason=f"cannot be undone: {lost}")
         disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
         return replace(removal, disposition=disposition, former=former, reason="")
 
     def completed(self, probed: Iterable[Removal]) -> list[Removal]:
         """Return the `probed` removals as they are shown and carried out."""
-        removals = list(_without_losses_in_checkouts(list(map(self._as_shown, probed))))
-        return keeping_tasks_whole(self._keeping_last_copies(removals, not_undone(removals)))
+        removals = {removal.key: self._as_shown(removal) for removal in probed}
+        removals |= kept_by(HOST_ANSWERS, removals, self._facts)
+        removals = {removal.key: removal for removal in _without_losses_in_checkouts([*removals.values()])}
+        facts = replace(self._facts, lost_paths=_lost_paths([*removals.values()]))
+        kept = kept_by(AFTER_PROBE, removals, facts)
+        removals |= kept
+        keep_needed(removals, [removal.entry for removal in kept.values()])
+        return list(removals.values())
 
     def _as_shown(self, removal: Removal) -> Removal:
+        """Return `removal` with what its change has destroyed for good."""
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
         if removal.returns and removal.gone:
             return replace(removal, disposition=Disposition.RELEASE)
@@ -256,50 +253,8 @@ class RunUndo:
         is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
         undo_data = undo_data_of(self._ledger, removal) if is_restored else dict[str, Any]()
         if loss := undo_data.get("loss"):
-            removal = replace(removal, reason=f"cannot be undone: {loss}", gone=False)
-            if removal.returns and undo_data.get("content") is False:  # the host may only have missed its directory
-                return replace(removal, disposition=Disposition.KEEP)
-        if kind_of(removal.key.kind).saves_nothing and removal.former and removal.changes and not removal.returns:
-            return replace(removal, disposition=Disposition.KEEP)  # the host has said what it cannot restore
-        stays_on_host = removal.former or not removal.gone
-        if removal.disposition is Disposition.FORGET and stays_on_host:  # the playbook still manages it
-            return replace(removal, disposition=Disposition.KEEP)
+            return replace(removal, reason=f"cannot be undone: {loss}", gone=False)
         return removal
-
-    def _keeping_last_copies(self, probed: Sequence[Removal], left: Iterable[Removal]) -> list[Removal]:
-        """Return `probed` without the removals that count on an original which does not come back.
-
-        Such a removal would delete the backup of a lost file, or point a link back to a release that lacks one.
-        `left` are the changes that are not undone.
-        """
-        lost: defaultdict[str, set[str]] = defaultdict(set)
-        for entry in (removal.entry for removal in left):
-            if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
-                lost[entry.key.scope].add(entry.key.identity)
-        removals = {removal.key: removal for removal in probed}
-        staying: list[LedgerEntry] = []
-        for key, removal in removals.items():
-            if not removal.changes or removal.returns:
-                continue
-            if reason := self._why_kept(removal, lost[key.scope]):
-                removals[key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
-                staying.append(removal.entry)
-        keep_needed(removals, staying)
-        return list(removals.values())
-
-    def _why_kept(self, removal: Removal, lost: set[str]) -> str:
-        if not (lost or removal.key in self._before_command):
-            return ""
-        target = replace(removal.entry, attributes=removal.former).link_target
-        if target and any(is_within(path, target.identity) for path in lost):
-            return "what it has led to does not come back whole"
-        arguments = self._ledger.arguments(removal.claim.arguments) or {}
-        source = posixpath.normpath(str(arguments.get("src")))
-        is_lost = any(is_within(source, path) or is_within(path, source) for path in lost)
-        if removal.key in self._before_command and removal.key.kind == "path":  # it may have overwritten any original
-            is_lost = is_lost or Key(removal.key.scope, "path", source) not in self.scopes[removal.key.scope]
-        is_copy = arguments.get("remote_src") or arguments.get("state") == "hard"
-        return "it may be the last copy of its source" if is_copy and is_lost else ""
 
     def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         """Return `entry` as it was before the run, if its change was undone."""
@@ -335,27 +290,13 @@ def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]
             yield removal
 
 
-def keeping_tasks_whole(probed: Sequence[Removal]) -> list[Removal]:
-    """Return `probed` so that a task or loop item of which one change stays keeps its other changes, too.
-
-    Half of a release is worse than either. A directory or file that stays is no such change if the task has only
-    made it to hold the others, and neither is data, such as a user's home. What can come back still does.
-    """
-    tasks: defaultdict[tuple[str, ...], list[Removal]] = defaultdict(list)
-    for removal in probed:
-        if not (removal.returns or removal.gone):
-            tasks[removal.key.scope, *removal.claim.claimant, removal.claim.place].append(removal)
-    removals, staying = {removal.key: removal for removal in probed}, list[LedgerEntry]()
-    for changes in tasks.values():
-        left = [each for each in changes if not (each.changes or each.rule.data or _is_by_product(each))]
-        holders = {need for each in changes if left and not each.is_implied for need in needs_of(each.key.id, ())}
-        if cause := next((each for each in left if each.key.id not in holders), None):
-            reason = f"its task is left whole, since {describe(cause.entry)} stays"
-            for removal in (each for each in changes if each.changes):
-                removals[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason, diff=None)
-                staying.append(removal.entry)
-    keep_needed(removals, staying)
-    return list(removals.values())
+def _lost_paths(removals: Sequence[Removal]) -> dict[str, set[str]]:
+    """Return, by scope, the files and links whose former state `removals` do not bring back."""
+    lost: defaultdict[str, set[str]] = defaultdict(set)
+    for entry in (removal.entry for removal in not_undone(removals)):
+        if entry.key.kind == "path" and entry.original and (entry.attributes or {}).get("type") != "directory":
+            lost[entry.key.scope].add(entry.key.identity)
+    return lost
 
 
 def _left_action(action: LedgerEntry) -> Removal:
@@ -408,13 +349,9 @@ def not_undone(removals: Sequence[Removal]) -> list[Removal]:
     kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
     kept = [each for each in kept if not each.is_action or has_reported_change(each)]
     partial = [each for each in removals if each.runs_on or (each.reason and _restores(each))]
-    return kept + partial if partial or any(each.returns or not _is_by_product(each) for each in kept) else []
+    return kept + partial if partial or any(each.returns or not is_by_product(each) for each in kept) else []
 
 
 def _restores(removal: Removal) -> bool:
     """Whether `removal` restores its resource, or the file of which that is a part."""
     return removal.disposition is Disposition.RESTORE or (removal.changes and kind_of(removal.key.kind).is_part)
-
-
-def _is_by_product(removal: Removal) -> bool:
-    return removal.is_implied and any(claim.along for claim in removal.claims)
