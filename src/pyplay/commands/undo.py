@@ -79,9 +79,10 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
         changes = RunUndo(ledger, run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         guard = LoginGuard(project, console, "undo", auto_approve=auto_approve)
         remover = Remover(project, console, ledger, guard, changes.entry_after_undo)
+        scopes = {*changes.scopes, *ledger.scopes(stack)}
         with (
             guard,
-            lock_scopes(remover, changes.scopes, changes.claims_in, stack, "undo", takes=not request.check) as covered,
+            lock_scopes(remover, scopes, changes.claims_to_lock, stack, "undo", takes=not request.check) as covered,
         ):
             check_can_be_undone(ledger, run.name, is_last=False)  # it may have been trimmed
             undoing = Undoing(remover, run, stack, changes, covered, playbooks=playbooks)

@@ -13,6 +13,7 @@ from pyplay.ledger.model import (
     SECRET_TEXT,
     SELECTOR,
     WATCHES,
+    ChangeRecord,
     Claim,
     Key,
     LedgerEntry,
@@ -235,6 +236,12 @@ def displaced_by(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
         return own
     others = (other for other in entry.claims if (other.stack, other.host) == (claim.stack, claim.host))
     return replace(entry, claims=tuple(others))
+
+
+def record_of_claims(entry: LedgerEntry, claims: tuple[Claim, ...], run: str) -> ChangeRecord:
+    """Return the record from which an undo brings back `claims` of `entry`, or its `ended` ones."""
+    former = LedgerEntry(key=entry.key, claims=claims, ended=entry.ended, secret=entry.secret, run=run)
+    return ChangeRecord(change=Change.NONE, entry=replace(former, alias=entry.alias), before={})
 
 
 def by_claimant(entries: Iterable[LedgerEntry]) -> dict[tuple[str, ...], list[LedgerEntry]]:

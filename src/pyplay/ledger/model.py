@@ -318,6 +318,11 @@ class ChangeRecord:
     kept: str = ""
     is_removal: bool = False
 
+    @property
+    def is_of_claims(self) -> bool:
+        """Whether the run has only altered or ended claims. `entry` then has those as they were, and no state."""
+        return self.change is Change.NONE and not self.is_removal and self.entry.key.kind != ACTION
+
 
 @dataclass(frozen=True, slots=True)
 class Document:

@@ -20,6 +20,7 @@ from pyplay.ledger.claims import (
     displaced_by,
     only_claimant,
     own_attributes,
+    record_of_claims,
     undo_data_without_drift,
 )
 from pyplay.ledger.codec import RowCodec, dumps
@@ -193,6 +194,8 @@ class Writer:
             self._tainters[report.key] = report.claim.claimant
         if report.blob and entry != previous:
             transaction.blobs[report.claim.arguments] = report.blob
+        if previous is not None:
+            self._record_former_claim(previous, entry, report, transaction)
         user = report.claim.limited_user
         if resource.changes:
             if resource.kept:
@@ -221,6 +224,21 @@ class Writer:
             path = PurePosixPath(entry.key.identity)
             self._created.update(Key(entry.key.scope, "path", str(each)) for each in (path, *path.parents[:-1]))
         return self.credited(user, previous, entry, transaction, changes=resource.changes) if user else entry
+
+    def _record_former_claim(
+        self, previous: LedgerEntry, entry: LedgerEntry, report: Report, transaction: Transaction
+    ) -> None:
+        """Record for an undo what the claim of `report` has replaced: its own older version, or the `ended` claims."""
+        if report.resource.changes and previous.run != self._run:  # the record of the first change has it
+            return
+        former = tuple(
+            claim
+            for claim in only_claimant(previous, report.claim).claims
+            if claim.run != self._run and claim not in entry.claims
+        )
+        has_become_secret = report.claim.secret and not all(claim.secret for claim in former)
+        if (former or previous.ended) and not has_become_secret:
+            transaction.changes.append(record_of_claims(replace(previous, secret=entry.secret), former, self._run))
 
     def credited(
         self, user: str, previous: LedgerEntry | None, entry: LedgerEntry, transaction: Transaction, *, changes: bool

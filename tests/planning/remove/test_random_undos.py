@@ -1,5 +1,6 @@
 """After any edit of a project, `apply --prune` and `undo last` leave the host as it was, except where the plan said so.
 
+The ledger then watches and owns what it did before, however the edit has renamed the tasks.
 An apply of the earlier project then leaves the earlier host, without drift and with a status that is no problem.
 
 The host is a directory. Its service is a handler that copies the directory, as a daemon reads its configuration. Its
@@ -12,8 +13,10 @@ import os
 import random
 import re
 import tarfile
+from contextlib import closing
 
 import pytest
+from ledger_rows import ledger_at
 from seeds import seeds
 
 KINDS = ("copy", "mode", "directory", "link", "line", "setting", "block", "replace", "key", "archive", "absent", "big")
@@ -87,6 +90,39 @@ def draw_lasting(rng):
     return earlier, later
 
 
+def draw_renames(rng):
+    """Return the edits that give all tasks new addresses, or their loop items new places."""
+    return {name for name in ("play", "file", "parameter", "order") if rng.random() < 0.3}
+
+
+def project(tasks, renames):
+    """Return the files of a play whose role imports `tasks`."""
+    if "order" in renames:
+        tasks = {name: options | {"items": options["items"][::-1]} for name, options in tasks.items()}
+    named = [{"name": name} | task(name.split()[0], **options) for name, options in tasks.items()]
+    named += [LOAD] if "rules" in tasks else []
+    file = "moved.yml" if "file" in renames else "steps.yml"
+    play = {
+        "name": "Renamed" if "play" in renames else "Site",
+        "hosts": "localhost",
+        "gather_facts": False,
+        "roles": [{"role": "app", "workers": 2 if "parameter" in renames else 1}],
+        "handlers": [{"name": "Restart", "shell": "cd {{ playbook_dir }}; rm -rf running; cp -a host running"}],
+    }
+    files = {"site.yml": [play], "roles/app/tasks/main.yml": [{"import_tasks": file}], f"roles/app/tasks/{file}": named}
+    return {name: json.dumps(content) for name, content in files.items()}
+
+
+def managed(root):
+    """Return who owns each resource of the ledger, and what each task watches of it."""
+    with closing(ledger_at(root / ".pyplay/ledger.db")) as ledger:
+        entries = ledger.entries("localhost").values()
+    return {
+        str(entry.shown): (entry.ownership, {(claim.claimant, claim.present, claim.watched) for claim in entry.claims})
+        for entry in entries
+    }
+
+
 def pack(root):
     """Write the archives. Each release of an application has a file of its own, and one that all of them have."""
     for number in range(3):
@@ -107,12 +143,8 @@ def state_of(directory):
 
 @pytest.mark.parametrize("seed", seeds([*range(8), 850082, 850120, 9420025, 9420190], 200))
 def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
-    def run(tasks, *words):
-        restart = {"name": "Restart", "shell": "cd {{ playbook_dir }}; rm -rf running; cp -a host running"}
-        named = [{"name": name} | task(name.split()[0], **options) for name, options in tasks.items()]
-        named += [LOAD] if "rules" in tasks else []
-        play = {"hosts": "localhost", "gather_facts": False, "tasks": named, "handlers": [restart]}
-        pyplay.write({"site.yml": json.dumps([play])})
+    def run(tasks, *words, renames=()):
+        pyplay.write(project(tasks, renames))
         done = pyplay(*words, "site.yml")
         assert done.code == 0, done
         return done.out
@@ -137,9 +169,10 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     if os.geteuid() == 0:
         os.chown(rng.choice(files), 1, -1)
 
-    before = state_of(host)
+    before, managed_before = state_of(host), managed(pyplay.root)
     words = ("destroy",) if rng.random() < 0.15 else ("apply", "--prune", "--max-prune=0")
-    said = run(edited(rng, tasks) | more_later, *words, "--auto-approve")
+    renames = draw_renames(random.Random(f"renames {seed}"))
+    said = run(edited(rng, tasks) | more_later, *words, "--auto-approve", renames=renames)
     between = state_of(host)
     undone = pyplay("undo", "last", "--auto-approve", "--run-handlers")
     pyplay.write({"output": said + undone.out + undone.err})  # for whoever looks into a failure
@@ -152,6 +185,12 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     assert undone.code == (2 if marked or has_loaded else 5 if between == before else 0)
     assert all(after.get(name) == state for name, state in between.items() if name.startswith(unpacked))
     assert all(name in undone.out for name in marked)
+    if undone.code != 5:
+        managed_after = managed(pyplay.root)
+        staying = (*unpacked, *(name for name in marked if "#" not in name))
+        for key in managed_before | managed_after:
+            if not key.rpartition("#" if ":archive:" in key else f"{host}/")[2].startswith(staying):
+                assert managed_after.get(key) == managed_before.get(key), key
     if after != between:
         assert state_of(pyplay.root / "running").items() >= after.items()
     if not undone.code:

@@ -14,7 +14,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.claims import own_attributes, record_of_claims
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.resources.model import DIGESTS, Change, Resource
@@ -126,7 +126,10 @@ def batch_of(
     `run` is the one among whose changes the removals count. It is empty for those of an undo.
     """
     after: dict[Key, LedgerEntry] = {}
+    records: list[ChangeRecord] = []
     for removal, outcome in completed:
+        if run and removal.is_work:
+            records.append(_record_of(removal, run))
         # Removing a line changes its file's digest. The file's own entry must follow, or that would show as drift.
         if outcome.edited:
             path, old_digest, new_digest = outcome.edited
@@ -138,11 +141,14 @@ def batch_of(
             current = after.get(removal.key) or entries.get(removal.key) or LedgerEntry(key=removal.key)
             entry = update_entry(current, removal)
             after[removal.key] = replace(entry, run=run) if run and removal.changes else entry
+            if run and not removal.is_work and (dropped := other_claims(current, entry.claims)):
+                record = record_of_claims(current, dropped, run) if entry.last_claims else _record_of(removal, run)
+                records.append(record)
     altered = [entry for key, entry in after.items() if entry != entries.get(key)]
     return Transaction(
         put=[entry for entry in altered if entry.last_claims],
         remove=[entry for entry in altered if not entry.last_claims],
-        changes=[_record_of(removal, run) for removal, _ in completed if run and removal.is_work],
+        changes=records,
     )
 
 

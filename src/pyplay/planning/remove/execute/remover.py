@@ -86,7 +86,7 @@ class Remover:
         self.guard = guard
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[str] = Counter()  # by verb
-        self._run = ""  # the one among whose changes the removals are recorded
+        self._run = project.run_id  # the one among whose changes the removals are recorded
         self._is_undo = False
         self._stopped: set[str] = set()  # machines
         self.done: list[Removal] = []

@@ -17,7 +17,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.state import timed_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
@@ -28,12 +27,12 @@ from pyplay.planning.remove.common.dispositions import (
     Rules,
     holds_its_needs,
     keep_needed,
-    other_claims,
     own_disposition,
 )
 from pyplay.planning.remove.common.needs import needs_of, new_service_state
 from pyplay.planning.remove.common.order import Graph
 from pyplay.planning.remove.common.undo_data import undo_data_of
+from pyplay.planning.remove.undo.former_claims import FormerClaims
 from pyplay.planning.remove.undo.keeping import (
     AFTER_PROBE,
     BEFORE_PROBE,
@@ -61,6 +60,12 @@ class RunUndo:
         self._ledger, self._run = ledger, run
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
         self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
+        self._former = FormerClaims(run)
+        records = list(changes)
+        for record in records:
+            if record.is_of_claims:
+                self._former.add(record)
+        changes = (record for record in records if not record.is_of_claims)
         changes = crediting_clones(ledger, before_recursion(ledger, changes))
         self._facts = RunFacts(ledger=ledger, name=run, overwritten=dict(overwritten_first(ledger, changes)))
         for record in changes:
@@ -118,6 +123,12 @@ class RunUndo:
         claims = [_claim_of(change) for changes in self.scopes[scope].values() for change in changes]
         return claims + [action.claim for action in self._actions[scope].values()]
 
+    def claims_to_lock(self, scope: str) -> list[Claim]:
+        """Like `claims_in`. In a scope without changes, return the claims that the run has added, altered or ended."""
+        if claims := self.claims_in(scope):
+            return claims
+        return [claim for removal in self._releases(scope, self._ledger.entries(scope)) for claim in removal.claims]
+
     def actions_in(self, scope: str) -> list[Removal]:
         """Return the actions of a scope, as removals that keep everything as it is."""
         return list(self._actions[scope].values())
@@ -151,17 +162,12 @@ class RunUndo:
         for early in before_files:
             if new_service_state(early) == "started":
                 self._add_restart(scope, early.claim)
-        unchanged = (entry for key, entry in entries.items() if ordered and key not in self.scopes[scope])
-        return [*ordered, *filter(None, map(self._release, unchanged))]
+        return [*ordered, *self._releases(scope, entries)]
 
-    def _release(self, entry: LedgerEntry) -> Removal | None:
-        """Return the end of the claims that the run has added to a resource which it has found right."""
-        own = (claim for claim in entry.claims if claim.run == self._run and not claim.lifecycle)
-        claims = tuple(claim for claim in own if timed_name(claim.order / 1e6) > self._run)
-        is_record_needed = entry.ownership is not Ownership.OBSERVED and len(claims) == len(entry.claims)
-        if not claims or is_record_needed or entry.run >= self._run or not entry.is_readable:
-            return None
-        return Removal(entry=entry, claims=claims, disposition=Disposition.RELEASE, gone=True)
+    def _releases(self, scope: str, entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
+        """Return the removals that set back the claims on the resources which the run has found right."""
+        unchanged = (entry for key, entry in entries.items() if key not in self.scopes[scope])
+        return [removal for entry in unchanged if (removal := self._former.release(entry))]
 
     def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
         """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
@@ -261,7 +267,7 @@ class RunUndo:
         if not removal.changes and not removal.gone:
             return entry
         if not (records := self.scopes[entry.key.scope].get(entry.key)):  # the run has only found it
-            return replace(entry, claims=other_claims(entry, removal.claims))
+            return self._former.set_back(entry)
         first = records[0]
         claim, previous = _claim_of(first), first.previous
         if previous is None:  # the run has added the entry, so only the claims of other playbooks stay
@@ -271,10 +277,14 @@ class RunUndo:
             others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
             other_claimants = {other.claimant for other in others}
             restored = (old for old in previous.claims if old.claimant not in other_claimants)
-            claims = (*others, *restored) or entry.claims  # 0.3.0 did not record the claim of a task that was renamed
-        claims = () if previous.ended else claims
+            claims = (*others, *restored)
         secret = entry.secret or previous.secret
-        return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+        before = replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
+        if previous.ended:
+            return replace(before, claims=())
+        if first.previous and not claims:  # 0.3.0 did not record the claim of a task that was renamed
+            return replace(before, claims=entry.claims)
+        return self._former.set_back(before)
 
 
 def _without_losses_in_checkouts(probed: Sequence[Removal]) -> Iterator[Removal]:
