@@ -18,6 +18,10 @@ TRAITS = {
     "named_by": ("package", "name", "pkg", "package", "deb"),
     "observed": "name package pkg state update_cache update-cache cache_valid_time install_recommends lock_timeout "
     "dpkg_options force_apt_get policy_rc_d",
+    # Without a package, `state` and the options that tune an installation have no effect.
+    "cache_options": "update_cache update-cache cache_valid_time update_cache_retries update_cache_retry_max_delay "
+    "clean autoclean autoremove state install_recommends install-recommends default_release default-release "
+    "allow_unauthenticated allow-unauthenticated lock_timeout dpkg_options force_apt_get auto_install_module_deps",
 }
 OPTIONS = {
     "options": {

@@ -118,6 +118,8 @@ class ActionTraits:
             records these names. By default, they are the paths that the action writes.
         observed: The options, separated by spaces, whose whole effect shows in the attributes of the call's
             resources, or that have none. See `is_observed`.
+        cache_options: The options, separated by spaces, with which a call changes only caches, if it changes no
+            resource. An undo has nothing to take back of that. See `only_changes_caches`.
         confidential: The options that often hold a password, although they lack `no_log`. A plan hides their values.
         moving_source: The source can change while the arguments stay the same, like a URL or a git branch.
         exact_check: Check mode is cheap. If there is nothing to change, it returns the same result as a real run.
@@ -165,6 +167,7 @@ class ActionTraits:
     downloads_file: bool = False
     named_by: tuple[str, ...] = ()
     observed: str = ""
+    cache_options: str = ""
     confidential: tuple[str, ...] = ()
     moving_source: bool = False
     exact_check: bool = False
@@ -242,9 +245,18 @@ class ActionTraits:
         """
         if not self.observed or args.get("state") == "hard":
             return False
-        observed = self.observed.split()
-        others = (value for name, value in args.items() if name not in observed and name[:1] != "_")
-        return all(value is None or read_boolean(value) is False for value in others)
+        return _sets_only(self.observed, args)
+
+    def only_changes_caches(self, args: ModuleOptions) -> bool:
+        """Whether a call with `args` that has changed no resource has only changed caches, such as a package index."""
+        return bool(self.cache_options) and _sets_only(self.cache_options, args)
+
+
+def _sets_only(options: str, args: ModuleOptions) -> bool:
+    """Whether all of `args` but the space-separated `options` are internal, empty or switched off."""
+    names = options.split()
+    others = (value for name, value in args.items() if name not in names and name[:1] != "_")
+    return all(value in (None, []) or read_boolean(value) is False for value in others)
 
 
 DATA = "pyplay.builtin.data"

@@ -17,6 +17,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import CONTROLLER as CONTROLLER  # noqa: PLC0414  # re-exported for `Step.scope`
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.removals import Orphans
@@ -254,6 +255,16 @@ def only_refreshes(resources: Iterable[Resource]) -> bool:
     """Whether the work of a step with these `resources` is to renew a cache, such as apt's package lists."""
     written = [each for each in resources if each.changes or (each.change is Change.READ and each.writes)]
     return bool(written) and not any(each.changes for each in written)
+
+
+def only_changes_caches(calls: Iterable[Call]) -> bool:
+    """Whether `calls` have reported a change, but by their modules' `cache_options` only one of a cache."""
+    changing = [call for call in calls if call.changed]
+    for call in changing:
+        has_found_no_change = call.resources and not any(each.changes for each in call.resources)
+        if not (has_found_no_change and traits_of(call.module).only_changes_caches(call.args)):
+            return False
+    return bool(changing)
 
 
 def may_keep_content(resource: Resource) -> bool:

@@ -36,7 +36,7 @@ from pyplay.planning.model import traits
 from pyplay.planning.model.conditions import truth_of
 from pyplay.planning.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, UNSEEN, Forecast
 from pyplay.planning.model.read_only_tasks import leaves_nothing
-from pyplay.planning.model.steps import Step, Verdict, only_refreshes
+from pyplay.planning.model.steps import Step, Verdict, only_changes_caches, only_refreshes
 from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.expectation import ExpectedItem
 from pyplay.planning.predict.forecast_log import variables_of
@@ -198,7 +198,8 @@ class PlannedItem:
         """Whether no undo could take back the work of `step`. One that reverts a change runs its handlers again."""
         task, context = self._item.task, self._item.context
         action = traits_of(task.resolved_action)
-        if step.handler or only_refreshes(step.resources) or leaves_nothing(task, args, context.settings):
+        is_about_caches = only_refreshes(step.resources) or only_changes_caches(step.calls)
+        if step.handler or is_about_caches or leaves_nothing(task, args, context.settings):
             return False
         if action.is_third_party and contacts_host(task):
             with suppress(AuthorError):

@@ -23,7 +23,7 @@ from pyplay.ledger.model import ENVIRONMENT, SENT_FILES
 from pyplay.planning.calls.secrecy import Secrecy, holds_secret, without_diff
 from pyplay.planning.drift.file_texts import SentText
 from pyplay.planning.model.read_only_tasks import leaves_nothing
-from pyplay.planning.model.steps import only_refreshes
+from pyplay.planning.model.steps import only_changes_caches
 from pyplay.planning.model.traits import is_harmless, never_changed
 from pyplay.planning.model.values import to_stored
 from pyplay.tasks.keywords import notifications_of
@@ -68,7 +68,7 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
     """
     task, args, result = item.task, item.arguments, item.outcome.result
     action, resources = traits_of(task.resolved_action), [each for call in calls for each in call.resources]
-    if args is None or task.kind is TaskKind.HANDLER or result.get("skipped") or only_refreshes(resources):
+    if args is None or task.kind is TaskKind.HANDLER or result.get("skipped") or only_changes_caches(calls):
         return {}
     if changed := [each for each in resources if each.changes]:
         return {"unseen": True} if any(each.opaque and each.id.kind == "path" for each in changed) else {}
