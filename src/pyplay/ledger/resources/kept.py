@@ -14,6 +14,7 @@ The keys are:
 - `edits`: the lines that were replaced, packed, with one list item per module call.
 - `live`: the previous value of a kernel parameter.
 - `configured`: whether the package's configuration was left over from an earlier installation.
+- `automatic`: whether apt had marked the package as automatically installed.
 - `replaces`: the identities of the packages that a new one has made obsolete, one in each line.
 - `directory`: set if the directory of a checkout already existed, and `empty` for a directory that can come back.
 - `xattrs`, `mtime`: the extended attributes of a removed path, packed, and its time of modification in nanoseconds.
@@ -62,6 +63,7 @@ _MAX_LENGTHS = {
     "overwritten": 260_000,
     "live": 8_192,
     "configured": 0,
+    "automatic": 0,
     "replaces": 200_000,
     "directory": 8,
     "hooks": 8_192,

@@ -251,7 +251,7 @@ class RemovalCall:
         undo_data = undo_data_of(self._ledger, removal)
         call = ModuleUndo(removal, arguments, undo_data)
         if removal.returns:
-            return await self._bring_back(remote, removal, call)
+            return await self._with_mark(remote, removal, await self._bring_back(remote, removal, call))
         if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
             # The undo module only checks that the group is unused, apart from the users who are about to leave it.
             name = removal.key.identity
@@ -269,7 +269,15 @@ class RemovalCall:
                 return RemovalAnswer(Status.FAILED, _OTHER_PLACE if place and made_in else _UNKNOWN_PLACE)
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._users.append(removal)
-        return outcome
+        return await self._with_mark(remote, removal, outcome)
+
+    async def _with_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
+        """If `removal` has put back a package's version, put back apt's mark, too. Return the outcome of both."""
+        is_put_back = removal.key.kind == "package" and removal.former and outcome.is_complete and not self._check
+        if not is_put_back or "automatic" not in undo_data_of(self._ledger, removal):
+            return outcome
+        [marked] = await self._remove_directly(remote, [self._item(removal)])
+        return outcome if marked.is_complete else marked
 
     def _save(self, removal: Removal, change: Resource) -> None:
         if self._run:

@@ -156,12 +156,19 @@ def all_names() -> list:
 
 def automatic() -> set:
     """Return the names of packages that were installed only because others need them."""
+    return {name.partition(":")[0] for name in automatic_with_architecture()}
+
+
+def automatic_with_architecture() -> set:
+    """Like `automatic`, with names in the form `NAME:ARCHITECTURE`."""
     names, name = set(), ""
     try:
         with open("/var/lib/apt/extended_states") as stream:
             for line in stream:
                 if line.startswith("Package: "):
                     name = line[9:].strip()
+                elif line.startswith("Architecture: "):
+                    name += ":" + line[14:].strip()
                 elif line.startswith("Auto-Installed: 1"):
                     names.add(name)
     except OSError:

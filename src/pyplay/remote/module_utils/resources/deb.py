@@ -75,6 +75,10 @@ class DpkgDatabase:
         fields = self.known(identity.partition(":")[0] + "\n").get(identity)
         return fields and {"selection": fields["Status"].split()[0]}
 
+    def automatic(self) -> set:
+        """Return the identities of the packages that apt has marked as automatically installed."""
+        return set(map(self.identity, apt.automatic_with_architecture()))
+
     def unavailable(self, module: object, identities: list) -> list:
         """Return those of `identities` whose installed version is in no repository."""
         out = module.run_command(["apt-cache", "madison", *identities])[1]
@@ -116,6 +120,7 @@ class DebPackages(Survey):
         needs_solver = self.open_ended or args["deb"] or args["autoremove"] or any(spec.globbed for spec in self.specs)
         self.exact = not needs_solver and not any(target.reads for target in targets)
         self.configured = self._configured() if args["purge"] else set()
+        self.automatic = set() if self.exact else self.database.automatic()
         self.running = set() if self.exact or self.module.check_mode else self._running()
         if needs_solver or args["update_cache"] or args["cache_valid_time"] or not targets:
             reads = SOURCES + ([self.paths.real(args["deb"])] if args["deb"] and "://" not in args["deb"] else [])

@@ -3,6 +3,7 @@
 The identity is `FILE#NAME`, such as `/etc/sysctl.conf#net.ipv4.ip_forward`.
 """
 
+import fnmatch
 import os
 
 from pyplay.remote.module_utils import files
@@ -83,27 +84,79 @@ class Parameter(part.PartSurvey):
 
     @staticmethod
     def undo_live_state(context, item, name):
-        """Restore the kernel's former value, if it still has the value that pyplay set."""
+        """Restore the kernel's former value, if it still has the value that pyplay set. Otherwise name what stays."""
         path, former = _proc_path(name), item["kept"].get("live")
-        if former is None or not os.access(path, os.R_OK | os.W_OK):
+        now = _simulated_value(context, name)
+        if former is None or now is None or now == former:
             return False
-        now = files.read_bytes(path).decode("utf-8", "surrogateescape").split()
-        is_ours = now == (item["applied"] or {}).get("value", "").split()
-        if now == former.split() or not (item["returns"] or is_ours):
+        reason = _why_value_stays(context, item, name, now)
+        if reason:
+            context.remarks[item["id"]] = {"reason": "the kernel keeps its value, since " + reason}
             return False
-        if not item["returns"] and _is_set_elsewhere(context, item, name, now):
-            return False
-        if not context.check:
+        data = former.encode("utf-8", "surrogateescape") + b"\n"
+        if context.check:
+            context.texts[path] = data
+        else:
             with open(path, "wb") as stream:
-                stream.write(former.encode("utf-8", "surrogateescape") + b"\n")
+                stream.write(data)
         return True
 
 
-def _is_set_elsewhere(context, item, name, value_fields):
-    """Whether another file that is read at boot gives a kernel parameter this value. Source: sysctl.d(5)."""
+def _why_value_stays(context: object, item: dict, name: str, now: str) -> str:
+    """Return why the kernel's value `now` of the parameter `name` is not set back, or ""."""
+    if not os.access(_proc_path(name), os.W_OK):
+        return "this user cannot set it"
+    if item["returns"]:
+        return ""
+    if now.split() != (item["applied"] or {}).get("value", "").split():
+        return "it is not the one that pyplay has set"
+    others = _boot_files(context) - {part.split(item["id"])[0]}
+    if any(_settings_in(context, path).get(name) == now for path in others):
+        return "another file sets it"
+    return ""
+
+
+def _simulated_text(context: object, path: str) -> "str | None":
+    """Return the text of a file after the removals so far, or None if it cannot be read."""
+    if path in context.gone:
+        return None
+    try:
+        data = context.texts[path] if path in context.texts else files.read_bytes(path)
+    except OSError:
+        return None
+    return data.decode("utf-8", "surrogateescape")
+
+
+def _simulated_value(context: object, name: str) -> "str | None":
+    text = _simulated_text(context, _proc_path(name))
+    return None if text is None else " ".join(text.split())
+
+
+def _settings_in(context: object, path: str) -> dict:
+    """Return the value of each parameter that the file `path` sets."""
+    lines = (line.strip() for line in (_simulated_text(context, path) or "").splitlines())
+    settings = (line.partition("=") for line in lines if not line.startswith(("#", ";")))
+    return {_dotted(key.strip().lstrip("-")): " ".join(value.split()) for key, equals, value in settings if equals}
+
+
+def _is_boot_file(path: str) -> bool:
+    return any(fnmatch.fnmatchcase(path, pattern) for pattern in _SYSCTL_FILES)
+
+
+def _boot_files(context: object) -> set:
+    """Return the files that are read at boot, also those that have come back in check mode. Source: sysctl.d(5)."""
     import glob  # noqa: PLC0415  # slow to load, and only a removal needs it
 
-    paths = {os.path.realpath(path) for pattern in _SYSCTL_FILES for path in glob.glob(pattern)}
-    others = [path for path in paths - {part.split(item["id"])[0]} - context.gone if os.path.isfile(path)]
-    settings = (part.observe_with(_select, part.identity_of(path, name)) for path in others)
-    return any(setting and setting["value"].split() == value_fields for setting in settings)
+    found = {os.path.realpath(path) for pattern in _SYSCTL_FILES for path in glob.glob(pattern)}
+    return found.union(filter(_is_boot_file, context.texts))
+
+
+def loaded_from(context: object, path: str) -> set:
+    """Return the parameters whose value in the kernel is the one that the file `path` gives them at boot."""
+    settings = _settings_in(context, path) if _is_boot_file(path) else {}
+    return {name for name, value in settings.items() if _simulated_value(context, name) == value}
+
+
+def set_at_boot(context: object) -> set:
+    """Return the parameters that any file sets at boot."""
+    return {name for path in _boot_files(context) for name in _settings_in(context, path)}

@@ -53,12 +53,14 @@ class UndoContext:
     - `texts` holds the content of the files and crontabs that would have been rewritten.
     - `modes` holds the modes that paths would have got back.
     - `reports` holds further keys for the answers, by the identity of their resources. See `report`.
+
+    `remarks` holds the `reason`, and any `quote`, for each resource of which something stays in the running system.
     """
 
     def __init__(self, module, state):
         self.module, self.check = module, module.check_mode
         self.gone = set(state.get("gone", ()))
-        self.purged = set()
+        self.purged, self.remarks = set(), {}
         self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}
         self.modes = dict(state.get("modes", {}))
         self.edited = None  # if the last removal edited a file: [path, digest before, digest after]

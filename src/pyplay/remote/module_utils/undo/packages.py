@@ -50,6 +50,14 @@ def undo(context, items):
     return [outcomes.get(item["id"], GONE) for item in items]
 
 
+def restore_mark(context: object, item: dict) -> str:
+    """Give a package that has come back the mark that apt had for it, which decides what an autoremove takes."""
+    is_automatic = item["id"] in deb.DpkgDatabase().automatic()
+    if is_automatic != item["kept"]["automatic"]:
+        context.module.run_command(["apt-mark", "manual" if is_automatic else "auto", item["id"]], check=True)
+    return DONE
+
+
 def _report(manager: object, to_remove: dict, outcomes: dict) -> None:
     """Report what is lost with each package, and the services and files that go with it."""
     context = manager.context
@@ -57,7 +65,7 @@ def _report(manager: object, to_remove: dict, outcomes: dict) -> None:
     for name, item in to_remove.items():
         version = manager.version(name)
         loss = "version %s, which no repository has" % version if name in unavailable else manager.purged(item)
-        context.report(item, {"version": version}, None, {}, loss)
+        context.report(item, {"version": version}, None, manager.undo_data(name), loss)
         if not context.saves:
             paths = manager.files(name)
             context.reports[name]["units"] = units.defined_by(paths)
@@ -109,6 +117,7 @@ class Dpkg:
     def __init__(self, context):
         self.context, self.provides, self.depends, self.names = context, {}, {}, {}
         self.database, self.gone = deb.DpkgDatabase(), []
+        self.automatic = self.database.automatic()
         form = "${db:Status-Status}\\t${Package}:${Architecture}\\t${Provides}\\t${Pre-Depends},${Depends}\\n"
         for line in self._query("-W", "-f", form).splitlines():
             status, name, provides, depends = line.split("\t")
@@ -133,6 +142,10 @@ class Dpkg:
     def version(self, identity: str) -> str:
         """Return the installed version of a package."""
         return self.database.known(identity.partition(":")[0] + "\n")[identity]["Version"]
+
+    def undo_data(self, identity: str) -> dict:
+        """Return what a package needs to come back as it is, besides its version."""
+        return {"automatic": identity in self.automatic}
 
     def unavailable(self, identities: list) -> list:
         """Return the packages whose installed version is in no repository."""
@@ -161,8 +174,7 @@ class Dpkg:
         if rc:
             raise LeftInPlace("apt refuses to remove it", quote=" ".join(err.split()))
         affected = set(map(self.database.identity, re.findall(r"^(?:Remv|Purg|Inst) (\S+)", out, re.MULTILINE)))
-        automatic = apt.automatic()
-        return affected, {name for name in affected if name.partition(":")[0] not in automatic}
+        return affected, affected - self.automatic
 
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""
@@ -245,6 +257,11 @@ class Rpm:
     def version(self, identity: str) -> str:
         """Return the installed version of a package."""
         return rpm.parse("", self.versions[identity][0])[1]
+
+    @staticmethod
+    def undo_data(_identity: str) -> dict:
+        """Return nothing: a package comes back by its version alone."""
+        return {}
 
     def unavailable(self, identities: list) -> list:
         """Return the packages whose installed version is in no repository that can be read."""

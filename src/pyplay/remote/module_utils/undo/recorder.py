@@ -146,9 +146,14 @@ class UndoRecorder:
         if replaced and entry["before"] is None:
             return {"replaces": "\n".join(replaced)}
         database = getattr(self.survey, "database", None)  # dpkg's database as it was before the call
-        if database and entry["before"] and self.module.check_mode and not entry.get("implied"):
-            return {"unavailable": True} if database.unavailable(self.module, [entry["id"]]) else {}
-        return {"configured": True} if entry["before"] is None and database and database.selection(entry["id"]) else {}
+        if not database:
+            return {}
+        if entry["before"] is None:
+            return {"configured": True} if database.selection(entry["id"]) else {}
+        undo_data = {"automatic": entry["id"] in self.survey.automatic}
+        if self.module.check_mode and not entry.get("implied") and database.unavailable(self.module, [entry["id"]]):
+            undo_data["unavailable"] = True
+        return undo_data
 
     def _part_data(self, entry, alone):
         now = self.module.notes.get("content") if self.module.check_mode else self._read_parts_file()

@@ -26,6 +26,7 @@ import itertools
 import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
+from pyplay.remote.module_utils.resources import part, sysctl
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
 from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths, users
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
@@ -61,6 +62,8 @@ def _batches(items):
 
 def _undo_batch(context, batch):
     try:
+        if batch[0]["kind"] == "package" and batch[0]["former"] is not None:  # its own module has installed it
+            return [packages.restore_mark(context, item) for item in batch]
         if batch[0]["kind"] == "package":
             return packages.undo(context, batch)
         if batch[0]["kind"] == "data":  # this kind exists only in the controller's records, not on the host
@@ -89,16 +92,36 @@ def _goes_with_packages(context: UndoContext, path: str) -> bool:
     return path in context.purged and all(each in context.purged or each in context.gone for each in below)
 
 
+def _kernel_values_of(context: UndoContext, item: dict) -> set:
+    """In check mode, return the kernel's values that come from the file of `item`, unless `sysctl` sets them back."""
+    if not context.check or item["kind"] not in ("path", "part"):
+        return set()
+    return sysctl.loaded_from(context, item["id"] if item["kind"] == "path" else part.split(item["id"])[0])
+
+
+def _remark_on_kernel_values(context: UndoContext, loaded: list) -> None:
+    """Name the values that the kernel keeps although their lines go. `loaded` has them for each item."""
+    still_set = sysctl.set_at_boot(context) if loaded else set()
+    for identity, names in loaded:
+        if names - still_set:
+            quote = ", ".join(sorted(names - still_set))
+            context.remarks[identity] = {"reason": "the kernel keeps the values that it has set", "quote": quote}
+
+
 def run(module):
     """Return an answer for each item that was reached, and the `state` for the next call."""
     context, items, answers = UndoContext(module, module.args["state"] or {}), module.args["items"], []
     shared = dict(enumerate(module.args["neighbours"] or ()))
     items = [dict(item, neighbours=shared.get(item.get("neighbours"), ())) for item in items]
-    size = 0
+    size, loaded = 0, []
     for batch in _batches(items):
         context.edited = context.diff = None
         context.shows_diff = context.check and batch[0].get("diff") and size < _MAX_SIZE
+        values_before = _kernel_values_of(context, batch[0])
         outcomes = _undo_batch(context, batch)
+        unloaded = values_before and values_before - _kernel_values_of(context, batch[0])
+        if unloaded:
+            loaded.append((batch[0]["id"], unloaded))
         for item, outcome in zip(batch, outcomes):
             report = context.reports.pop(item["id"], {})
             answers.append(dict(_to_answer(outcome), edited=context.edited, diff=context.diff, **report))
@@ -106,7 +129,11 @@ def run(module):
         has_stopped = any(isinstance(outcome, Exception) for outcome in outcomes) and not batch[0].get("returns")
         if (has_stopped and not context.check) or (context.saves and size >= _MAX_SIZE):
             break
+    _remark_on_kernel_values(context, loaded)
     for item, answer in zip(items, answers):
+        is_without_objection = answer["status"] in (DONE, GONE) and "reason" not in answer
+        if context.check and not context.saves and is_without_objection and item["id"] in context.remarks:
+            answer.update(context.remarks[item["id"]], status=DONE)
         if answer["status"] == DONE and "reason" in answer and _goes_with_packages(context, item["id"]):
             del answer["reason"]  # what cannot be restored of it is no loss
     done = [item["id"] for item, answer in zip(items, answers) if answer["status"] == DONE]
