@@ -272,6 +272,22 @@ def test_the_undo_of_a_second_release_does_not_bring_out_its_defaults(pyplay, ap
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
+@pytest.mark.parametrize("releases", [2, 3], ids=["the first is pruned", "an update is pruned"])
+def test_a_release_in_place_keeps_all_its_settings_and_the_earlier_one_is_not_called_back(pyplay, apply, releases):
+    for number in range(1, releases + 1):
+        script = f"echo {'x' * number} >app/lib/util; tar cf {number}.tar --exclude=.git app"
+        subprocess.run(["sh", "-ec", script], cwd=pyplay.root, check=True)
+        unpack = {"unarchive": {"src": f"{number}.tar", "dest": "{{ playbook_dir }}/host"}}
+        lines = ["a=1", "b=1"] if number == releases else ["a=1"]
+        settings = {"lineinfile": {"path": f"{APP}/main", "line": "{{ item }}"}, "loop": lines}
+        apply(unpack, settings, options=["--prune"])
+    undone = pyplay(*UNDO)
+    assert (undone.code, (pyplay.root / "host/app/main").read_text()) == (2, "old\na=1\nb=1\n"), undone.out
+    assert f"#{releases}.tar, kept" in undone.out
+    assert f"#{releases - 1}.tar" not in undone.out
+    assert (drift := pyplay("drift")).code == 0, drift.out
+
+
 @pytest.mark.parametrize("change", ["all modes", "mode of the top"])
 @pytest.mark.parametrize(
     "tree",

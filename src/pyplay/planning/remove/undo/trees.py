@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.ledger.model import Ownership
+from pyplay.ledger.model import ACTION, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, text_digest
+from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.common.needs import is_within
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
@@ -46,18 +47,33 @@ def _gone_with(record: ChangeRecord, directory: str) -> ChangeRecord:
     return replace(record, before=None, kept="", entry=replace(record.entry, attributes=None))
 
 
-def overwritten_first(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[tuple[Key, LedgerEntry]]:
-    """Yield the resources that a run has overwritten with a tree and then set again, each with that tree.
+def overwritten_first(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[tuple[Key, LedgerEntry]]:
+    """Return the resources that a run has overwritten with a tree and then set again, each with that tree.
 
     Reverting the second change would leave, say, the default settings of a release, which the host has never run with.
+    If that is so for one setting, all of them in the tree's files count, also those that are new.
     """
     trees = defaultdict[str, list["ChangeRecord"]](list)  # by scope
+    settings: list[tuple[Key, LedgerEntry]] = []
+    have_overwritten: set[Key] = set()  # the trees
     for record in changes:
         key = record.entry.key
-        if trees[key.scope] and _was_not_as_recorded(record):
-            yield from ((key, tree.entry) for tree in trees[key.scope] if _has_written(ledger, tree, record.entry))
+        for tree in trees[key.scope] if _may_be_setting(record) else ():
+            if _has_written(ledger, tree, record.entry):
+                settings.append((key, tree.entry))
+                if _was_not_as_recorded(record):
+                    have_overwritten.add(tree.entry.key)
         if record.change is Change.UPDATE and not record.is_removal and _saves_no_files(ledger, record):
             trees[key.scope].append(record)
+    return [(key, tree) for key, tree in settings if tree.key in have_overwritten]
+
+
+def _may_be_setting(record: ChangeRecord) -> bool:
+    """Whether a task has changed something by name, other than by adding a new path."""
+    if record.is_removal or record.entry.key.kind == ACTION or record.entry.claims[0].implied:
+        return False
+    is_new_path = record.entry.key.kind == "path" and record.before is None and record.previous is None
+    return not is_new_path
 
 
 def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool:
@@ -72,7 +88,7 @@ def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool
 
 
 def _was_not_as_recorded(record: ChangeRecord) -> bool:
-    if record.previous is None or record.is_removal or record.entry.claims[0].implied:
+    if record.previous is None:
         return False
     recorded, found = record.previous.attributes, record.before
     if recorded is None or found is None:
@@ -90,6 +106,29 @@ def _is_recursive(ledger: Ledger, record: ChangeRecord, module: str) -> bool:
     if (record.before or {}).get("type") != "directory" or short_name(record.entry.claims[0].module) != module:
         return False
     return "recursive" in json.loads(ledger.content(record.kept) or "{}")
+
+
+def without_false_returns(removals: Sequence[Removal]) -> Iterator[Removal]:
+    """Yield `removals` so that a pruned archive counts as back only if its files are. Otherwise only its entry returns.
+
+    An undo unpacks nothing. It brings back the files that the prune has deleted, but not those of the old release
+    which the new one has overwritten.
+    """
+    kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
+    newer_trees = [each.key for each in kept if kind_of(each.key.kind).is_tree]
+    with_lost_files = {each.claim.claimant for each in kept if each.returns}
+
+    def is_back(archive: Removal) -> bool:
+        top = archive.key.id.file
+        others = (tree.id.file for tree in newer_trees if tree.scope == archive.key.scope)
+        is_overwritten = any(is_within(top, other) or is_within(other, top) for other in others)
+        return not is_overwritten and archive.claim.claimant not in with_lost_files
+
+    for removal in removals:
+        if removal.key.kind == "archive" and removal.returns and removal.changes and not is_back(removal):
+            yield replace(removal, disposition=Disposition.RELEASE, gone=True)
+        else:
+            yield removal
 
 
 def before_recursion(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[ChangeRecord]:

@@ -41,7 +41,12 @@ from pyplay.planning.remove.undo.keeping import (
     is_by_product,
     kept_by,
 )
-from pyplay.planning.remove.undo.trees import before_recursion, crediting_clones, overwritten_first
+from pyplay.planning.remove.undo.trees import (
+    before_recursion,
+    crediting_clones,
+    overwritten_first,
+    without_false_returns,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -248,7 +253,7 @@ class RunUndo:
         kept = kept_by(AFTER_PROBE, removals, facts)
         removals |= kept
         keep_needed(removals, [removal.entry for removal in kept.values()])
-        return list(removals.values())
+        return list(without_false_returns([*removals.values()]))
 
     def _as_shown(self, removal: Removal) -> Removal:
         """Return `removal` with what its change has destroyed for good."""
@@ -358,10 +363,15 @@ def not_undone(removals: Sequence[Removal]) -> list[Removal]:
     """
     kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
     kept = [each for each in kept if not each.is_action or has_reported_change(each)]
-    partial = [each for each in removals if each.runs_on or (each.reason and _restores(each))]
+    partial = [each for each in removals if each.reason and (_restores(each) or _stays_in_effect(each))]
     return kept + partial if partial or any(each.returns or not is_by_product(each) for each in kept) else []
 
 
 def _restores(removal: Removal) -> bool:
     """Whether `removal` restores its resource, or the file of which that is a part."""
     return removal.disposition is Disposition.RESTORE or (removal.changes and kind_of(removal.key.kind).is_part)
+
+
+def _stays_in_effect(removal: Removal) -> bool:
+    """Whether the reason of `removal` says that its file goes, but not the service or kernel value that came of it."""
+    return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and not removal.contents
