@@ -226,6 +226,15 @@ def test_an_undo_says_that_the_host_of_a_secret_resource_is_unreachable(lab, sit
     assert "canary" not in said
 
 
+@pytest.mark.parametrize("command", [False, True])
+def test_the_warning_offers_an_undo_only_if_the_plan_knows_one(site, command):
+    expire = {"name": "Expire", "command": "chage -E 1 deploy"}
+    site.write([{"copy": {"dest": "/etc/motd", "content": "x"}}, expire if command else DENY])
+    said = site.run(*APPLY)
+    assert LOCKED_OUT in said
+    assert ("--on-lockout undo" in said, "cannot fully take back 'Expire'" in said) == (not command, command)
+
+
 def test_what_an_undo_cannot_mend_is_said(site):
     site.write([{"name": "Expire", "command": "chage -E 1 deploy"}])
     said = site.run(*APPLY, *UNDOING, code=2)

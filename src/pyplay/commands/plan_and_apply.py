@@ -282,6 +282,7 @@ def carry_out(
         with guarding_logins(
             project, console, "apply", playbooks, auto_approve=request.auto_approve, is_locked=bool(locks)
         ) as guard:
+            guard.plan = plan
             code = apply_plan(
                 project, console, playbooks, plan, options, guard=guard, locks=locks, fingerprint=proposal.fingerprint
             )

@@ -13,9 +13,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.model import TaskKind
+from pyplay.planning.model.reversibility import tasks_with_undo
 from pyplay.planning.model.traits import restarts
 from pyplay.report.shown import join_names, one_line
 from pyplay.run.history.findings import LOGIN, Finding
@@ -30,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.executor.zygote import Zygote
     from pyplay.language.playbook.model import Play, Task
     from pyplay.planning.calls.held_runs import HeldRun
+    from pyplay.planning.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.runs import Tracking
@@ -61,6 +64,7 @@ class LoginGuard(ExitStack):
 
     Attributes:
         can_undo: Whether the ledger has what is needed to take the operation back.
+        plan: The plan of an apply, which says which tasks an undo can take back.
         locked_out: The machines whose changes the command is to take back, unless they are `held` for that already.
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
@@ -74,6 +78,7 @@ class LoginGuard(ExitStack):
         choice = project.request.on_lockout or project.settings.on_lockout or (WARN if auto_approve else ASK)
         self.choice = WARN if choice == ASK and not console.terminal.interactive else choice
         self.can_undo = operation != "undo"
+        self.plan: Plan | None = None
         self.locked_out: dict[str, _Change] = {}
         self.held: Mapping[str, _Change] = {}
         self.has_stopped = False
@@ -83,6 +88,8 @@ class LoginGuard(ExitStack):
         self._runs: list[HeldRun] = []
         self._ahead: list[HeldRun] = []  # started, but still without plays
         self._unchecked: dict[str, _Change] = {}  # by machine
+        self._with_undo: set[str] = set()  # the machines that have a change which an undo takes back
+        self._without_undo: dict[str, str] = {}  # by machine, the latest change for which no undo is known
         self._refusing: set[str] = set()  # the machines whose last check has failed
         self._untested: dict[str, str] = {}  # the reason, by machine
 
@@ -171,6 +178,18 @@ class LoginGuard(ExitStack):
         else:
             self._unchecked[machine] = _Change(self._runs[-1], host, name, play)
 
+    def note_undo(self, machine: str, name: str, *, is_known: bool) -> None:
+        """Note whether an undo is known for the change `name` on `machine`."""
+        if is_known:
+            self._with_undo.add(machine)
+        else:
+            self._without_undo[machine] = name
+
+    @cached_property
+    def planned_undos(self) -> Collection[tuple[str, str]]:
+        """The host and address of each task for which the plan knows an undo."""
+        return tasks_with_undo(self.plan) if self.plan else ()
+
     def shut_down(self, machine: str) -> None:
         """Note that a task has shut `machine` down."""
         self._unchecked.pop(machine, None)
@@ -229,7 +248,8 @@ class LoginGuard(ExitStack):
         while refusing := self._refusals(changes):
             changes = {machine: changes[machine] for machine in refusing}
             mendable = [machine for machine in refusing if self.can_undo and refusing[machine].is_connected]
-            choice = self._ask_user(refusing, mendable) if self.choice == ASK else self.choice
+            offered = [machine for machine in mendable if machine in self._with_undo]
+            choice = self._ask_user(refusing, offered) if self.choice == ASK else self.choice
             if choice == _AGAIN:
                 continue
             self.has_stopped |= choice == UNDO
@@ -274,34 +294,35 @@ class LoginGuard(ExitStack):
         self._refusing = self._refusing.difference(working).union(refusing)
         for machine in (*mended, *refusing):
             self._note_in_status(machine, refusing[machine].reason if machine in refusing else "")
-        for names, outcome, notes in self._grouped(gone, changes):
+        for names, outcome, notes, _ in self._grouped(gone, changes):
             message = f"{names} no longer answers, and the open connection is lost too: {outcome.reason}"
             self._console.warn(Diagnostic("host-gone", message, notes=notes, help=_IF_GONE, severity=Severity.WARNING))
-        for names, outcome, notes in self._grouped(refusing, changes):
+        for names, outcome, notes, hint in self._grouped(refusing, changes):
             lost = "" if outcome.is_connected else ", and the open connection is lost too"
             message = f"the {self._operation} has locked you out of {names}{lost}: {outcome.reason}"
             if self.held:
                 message = f"the undo has not mended the login; you are still locked out of {names}: {outcome.reason}"
-            hint = self._advice(outcome)
             self._console.warn(Diagnostic("locked-out", message, notes=notes, help=hint, severity=Severity.WARNING))
         return refusing
 
     def _grouped(
         self, outcomes: Mapping[str, LoginOutcome], changes: Mapping[str, _Change]
-    ) -> Iterator[tuple[str, LoginOutcome, tuple[str, ...]]]:
-        """Yield the names of the machines that have failed alike, their outcome, and notes about the first."""
-        groups: defaultdict[tuple[LoginOutcome, str], list[str]] = defaultdict(list)
+    ) -> Iterator[tuple[str, LoginOutcome, tuple[str, ...], str]]:
+        """Yield the names of the machines that have failed alike, their outcome, notes about the first, and advice."""
+        groups: defaultdict[tuple[LoginOutcome, str, str], list[str]] = defaultdict(list)
         for machine, outcome in sorted(outcomes.items()):
-            groups[outcome._replace(log=()), changes[machine].last].append(machine)
-        for (outcome, last), machines in groups.items():
+            groups[outcome._replace(log=()), changes[machine].last, self._advice(machine, outcome)].append(machine)
+        for (outcome, last, advice), machines in groups.items():
             log = (f"{machines[0]} has logged: {line}" for line in outcomes[machines[0]].log)
-            yield join_names(machines), outcome, tuple(map(self._shown, (*log, f"the last change was {last}")))
+            yield join_names(machines), outcome, tuple(map(self._shown, (*log, f"the last change was {last}"))), advice
 
-    def _advice(self, outcome: LoginOutcome) -> str:
+    def _advice(self, machine: str, outcome: LoginOutcome) -> str:
         if self._operation == "undo":
             return f"an undo cannot be taken back; {_OTHER_WAY}"
         if not (self.can_undo and outcome.is_connected):
             return _OTHER_WAY
+        if machine in self._without_undo:
+            return f"{_OTHER_WAY}; pyplay cannot fully take back {self._shown(self._without_undo[machine])}"
         return f"{_OTHER_WAY}; next time, --on-lockout undo takes it back at once" if self.choice == WARN else ""
 
     def _ask_user(self, refusing: Collection[str], mendable: Sequence[str]) -> str:
@@ -356,6 +377,9 @@ class _ChangeObserver(ForwardingObserver):
                 self._guard.changed(
                     changed, result.host, name, self._plays[task.play_id], is_sure=has_changed or result.in_doubt
                 )
+                if task.kind is not TaskKind.HANDLER:  # an undo runs that again
+                    is_known = (result.host, task.address) in self._guard.planned_undos
+                    self._guard.note_undo(changed, name, is_known=is_known)
             if task.kind is TaskKind.TASK and restarts(task.args):
                 self._guard.restarts[result.host, stable_address(task.address)] = machine
         if (result.failed or result.unreachable) and not result.ignored:

@@ -20,8 +20,8 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
 from pyplay.ledger.resources.contents import COUNTS
-from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
+from pyplay.planning.model.reversibility import is_saved, why_irreversible
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.planning.render.arguments import ShownArguments
 from pyplay.planning.render.removals_document import orphans_document, owed_document, removal_document
@@ -253,7 +253,7 @@ def _resource(
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         entry["loss"] = _loss(resource, has_ledger=has_ledger)
         entry |= _if_set(irreversible=entry["loss"]["undoable"] and resource.kept.get("loss"))
-    elif (exists_now or "loss" in resource.kept) and has_ledger and (reason := _why_irreversible(resource)):
+    elif (exists_now or "loss" in resource.kept) and has_ledger and (reason := why_irreversible(resource)):
         entry["irreversible"] = reason
     elif has_ledger and lacks_undo and resource.changes:
         entry["irreversible"] = NO_WAY_BACK
@@ -285,27 +285,12 @@ def _changing_attributes(
     ]
 
 
-def _why_irreversible(resource: Resource) -> str:
-    """Return what `pyplay undo` could not bring back after a task has changed `resource`, or ""."""
-    kind = kind_of(resource.id.kind)
-    if loss := resource.kept.get("loss"):
-        return str(loss)
-    if resource.kept.get("unavailable"):
-        return "no repository has the installed version"
-    if resource.change is Change.UPDATE and (kind.saves_nothing or resource.kept.get("recursive")):
-        return "its changes to the files that are there, and what later tasks set in those again"
-    can_return = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
-    is_in_file = any(each == resource.id.file for each in resource.writes)
-    return "pyplay keeps no copy of it" if resource.change is Change.REMOVE and not (can_return or is_in_file) else ""
-
-
 def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
     """Describe what goes when `path` is removed or overwritten. `pyplay undo` restores a link, and saved content."""
     kind = (path.before or {}).get("type")
-    is_saved = kind == "link" or bool(path.kept.get("content" if kind == "file" else "directory"))
     contents = path.contents or {}  # of a directory
     counts = {name: contents[name] for name in (*COUNTS, "complete") if name in contents}
-    return {"type": kind, "undoable": has_ledger and is_saved, "contents": counts or None}
+    return {"type": kind, "undoable": has_ledger and is_saved(path), "contents": counts or None}
 
 
 def _totals(host: HostPlan) -> dict[str, int]:

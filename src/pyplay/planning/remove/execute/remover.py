@@ -198,6 +198,8 @@ class Remover:
             answered = list(zip(requested[machine], answer, strict=False))
             if guard and (changed := [removal for removal, each in answered if each.status is Status.DONE]):
                 guard.changed(machine, machine, f"that of {describe(changed[-1].entry)}")
+                for removal in changed:
+                    guard.note_undo(machine, f"the removal of {describe(removal.entry)}", is_known=not removal.loss)
             on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
 
         calls = {

@@ -1,0 +1,56 @@
+"""What a plan knows about whether `pyplay undo` can take a change back."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Change
+from pyplay.planning.model.traits import restarts
+
+if TYPE_CHECKING:
+    from pyplay.ledger.resources.model import Resource
+    from pyplay.planning.model.steps import Plan, Step
+
+
+def why_irreversible(resource: Resource) -> str:
+    """Return what `pyplay undo` could not bring back after a task has changed `resource`, or ""."""
+    kind = kind_of(resource.id.kind)
+    if loss := resource.kept.get("loss"):
+        return str(loss)
+    if resource.kept.get("unavailable"):
+        return "no repository has the installed version"
+    if resource.change is Change.UPDATE and (kind.saves_nothing or resource.kept.get("recursive")):
+        return "its changes to the files that are there, and what later tasks set in those again"
+    can_return = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
+    is_in_file = any(each == resource.id.file for each in resource.writes)
+    return "pyplay keeps no copy of it" if resource.change is Change.REMOVE and not (can_return or is_in_file) else ""
+
+
+def is_saved(path: Resource) -> bool:
+    """Whether the ledger gets what is needed to bring back `path`, which is removed or overwritten."""
+    kind = (path.before or {}).get("type")
+    return kind == "link" or bool(path.kept.get("content" if kind == "file" else "directory"))
+
+
+def tasks_with_undo(plan: Plan) -> set[tuple[str, str]]:
+    """Return the host and address of each task for all of whose steps `plan` knows an undo."""
+    steps = [(name, step) for name, host in plan.hosts.items() for step in host.steps]
+    without_undo = {(name, step.address) for name, step in steps if not _has_undo(step)}
+    return {(name, step.address) for name, step in steps} - without_undo
+
+
+def _has_undo(step: Step) -> bool:
+    if step.lasting:
+        return restarts(step.arguments or {})  # the undo of a lockout repeats a restart
+    return not any(map(_loses_something, step.resources))
+
+
+def _loses_something(resource: Resource) -> bool:
+    if "loss" in resource.kept:
+        return True
+    if resource.before is None:
+        return False
+    if resource.id.kind == "path" and (resource.change is Change.REMOVE or "content" in resource.kept):
+        return not is_saved(resource)
+    return bool(why_irreversible(resource))
