@@ -46,6 +46,7 @@ from pyplay.planning.remove.execute.actions import with_actions
 from pyplay.planning.remove.execute.notifying import RemovalHandlers, with_all_handlers
 from pyplay.planning.remove.execute.probing import probe
 from pyplay.planning.remove.execute.remover import Remover
+from pyplay.planning.remove.undo.renames import also_claimed_at, earlier_addresses
 from pyplay.planning.remove.undo.undoing import RunUndo, not_undone
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
@@ -123,9 +124,19 @@ class Undoing:
         self._handlers.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
         if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
             self._handlers.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
+        self._owe_loads_to_earlier_tasks()
         self._pending = self._handlers.take_over(self._claims)
         actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.covers(each.claim)]
         self._shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
+
+    def _owe_loads_to_earlier_tasks(self) -> None:
+        """See to it that a reverted change is loaded again, even if the next apply takes its task's rename back."""
+        handlers = self._handlers
+        renamed = earlier_addresses(self._run.name, self._removals, self._changes.claims_before)
+        earlier = {address: olds for address, olds in renamed.items() if task_key(address) in handlers.loaded}
+        handlers.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
+        handlers.put_back = [also_claimed_at(each, earlier) for each in handlers.put_back]
+        self._removals = [also_claimed_at(each, earlier) for each in self._removals]
 
     def _cut_off_lines(self) -> Iterator[str]:
         """Yield a line with the actions that the run may have begun without recording them, if there are any."""

@@ -181,7 +181,7 @@ def test_an_undo_leaves_the_host_as_it_was(pyplay, seed):
     unpacked = tuple(name.rpartition("#")[2].partition(".")[0] for name in marked if "#" in name)
     differing = {name for name in before | after if before.get(name) != after.get(name)}
     assert {name for name in differing if not name.startswith(unpacked)} == {name for name in marked if "#" not in name}
-    has_loaded = "TASK [Load]" in said and "changed:" in said.partition("TASK [Load]")[2].partition("\n\n")[0]
+    has_loaded = "changed:" in said.partition("TASK [app : Load]")[2].partition("\n\n")[0]
     assert undone.code == (2 if marked or has_loaded else 5 if between == before else 0)
     assert all(after.get(name) == state for name, state in between.items() if name.startswith(unpacked))
     assert all(name in undone.out for name in marked)

@@ -267,6 +267,12 @@ class RunUndo:
             return replace(removal, reason=f"cannot be undone: {loss}", gone=False)
         return removal
 
+    def claims_before(self, removal: Removal) -> Sequence[Claim]:
+        """Return the claims that the resource of `removal` had before the run, as far as the run has displaced them."""
+        if records := self.scopes[removal.key.scope].get(removal.key):
+            return records[0].previous.claims if records[0].previous else ()
+        return self._former.set_back(removal.entry).claims
+
     def entry_after_undo(self, entry: LedgerEntry, removal: Removal) -> LedgerEntry:
         """Return `entry` as it was before the run, if its change was undone."""
         if not removal.changes and not removal.gone:
