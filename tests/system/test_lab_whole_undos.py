@@ -27,7 +27,8 @@ def run(lab: Any, *words: str, code: int = 0) -> str:
 
 
 def apply(lab: Any, *tasks: str) -> str:
-    play = "hosts: all, become: true, gather_facts: false, handlers: [{name: Load, command: sysctl --system}]"
+    load = "{name: Load, shell: cat /etc/sysctl.d/a.conf | sysctl -p -}"
+    play = f"hosts: all, become: true, gather_facts: false, handlers: [{load}]"
     lab.write("site.yml", f"[{{{play}, tasks: [{', '.join(f'{{{task}}}' for task in tasks)}]}}]")
     return run(lab, "apply", "site.yml", "--auto-approve", "--prune")
 
