@@ -82,7 +82,8 @@ def test_reports_decide_ownership_attributes_and_claims(ledger: Ledger, case: st
         writer = Writer(ledger, f"run {number}")
         for transaction in [reports] if together else [[each] for each in reports]:
             writer.write(transaction)
-        assert len(ledger.changes(f"run {number}")) == sum(each.resource.changes for each in reports)
+        changes = [each for each in ledger.changes(f"run {number}") if not each.is_of_claims]
+        assert len(changes) == sum(each.resource.changes for each in reports)
     entry = ledger.entries("web1")[runs[0][0].key]
     assert (entry.ownership, entry.attributes, entry.original, len(entry.claims)) == expected
 
