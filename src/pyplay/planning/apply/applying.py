@@ -151,14 +151,15 @@ def apply_plan(
         through = plan.hosts if code == 0 or retried else ()  # the hosts that have run all their tasks
         # A handler that includes tasks is pending until they have all run, which is certain only after a success.
         progress.end_includes(finished=[host for host in through if host not in retried])
-        progress.end(finished=() if restricting_option(project) else through, keeping_handlers=retried)
+        finished = () if restricting_option(project) else through
+        progress.end(finished, keeping_handlers=retried)
         are_removals_due = code == 0 or bool(retried)
         if recording is not None:
             new_remover = partial(Remover, project, console, recording.ledger, guard)
             outcome = _outcome_of_tasks(applier, progress, code, retried)
             code = _end_recording(new_remover, playbooks, recording, applier, outcome)
             AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
-            recording.unread_trees.record(() if is_partial_run else progress.succeeded, project.secrets.mask)
+            recording.unread_trees.record(progress.succeeded if finished else (), project.secrets.mask)
         if are_removals_due and code != INTERRUPTED:
             progress.removals_ended()
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code

@@ -86,7 +86,7 @@ class Remover:
         self.guard = guard
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[str] = Counter()  # by verb
-        self._run = ""  # the one among whose changes the removals are recorded
+        self._run = project.run_id  # the one among whose changes the removals are recorded
         self._is_undo = False
         self._stopped: set[str] = set()  # machines
         self.done: list[Removal] = []
@@ -198,6 +198,8 @@ class Remover:
             answered = list(zip(requested[machine], answer, strict=False))
             if guard and (changed := [removal for removal, each in answered if each.status is Status.DONE]):
                 guard.changed(machine, machine, f"that of {describe(changed[-1].entry)}")
+                for removal in changed:
+                    guard.note_undo(machine, f"the removal of {describe(removal.entry)}", is_known=not removal.loss)
             on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
 
         calls = {
