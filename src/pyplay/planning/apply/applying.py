@@ -148,19 +148,18 @@ def apply_plan(
         _write_summary(project, console, applier, code)
 
         retried = _hosts_to_retry(applier, progress, guard, code)
-        through = plan.hosts if code == 0 or retried else ()  # the hosts that have run all their tasks
+        has_run_all_tasks = code == 0 or bool(retried)
         # A handler that includes tasks is pending until they have all run, which is certain only after a success.
-        progress.end_includes(finished=[host for host in through if host not in retried])
-        finished = () if restricting_option(project) else through
-        progress.end(finished, keeping_handlers=retried)
-        are_removals_due = code == 0 or bool(retried)
+        progress.end_includes(finished=[host for host in plan.hosts if has_run_all_tasks and host not in retried])
+        is_whole_run = has_run_all_tasks and not restricting_option(project)  # such as `--tags`
+        progress.end(finished=plan.hosts if is_whole_run else (), keeping_handlers=retried)
         if recording is not None:
             new_remover = partial(Remover, project, console, recording.ledger, guard)
             outcome = _outcome_of_tasks(applier, progress, code, retried)
             code = _end_recording(new_remover, playbooks, recording, applier, outcome)
             AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
-            recording.unread_trees.record(progress.succeeded if finished else (), project.secrets.mask)
-        if are_removals_due and code != INTERRUPTED:
+            recording.unread_trees.record(progress.succeeded if is_whole_run else (), project.secrets.mask)
+        if has_run_all_tasks and code != INTERRUPTED:
             progress.removals_ended()
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 
