@@ -38,6 +38,11 @@ OPTIONS = {
 }
 
 
+def has_lines(text, lines):
+    """Whether `text` has `lines` as whole lines. A longer command that contains them is another job."""
+    return bool(lines) and re.search(r"^[ \t]*%s[ \t\r]*$" % re.escape(lines), text, re.MULTILINE) is not None
+
+
 def find_jobs(module, atq, at, script):
     """Return the numbers of the waiting jobs that run the script's text."""
     _, out, _ = module.run_command([atq], check=True)
@@ -46,7 +51,7 @@ def find_jobs(module, atq, at, script):
         match = re.match(r"\s*(\d+)", line)
         if match:
             rc, text, _ = module.run_command([at, "-c", match.group(1)])
-            if rc == 0 and script.strip() and script.strip() in text:
+            if rc == 0 and has_lines(text, script.strip()):
                 jobs.append(match.group(1))
     return jobs
 

@@ -138,8 +138,8 @@ def requested_keys(module):
 def edit(lines, requested, args):
     """Return the file's `lines` with the `requested` keys added, updated or removed.
 
-    As in ansible.posix, a key whose options or comment differ moves to the end, `exclusive` also removes what is not a
-    key, and any change rewrites all keys in the standard form. A key that is requested in two forms always moves.
+    As in ansible.posix, a key whose options or comment differ moves to the end, and `exclusive` also removes what is
+    not a key. A key that is requested in two forms always moves.
     """
     present = args["state"] == "present"
     wanted, ambiguous = {}, set()
@@ -152,9 +152,9 @@ def edit(lines, requested, args):
         key = parse(line)
         if key is None or key.data not in wanted:
             if not (present and args["exclusive"]):
-                kept.append(line if key is None else key.line())
+                kept.append(line)
         elif present and key.matches(wanted[key.data]) and key.data not in ambiguous:
-            kept.append(key.line())
+            kept.append(line)
             missing.pop(key.data, None)
     if len(kept) == len(lines) and not missing:
         return lines
@@ -173,7 +173,7 @@ def update(module, path, entry, requested, directory, prepare):
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
     before = (data or b"").decode("utf-8", "surrogateescape")
-    old_lines = before.splitlines()
+    old_lines = files.lines_of(before)
     lines = edit(old_lines, requested, args)
     after = "".join(line + "\n" for line in lines)
     # As in ansible.posix, a key that moves to where it was is a change. A plan compares the lines instead.

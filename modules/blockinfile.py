@@ -2,7 +2,7 @@
 
 import re
 
-from pyplay.remote.module_utils import phrases, replacing, textfile
+from pyplay.remote.module_utils import files, phrases, replacing, textfile
 
 TRAITS = {
     "makes": ("path", "dest", "destfile", "name"),
@@ -81,14 +81,6 @@ OPTIONS = {
 }
 
 
-def split_lines(text):
-    """Return the lines of `text` without their newlines."""
-    lines = text.split("\n")
-    if lines and lines[-1] == "":
-        lines.pop()
-    return lines
-
-
 def find_last_sequence(lines, wanted, start=0):
     """Return the index of the last place where `lines` contains the sequence `wanted`, or -1 if there is none.
 
@@ -104,14 +96,11 @@ def find_last_sequence(lines, wanted, start=0):
 
 def remove_block(lines, begin, end):
     """Remove the block and its markers; return its index and line count, or (-1, 0) if there is none."""
-    first = find_last_sequence(lines, begin)
     last = find_last_sequence(lines, end)
+    stop = last + len(end)
+    first = find_last_sequence(lines[:stop], begin)  # a later one has no end, and opens no block
     if first < 0 or last < 0:
         return -1, 0
-    if first < last:
-        stop = last + len(end)
-    else:  # markers in the wrong order: as in Ansible, the lines between them are removed
-        first, stop = last, first + len(begin)
     removed = stop - first
     del lines[first:stop]
     return first, removed
@@ -146,8 +135,8 @@ def edit(lines, args, is_terminated=True):
     Returns whether the edit left the end of the file alone. In that case, the caller does not add a missing final
     newline.
     """
-    begin = split_lines(args["marker"].replace("{mark}", args["marker_begin"]) + "\n")
-    end = split_lines(args["marker"].replace("{mark}", args["marker_end"]) + "\n")
+    begin = files.lines_of(args["marker"].replace("{mark}", args["marker_begin"]) + "\n")
+    end = files.lines_of(args["marker"].replace("{mark}", args["marker_end"]) + "\n")
     unterminated = [] if is_terminated else [lines.pop()]  # as in ansible-core, such a line is not a marker
     at, _ = remove_block(lines, begin, end)
     lines += unterminated
@@ -155,7 +144,7 @@ def edit(lines, args, is_terminated=True):
         at = insertion_index(lines, args, "\n" if is_terminated else "")
     if args["state"] == "absent":
         return at < len(lines)
-    block = begin + split_lines(args["block"]) + end if args["block"] else []
+    block = begin + files.lines_of(args["block"]) + end if args["block"] else []
     if args["prepend_newline"] and at > 0 and lines[at - 1].strip():
         block.insert(0, "")
     if args["append_newline"] and at < len(lines) and lines[at].strip():
@@ -187,14 +176,12 @@ def run(module):
     if before is None and not args["create"]:
         module.fail(phrases.NO_PATH % path + " Use create=true to create it", lacks=("path", path), rc=257)
     if before is None and args["state"] == "absent":
-        if not module.check_mode:  # as in ansible-core, `create` makes the directory in any case
-            textfile.make_directory_of(module, path)
         return {"changed": False, "msg": "File %s not present" % path}
     try:
         stored = (before or b"").decode(encoding, "surrogateescape")
     except (LookupError, UnicodeError) as error:
         module.fail("cannot read %s as %s: %s" % (path, encoding, error))
-    lines = split_lines(stored)
+    lines = files.lines_of(stored)
     old, is_terminated = list(lines), stored[-1:] in ("", "\n")
     if not is_terminated and lines[-1] == args["marker"].replace("{mark}", args["marker_end"]):
         module.warn("the block in %s is not recognized, because its closing marker has no newline" % path)

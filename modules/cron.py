@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import file_attributes, labels, phrases, replacing
+from pyplay.remote.module_utils import file_attributes, files, labels, phrases, replacing
 
 TRAITS = {"makes": (), "touches": {"database": "crontabs"}}
 OPTIONS = {
@@ -69,7 +69,7 @@ class Crontab:
             self.path = os.path.join("/etc/cron.d", self.path)
         self.original = None  # the open file, if `cron_file` is used
         self.text = self._read()
-        self.lines = self.text.splitlines()
+        self.lines = lines_of(self.text)
 
     def _argv(self, *arguments):
         user = ["-u", self.user] if self.user and self.user != _current_user() else []
@@ -129,6 +129,11 @@ class Crontab:
         return [match.group(1) for match in map(_VARIABLE.match, self.lines) if match]
 
 
+def lines_of(text):
+    """Return the lines of a crontab. As in ansible-core, CRLF ends a line, too."""
+    return files.lines_of(text.replace("\r\n", "\n"))
+
+
 def _current_user():
     import pwd  # noqa: PLC0415  # needed only with the `user` option
 
@@ -156,6 +161,9 @@ def set_entry(table, args):
     """Add, update or remove an entry."""
     lines, mark = table.lines, NAME_PREFIX + args["name"]
     line = entry_line(args, table.path) if args["state"] == "present" else None
+    for index in reversed(range(len(lines) - 1)):
+        if lines[index] == mark and lines[index + 1].startswith(NAME_PREFIX):
+            del lines[index]  # its job is gone, and the next line is the name of another
     positions = [index + 1 for index, old in enumerate(lines) if old == mark]
     if positions or line is None:
         replace_all(lines, positions, line, head=1)
@@ -219,7 +227,7 @@ def run(module):
     else:
         set_entry(table, args)
     after = before
-    if table.lines != before.splitlines() or before[-1:] not in "\r\n":  # cron ignores a line without an end
+    if table.lines != lines_of(before) or before[-1:] not in "\r\n":  # cron ignores a line without an end
         if table.path and not args["env"] and not "".join(table.lines).strip():
             table.lines = []
         while table.lines and not table.lines[-1]:

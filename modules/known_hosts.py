@@ -142,7 +142,7 @@ def run(module):
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
     before, exists = original.text(), original.data is not None
-    lines = before.splitlines()
+    lines = files.lines_of(before)
     new = edit(module, lines)
     changed = new != lines
     after = "".join(line + "\n" for line in new)

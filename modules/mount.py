@@ -225,7 +225,7 @@ class MountTask:
         self.fstab = self.args["fstab"] or "/etc/fstab"
         self.mounted = Mounts().at(self.args["path"])
         self.result = {"changed": False, "name": self.args["path"], "fstab": self.fstab, "backup_file": ""}
-        self.rollback = contextlib.ExitStack()  # takes back the line and the mount point, if the mount fails
+        self.rollback = contextlib.ExitStack()  # takes back what was done, if mount or umount fails
 
     def write_fstab(self, present):
         """Set the fstab line, or remove it if `present` is false. Return whether that changes the file."""
@@ -234,12 +234,13 @@ class MountTask:
         original = replacing.Original(path)
         before = original.text()
         wanted = wanted_fields(args)
-        lines = edit(before.splitlines(), wanted, present)
+        old_lines = files.lines_of(before)
+        lines = edit(old_lines, wanted, present)
         after = "".join(line + "\n" for line in lines)
         if self.module.diff:
             header = {"before_header": path, "after_header": path}
-            self.result["diff"] = dict(header, before=before, after=after if lines != before.splitlines() else before)
-        if lines == before.splitlines():
+            self.result["diff"] = dict(header, before=before, after=after if lines != old_lines else before)
+        if lines == old_lines:
             return False
         if not self.module.check_mode:
             if args["backup"] and os.path.exists(path):
@@ -274,6 +275,8 @@ class MountTask:
             module.warn(text + ", and stays so until it is unmounted")
         if not module.check_mode:
             self.make_mount_point()
+        if self.mounted is not None and not without_fstab:
+            self.rollback.callback(self.mount_as_before)  # it runs last, when fstab has its old line again
         # As in ansible.posix, an ephemeral mount is always remounted. A plan compares the options instead.
         remounts = (module.terms is None or self.options_differ()) if without_fstab else self.write_fstab(True)
         if self.mounted is not None and not remounts:
@@ -285,6 +288,11 @@ class MountTask:
             mount(module, without_fstab)
         else:
             remount(module)
+
+    def mount_as_before(self):
+        """Mount the file system again if a failed remount has left it unmounted."""
+        if Mounts().at(self.args["path"]) is None:
+            self.module.run_command(["mount", "-T", self.fstab, self.args["path"]])
 
     def options_differ(self):
         """Whether the current mount lacks a wanted option. Only options that the kernel lists are compared."""
@@ -311,7 +319,7 @@ class MountTask:
             try:
                 os.rmdir(path)
             except OSError as error:
-                self.module.fail("cannot remove %s: %s" % (path, error.strerror or error))
+                self.module.warn("the mount point %s stays: %s" % (path, error.strerror or error))
 
 
 def run(module):
@@ -332,7 +340,9 @@ def run(module):
             task.ensure_mounted(state == "ephemeral")
             task.rollback.pop_all()
     elif state == "absent":
-        task.ensure_absent()
+        with task.rollback:  # without its line, a busy volume would not be unmounted by a later run
+            task.ensure_absent()
+            task.rollback.pop_all()
     elif state == "absent_from_fstab":
         task.write_fstab(False)
     elif state == "unmounted":

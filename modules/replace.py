@@ -1,5 +1,6 @@
 """Replace every match of a regular expression in a text file."""
 
+import bisect
 import re
 
 from pyplay.remote.module_utils import phrases, replacing, textfile
@@ -67,9 +68,32 @@ def find_section(text, after, before):
     return match.span("part") if match else None
 
 
+def why_no_section(path, args):
+    """Return the warning for a `before` or `after` that matches nothing."""
+    names = [name for name in ("after", "before") if args[name] is not None]
+    text = "%s has no match for %s, so nothing is replaced" % (path, " followed by ".join(names))
+    if any(args[name].startswith("^") or args[name].endswith("$") for name in names):
+        text += ": there, ^ and $ match only at the ends of the file, unless the pattern starts with (?m)"
+    return text
+
+
 def with_line_feeds(text):
     """Return `text` with LF for each line ending."""
     return text.replace("\r\n", "\n").replace("\r", "\n") if "\r" in text else text
+
+
+def with_replacements(stored, replacements):
+    """Return `stored` with `replacements`, each a start, an end and a text. What lies between keeps its line endings.
+
+    The positions count in the text that `with_line_feeds` gives.
+    """
+    pairs = [match.start() - number for number, match in enumerate(re.finditer("\r\n", stored))]
+    newline = "\r\n" if pairs and len(pairs) == stored.count("\n") else "\n"
+    parts, done = [], 0
+    for start, end, text in replacements:
+        parts += [stored[done : start + bisect.bisect_left(pairs, start)], text.replace("\n", newline)]
+        done = end + bisect.bisect_left(pairs, end)
+    return "".join(parts) + stored[done:]
 
 
 def run(module):
@@ -90,10 +114,11 @@ def run(module):
         stored = before.decode(args["encoding"], "surrogateescape")
     except (LookupError, UnicodeError) as error:
         module.fail("cannot read %s as %s: %s" % (path, args["encoding"], error))
-    text = old = with_line_feeds(stored)  # as in ansible-core, any change converts the line endings
+    text = old = with_line_feeds(stored)  # as in ansible-core, the patterns see only LF
     try:
         span = find_section(text, args["after"], args["before"])
         if span is None:
+            module.warn(why_no_section(path, args))
             return {
                 "changed": False,
                 "rc": 0,
@@ -103,18 +128,20 @@ def run(module):
     except (re.error, IndexError) as error:
         module.fail("a pattern is not a regular expression: %s" % error)
     text = text[: span[0]] + part + text[span[1] :]
+    is_changed = text != old
+    if is_changed and old != stored:
+        matches = re.finditer(args["regexp"], old[span[0] : span[1]], flags=re.MULTILINE)
+        found = [(span[0] + each.start(), span[0] + each.end(), each.expand(args["replace"])) for each in matches]
+        text = with_replacements(stored, found)
     try:
-        after = before if text == old else text.encode(args["encoding"], "surrogateescape")
+        after = text.encode(args["encoding"], "surrogateescape") if is_changed else before
     except UnicodeError as error:
         module.fail("cannot write %s as %s: %s" % (path, args["encoding"], error))
     msg = "%d replacements made" % count if count and after != before else ""
-    if after != before and old != stored:
-        module.warn("the line endings of %s are converted to LF" % path)
     result = textfile.finish(module, original, after, msg, {"rc": 0})
     content = result.pop("diff")[0]
     if module.diff and after != before:
         result["diff"] = dict(content, before_header=args["path"], after_header=args["path"])
-        result["diff"]["before"] = with_line_feeds(content["before"])
     return result
 
 

@@ -154,8 +154,8 @@ class Svn:
 
 
 def changes_files(out):
-    """Whether the output of svn update or switch shows a changed file."""
-    return any(re.match(r"[ABDUCGE]", line[:1]) and line[1:3].strip() == "" for line in out.splitlines() if line[:1])
+    """Whether the output of svn update or switch shows a change. Its columns are for content and for properties."""
+    return re.search(r"^([ABDUCGER][ UCG]| [UCG])[ B][ C] ", out, re.MULTILINE) is not None
 
 
 def revision_number(line):

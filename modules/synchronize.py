@@ -75,6 +75,8 @@ OPTIONS = {
 }
 
 CHANGE_MARKER = "<<CHANGED>>"
+# At -vv, rsync also lists what it leaves alone: a dot, the type of file, and no attribute.
+_UNCHANGED = re.compile(r"\.\w {8}")
 # With these options, rsync may have to follow links inside `dest`.
 _OPTION_NEEDING_LINKS = re.compile(r"--(keep-dirlinks|(link|copy|compare)-dest|backup-dir)|-[A-Za-z]*K")
 # The limit on rsync's output, which includes whatever the other side sends. This module may run on the controller, and
@@ -154,8 +156,6 @@ def build_argv(args, program, check):
     arguments += args["rsync_opts"]
     if args["link_dest"]:  # rsync lists a new hard link only at -vv
         arguments += ["-H", "-vv"] + ["--link-dest=" + os.path.abspath(path) for path in args["link_dest"]]
-    if args["quiet"]:
-        arguments.append("--quiet")
     # A path that starts with "-" must not be read as an option.
     paths = ["./" + path if path.startswith("-") else path for path in (args["src"], args["dest"])]
     return arguments + ["--out-format=" + CHANGE_MARKER + "%i %n%L"] + paths
@@ -202,6 +202,12 @@ def check_options(module):
             module.fail("dest is inside the link_dest %s, so the links would nest without end" % path)
 
 
+def lists_a_change(out):
+    """Whether rsync's output has an entry for something that it has changed."""
+    entries = (line.partition(CHANGE_MARKER)[2] for line in out.split("\n"))
+    return any(entry and not _UNCHANGED.match(entry) for entry in entries)
+
+
 def run(module):
     """Run rsync, and use its list of transferred files to decide whether anything changed."""
     args = module.args
@@ -212,10 +218,8 @@ def run(module):
     rc, out, err = module.run_command(arguments, max_output=MAX_OUTPUT_BYTES, prepare=protect_destination(args))
     if rc != 0:
         module.fail((err or out).strip(), rc=rc, cmd=command_line, stdout=out, stderr=err)
-    output = out.replace(CHANGE_MARKER, "")
-    # At -vv, rsync also lists unchanged files, with a leading dot. For ansible.posix, one of them means no change.
-    changed = CHANGE_MARKER + "." not in out if args["link_dest"] else CHANGE_MARKER in out
-    result = {"changed": changed, "msg": output, "rc": rc, "cmd": command_line}
+    output = "" if args["quiet"] else out.replace(CHANGE_MARKER, "")  # rsync's own --quiet would hide the changes
+    result = {"changed": lists_a_change(out), "msg": output, "rc": rc, "cmd": command_line}
     result["stdout_lines"] = [line for line in output.splitlines() if line]
     if module.diff:
         result["diff"] = {"prepared": output}

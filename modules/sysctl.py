@@ -4,7 +4,7 @@ import os
 import re
 import sys
 
-from pyplay.remote.module_utils import phrases, replacing
+from pyplay.remote.module_utils import files, phrases, replacing
 
 TRAITS = {
     "collection": "ansible.posix",
@@ -70,34 +70,21 @@ def proc_path(name):
 
 
 def edit(text, name, value):
-    """Return the file's text with the parameter set to the normalized `value`, or removed if `value` is None.
-
-    As in ansible.posix, any change also removes the white space around the names and values of other parameters, and
-    keeps only the first line for each of them.
-    """
-    new_lines, current, others = [], None, set()
-    for line in map(str.strip, text.splitlines()):
+    """Return the file's text with the parameter set to the normalized `value`, or removed if `value` is None."""
+    new_lines, current = [], None
+    for line in files.lines_of(text):
         key, equals, old = map(str.strip, line.partition("="))
-        if not equals or line.startswith(("#", ";")):
+        if not equals or key != name:
             new_lines.append(line)
-        elif key != name:
-            new_lines += [] if key in others else ["%s=%s" % (key, old)]
-            others.add(key)
-        else:
-            if value is not None and current is None:
-                new_lines.append("%s=%s" % (key, value))
-            current = old
+            continue
+        if value is not None and current is None:
+            new_lines.append("%s=%s" % (key, value))
+        current = old
     if current == value:
         return text
     if current is None:
         new_lines.append("%s=%s" % (name, value))
     return "".join(line + "\n" for line in new_lines)
-
-
-def values_in(text):
-    """Return {name: value} for the parameters that a file sets. The last line for a name counts."""
-    lines = (line.partition("=") for line in map(str.strip, text.splitlines()) if not line.startswith(("#", ";")))
-    return {key.strip(): value.strip() for key, equals, value in lines if equals}
 
 
 def read_kernel_value(module, name):
@@ -112,12 +99,13 @@ def read_kernel_value(module, name):
         return None
 
 
-def run_sysctl(module, failure, *arguments):
-    """Run sysctl, and fail with a message that starts with `failure` if it could not set a value."""
+def run_sysctl(module, failure, *arguments, **result):
+    """Run sysctl. If it could not set a value, fail with `result` and a message that starts with `failure`."""
     argv = ["sysctl"] + (["-e"] if module.args["ignoreerrors"] else []) + list(arguments)
     rc, out, err = module.run_command(argv)
     if rc != 0 or _REFUSED.search(err):
-        module.fail("%s %s" % (failure, (err or out).strip()), cmd=" ".join(argv), rc=rc, stdout=out, stderr=err)
+        result.update(cmd=" ".join(argv), rc=rc, stdout=out, stderr=err)
+        module.fail("%s %s" % (failure, (err or out).strip()), **result)
 
 
 def run(module):
@@ -138,10 +126,6 @@ def run(module):
     after = edit(before, name, value)
     file_changed = before != after
     module.notes["content"] = after
-    old_values = values_in(before)
-    for key, kept in values_in(after).items():
-        if old_values.get(key, kept) != kept and key != name:
-            module.warn("%s sets %s twice: only its first value, %s, is kept" % (path, key, kept))
     kernel_changed = False
     current = None
     if value is not None and (args["sysctl_set"] or args["reload"]):
@@ -156,7 +140,7 @@ def run(module):
         if file_changed:
             replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
         if (file_changed or kernel_changed) and args["reload"]:
-            run_sysctl(module, phrases.RELOAD_FAILED, "-p", path)
+            run_sysctl(module, phrases.RELOAD_FAILED, "-p", path, changed=file_changed)
     result = {"changed": file_changed or kernel_changed}
     if module.diff:
         result["diff"] = {"before": before, "after": after, "before_header": path, "after_header": path}

@@ -63,6 +63,21 @@ _TCP_STATES = {
     "TIME_WAIT": "06",
 }
 
+# The line that a call of this module leaves in the system log. It holds the pattern.
+_OWN_ENTRY = re.compile(b"Invoked with .*search_regex=")
+
+
+def search_file(pattern, content):
+    """Return the first match of `pattern` that does not start in a log entry of this module, or None."""
+    match = pattern.search(content)
+    while match:
+        start = content.rfind(b"\n", 0, match.start()) + 1
+        end = content.find(b"\n", match.start()) + 1 or len(content)
+        if not _OWN_ENTRY.search(content[start:end]):
+            return match
+        match = pattern.search(content, end)
+    return None
+
 
 class Wait:
     """The state of one module call: its deadline, the conditions that it can poll, and the last pattern match."""
@@ -157,12 +172,12 @@ class Wait:
                 try:
                     with mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as view:
                         # A match is unusable once the map is closed, so search again in a copy of the matched bytes.
-                        match = self.pattern.search(view)
+                        match = search_file(self.pattern, view)
                         self.match = self.pattern.search(bytes(view[match.start() : match.end()])) if match else None
                         if match and not self.match:  # the pattern uses lookaround
-                            self.match = self.pattern.search(bytes(view))
+                            self.match = search_file(self.pattern, bytes(view))
                 except (ValueError, OSError):  # an empty file, or one in /proc, cannot be mapped
-                    self.match = self.pattern.search(stream.read())
+                    self.match = search_file(self.pattern, stream.read())
         except OSError:
             return False
         return self.match is not None

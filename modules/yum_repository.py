@@ -4,7 +4,7 @@ import configparser
 import io
 import os
 
-from pyplay.remote.module_utils import file_attributes, replacing
+from pyplay.remote.module_utils import file_attributes, files, replacing
 
 TRAITS = {"touches": {"database": "packages"}, "named_by": ("repository", "name")}
 OPTIONS = {
@@ -167,10 +167,35 @@ def read(path, module):
     return original, parser
 
 
-def dump(parser):
-    """Return a parser's text."""
+def without_section(text, name):
+    """Return the lines of `text` without the section `name`. Comments after its last option may be about the next."""
+    lines = files.lines_of(text)
+    start = end = None
+    for index, line in enumerate(map(str.strip, lines)):
+        header = configparser.RawConfigParser.SECTCRE.match(line)
+        if header and start is not None:
+            break
+        if header and header.group("header") == name:
+            start = index
+        if start is not None and line and not line.startswith(("#", ";")):
+            end = index + 1
+    if start is None:
+        return lines
+    while end < len(lines) and not lines[end].strip():
+        end += 1
+    return lines[:start] + lines[end:]
+
+
+def new_text(text, args):
+    """Return the file's `text` with the task's section removed, or written anew at the end. The other lines stay."""
+    lines = without_section(text, args["name"])
+    if args["state"] == "present" and lines and lines[-1].strip():
+        lines.append("")
     stream = io.StringIO()
-    parser.write(stream)
+    stream.writelines(line + "\n" for line in lines)
+    section = configparser.RawConfigParser()
+    edit(section, args)
+    section.write(stream)
     return stream.getvalue()
 
 
@@ -207,7 +232,7 @@ def run(module):
     original, parser = read(path, module)
     shown_before = sorted_text(parser)
     edit(parser, args)
-    after = dump(parser)
+    after = new_text(original.text(), args)
     changed = shown_before != sorted_text(parser)
     module.notes["content"] = after if changed else original.data
     result = {"repo": args["name"], "state": args["state"]}

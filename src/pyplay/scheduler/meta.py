@@ -62,6 +62,10 @@ def run_meta(
         if name in UNCONDITIONAL or _filter_by_when(batch, results, task, hosts[:1], announce):
             _act(name, batch, task, hosts)
             batch.context.reporter.meta_acted(name, (), task.id)
+        elif len(hosts) > 1:
+            from pyplay.scheduler.missed_hosts import check_condition  # noqa: PLC0415  # rarely needed
+
+            check_condition(batch, task, hosts)
     else:
         chosen = hosts if name in UNCONDITIONAL else _filter_by_when(batch, results, task, hosts, announce)
         if chosen:

@@ -43,6 +43,7 @@ class Results:
         self._notified: dict[tuple[Task, ...], list[str]] = {}
         # By name and host, the results that have notified since the last flush.
         self._notifiers: dict[str, dict[str, list[TaskResult]]] = {}
+        self._delegating: dict[int, Origin] = {}  # by their ids, the places of delegated tasks that have notified
         self._hosts_with_new_values: dict[str, None] = {}  # their new variables may select different vars_files
 
     def take(
@@ -226,6 +227,8 @@ class Results:
         if handlers:
             self._notified.setdefault(handlers, []).append(result.host)
             self._remember_notifier(name, handlers, result)
+            if result.delegate is not None:
+                self._check_delegates(task, result, name)
             self._context.reporter.notified(task.id, result.host, handlers)
             self._context.observer.notified(result, handlers)
             return
@@ -241,6 +244,17 @@ class Results:
         earlier = by_host.get(result.host, []) if self._is_waiting(result.host, handlers) else []
         earlier.append(result)
         by_host[result.host] = earlier
+
+    def _check_delegates(self, task: Task, result: TaskResult, name: str) -> None:
+        """Warn if `task`, in another use of its role or file, has already notified `name` for another delegate."""
+        self._delegating[task.id] = task.origin
+        notifiers = self._notifiers[name][result.host]
+        delegates = [each.delegate for each in notifiers if self._delegating.get(each.task_id) == task.origin]
+        if len(set(delegates)) > 1:
+            from pyplay.scheduler.missed_hosts import check_delegates  # noqa: PLC0415  # rarely needed
+
+            for handler in self._batch.handlers.find(name):
+                check_delegates(self._batch, handler, result.host, delegates)
 
     def _is_waiting(self, host: str, handlers: Sequence[Task]) -> bool:
         """Whether `host` has yet to reach the flush that runs `handlers`."""

@@ -85,7 +85,8 @@ def render_arguments(task: Task, templar: Templar, names: ModuleSearch) -> dict[
                 render = partial(render_with_trust, name, raw, templar)
             else:
                 render = partial(templar.resolve, raw)
-            render = partial(templar.compare_with_old, render, raw, is_stored=traits.is_set_fact)
+            is_stored = bool(traits.args_are_variables or traits.statement)
+            render = partial(templar.compare_with_old, render, raw, is_stored=is_stored)
             args[name] = logged(("option", name), render)
             if templar.environment.secrets.expects_short:
                 templar.environment.secrets.add_short(name, args[name], raw, encrypted=isinstance(raw, VaultText))

@@ -20,6 +20,7 @@ from pyplay.language.playbook.keywords import PARALLEL_VARIABLE
 from pyplay.language.playbook.model import LoopControl
 from pyplay.language.templating import field_reads
 from pyplay.language.templating.atoms import Placeholder
+from pyplay.language.templating.character_loops import are_characters_of_list, characters_warning
 from pyplay.language.templating.effects import effects_by_name
 from pyplay.language.templating.lazy import LazyMap
 from pyplay.language.templating.old_forms import OldSigns
@@ -104,7 +105,7 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
     """Return the loop of `task`. Raises PlaybookError and templating errors."""
     warnings: list[str] = []
     items_of = partial(logged, ("loop",), _loop_items if task.loop_with is None else _lookup_items)
-    with OldSigns() as signs:
+    with OldSigns(is_stored=True) as signs:
         if sets_variables_from_mapping(task):  # such a task must know whether the user wrote the keys of an item
             items, has_read_data = run_tracking_data(lambda watching: items_of(task, watching, warnings), templar)
             if not (has_read_data or is_data(task.loop)):
@@ -116,6 +117,8 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
         templar.notices.extend(signs.warnings(None if task.loop_with else items, origin_of(task.loop) or task.origin))
     if len(items) > limits.current.max_loop_items:
         raise limits.exceeded("max_loop_items", f"the loop has {len(items):,} items, more than {{limit}}", task.origin)
+    if are_characters_of_list(items):
+        templar.notices.append(characters_warning(origin_of(task.loop) or task.origin))
     items = [_with_rendered_keys(item, templar) for item in items]
     control = task.loop_control
     if control is None:

@@ -34,6 +34,19 @@ OTHER_SECTIONS = (
     r"|tags|powershell|winrm|profile_tasks|inventory_plugins"
 )
 """The sections that are not checked, because they belong to third-party plugins or may have keys of any name."""
+OTHER_OWN_VARIABLES = frozenset(
+    "PYPLAY_" + name
+    for name in (
+        *("CONFIG", "KEY", "KEY_FILE", "PLAIN_START", "WORKER_FILES", "WORKER_KEY"),
+        # pyplay sets these for programs that it starts, and that may start it again
+        *("ASKPASS", "BLOBS", "CHANNEL", "CREATE_BEFORE_DESTROY", "RESPAWNED", "SERVER", "TOKEN"),
+        # its own tests read these
+        *("AGREED", "ANSIBLE_WHEEL", "CI_CACHE", "CLOUDS", "COLD_STARTS", "DEADLINE", "EXAMPLES", "GITEA", "LAB"),
+        *("NETWORK_COLLECTIONS", "OLD_ORACLE", "OPENTOFU", "ORACLE", "ORACLE_COLLECTIONS", "PULP", "PYTHONS"),
+        *("REQUIRE_ALL", "SEED", "TERRAFORM", "TOOLS", "WRITE_DOCS"),
+    )
+)
+"""The `PYPLAY_…` variables that something reads, but that are not settings."""
 _MORE_SECTIONS = ("galaxy", "jinja2", "persistent_connection")  # of the settings that are read only when needed
 _MACRO = r"\{\{\s*(CWD|ANSIBLE_HOME)\s*\}\}"
 _VERSION = r"\d{1,4}\.\d{1,4}\.\d{1,4}"
@@ -115,6 +128,7 @@ def read_settings(
             parser.home = value
     if whole:
         errors += _unknown_key_errors(table, config, path)
+        warnings += _unread_variables(table, environ)
         warnings += _unread_parts(table, path) if path and inputs.is_file(path) else ()
     if errors:
         raise OptionsError(errors)
@@ -323,6 +337,16 @@ def _unknown_key_errors(
             place, length = _locate_source(f"[{OWN_SECTION}] {key}", path)
             message = f"[{OWN_SECTION}] has no setting '{key}'"
             yield Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, valid_keys))
+
+
+def _unread_variables(table: Sequence[Setting], environ: Mapping[str, str]) -> Iterator[Diagnostic]:
+    """Yield a warning for each `PYPLAY_…` variable that pyplay does not read."""
+    names = sorted(name for name in environ if name.startswith("PYPLAY_"))
+    known = OTHER_OWN_VARIABLES.union(row.own_env for row in table) if names else OTHER_OWN_VARIABLES
+    for name in names:
+        if name not in known:
+            message = f"{name} is not a setting of pyplay, so it has no effect"
+            yield Diagnostic("unknown-variable", message, help=did_you_mean(name, known), severity=Severity.WARNING)
 
 
 def _unread_parts(table: Sequence[Setting], path: str) -> Iterator[Diagnostic]:

@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.base.config.catalogue import all_rows
-from pyplay.base.config.settings_load import OTHER_SECTIONS, OWN_SECTION, find_key, read_config
+from pyplay.base.config.settings_load import OTHER_OWN_VARIABLES, OTHER_SECTIONS, OWN_SECTION, find_key, read_config
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 
@@ -59,7 +59,7 @@ def _home_hint(key: str, known_keys: Mapping[str, set[str]]) -> str:
 
 def unknown_variables(environ: Mapping[str, str], plugin_rows: Sequence[Setting]) -> list[Diagnostic]:
     """Return an error for each environment variable that looks like a setting but is not one."""
-    known_names = {"ANSIBLE_CONFIG", "PYPLAY_CONFIG"}
+    known_names = {"ANSIBLE_CONFIG", *OTHER_OWN_VARIABLES}
     for row in (*all_rows(), *plugin_rows):
         known_names |= {*row.env, *([row.own_env] if row.own else [])}
     of_both = {name for name in known_names if not name.startswith("PYPLAY_")}

@@ -16,6 +16,7 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.pasted import late_vault_header
 from pyplay.base.source.vault import encrypt, is_vault_text, vault_text_of
+from pyplay.remote.module_utils import xattrs
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -39,23 +40,30 @@ def read(name: str) -> bytes:
         raise _file_error(name, "cannot read", error) from error
 
 
-def write(name: str, data: bytes) -> None:
-    """Write a file atomically, readable only by its owner. An existing file keeps its owner."""
+def write(name: str, data: bytes, *, is_edit: bool = False) -> None:
+    """Write a file, readable only by its owner. An existing file keeps its owner.
+
+    With `is_edit`, it also keeps its mode, its ACL and its hard links. Only a file with such links is not replaced
+    atomically.
+    """
     if name == STANDARD_STREAM:
         sys.stdout.buffer.write(data)
         sys.stdout.buffer.flush()
         return
     path = Path(name).expanduser().resolve()
     try:
-        _replace(path, data)
+        _replace(path, data, is_edit=is_edit)
     except OSError as error:
         raise _file_error(name, "cannot write", error) from error
 
 
-def _replace(path: Path, data: bytes) -> None:
+def _replace(path: Path, data: bytes, *, is_edit: bool) -> None:
     before = path.stat() if path.exists() else None
     if before is not None and not stat.S_ISREG(before.st_mode):  # a device or pipe cannot be replaced
         path.write_bytes(data)
+        return
+    if is_edit and before is not None and before.st_nlink > 1:
+        _overwrite(path, data, before.st_size)
         return
     handle, name = tempfile.mkstemp(prefix=f".{path.name}.", dir=path.parent)
     try:
@@ -63,10 +71,27 @@ def _replace(path: Path, data: bytes) -> None:
             stream.write(data)
             if before is not None and (before.st_uid, before.st_gid) != (os.geteuid(), os.getegid()):
                 os.fchown(handle, before.st_uid, before.st_gid)
+            if is_edit and before is not None:
+                xattrs.drop_inherited_acls(handle)
+                xattrs.write_xattrs(handle, xattrs.read_xattrs(str(path)), before.st_mode)
+                os.fchmod(handle, stat.S_IMODE(before.st_mode))
         Path(name).replace(path)
     except BaseException:
         Path(name).unlink(missing_ok=True)
         raise
+
+
+def _overwrite(path: Path, data: bytes, size: int) -> None:
+    """Write into the file itself, which has `size` bytes. It grows first, so that a full disk leaves the old text."""
+    with path.open("r+b") as stream:
+        try:
+            with path.open("ab") as end:
+                end.write(data[size:])
+        except OSError:
+            stream.truncate(size)
+            raise
+        stream.write(data[:size])
+        stream.truncate(len(data))
 
 
 def encrypt_contents(data: bytes, secret: VaultSecret, *, name: str, salt: bytes | None) -> bytes:

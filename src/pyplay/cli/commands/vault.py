@@ -184,7 +184,7 @@ def edit(**params: Any) -> int:
         plain = vault.edit(unlocked.plain, name)
         if plain != unlocked.plain:
             secret = vault.pick(secrets) if params["encrypt_vault_id"] else unlocked.secret
-            files.write(name, files.encrypt_contents(plain, secret, name=name, salt=vault.salt))
+            files.write(name, files.encrypt_contents(plain, secret, name=name, salt=vault.salt), is_edit=True)
     return 0
 
 
@@ -238,7 +238,7 @@ def rekey(**params: Any) -> int:
     plain = {name: files.decrypt_contents(files.read(name), secrets, name=name).plain for name in names}
     secret = vault.rekey_secret()
     for name, data in plain.items():
-        files.write(name, files.encrypt_contents(data, secret, name=name, salt=vault.salt))
+        files.write(name, files.encrypt_contents(data, secret, name=name, salt=vault.salt), is_edit=True)
     return report_success("Rekey successful")
 
 

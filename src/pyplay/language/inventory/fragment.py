@@ -31,6 +31,9 @@ def check_host_count(count: int) -> None:
         raise limits.exceeded("max_hosts", "the inventory has more than {limit} hosts", None)
 
 
+_SSH_PORT = 22
+
+
 @dataclass(slots=True)
 class GroupPart:
     """One source's definition of a group. `children` maps each child group to the location that names it.
@@ -47,6 +50,11 @@ class GroupPart:
     unset: tuple[str, ...] = ()
 
 
+def _ports(port: int | None, variables: Mapping[str, Any]) -> set[str]:
+    """Return the ports that one entry of a host gives: after its name, and as a variable."""
+    return {text for text in (str(port), str(variables.get("ansible_port"))) if text.isdigit()}
+
+
 @dataclass(slots=True)
 class Fragment:
     """The hosts and groups of one source, in order of appearance.
@@ -54,6 +62,7 @@ class Fragment:
     Attributes:
         hosts: The variables of each host. Hosts without variables share `NO_VARS`.
         ports: The ports that were given in the form `host:port`.
+        all_ports: For each host that is listed again with a port, the ports of all its entries.
         merging: Whether `hash_behaviour` is `merge`, so that mappings assigned to the same variable are merged.
         removed_hosts: The hosts of earlier sources that a plugin removes, before anything is added.
         removed_groups: Likewise, the groups.
@@ -62,6 +71,7 @@ class Fragment:
 
     hosts: dict[str, Mapping[str, Any]] = field(default_factory=dict[str, "Mapping[str, Any]"])
     ports: dict[str, int] = field(default_factory=dict[str, int])
+    all_ports: dict[str, set[str]] = field(default_factory=dict[str, set[str]])
     groups: dict[str, GroupPart] = field(default_factory=dict[str, GroupPart])
     merging: bool = False
     removed_hosts: tuple[str, ...] = ()
@@ -88,8 +98,11 @@ class Fragment:
             check_host_count(len(self.hosts))
             if port is not None:
                 self.ports[name] = port
-        elif variables:
-            merge_vars(self.own_vars(name), variables, merging=self.merging)
+        else:
+            if named := _ports(port, variables or NO_VARS):
+                self.all_ports.setdefault(name, set()).update(named, _ports(None, self.hosts[name]))
+            if variables:
+                merge_vars(self.own_vars(name), variables, merging=self.merging)
         if group is not None:
             group.hosts[name] = None
 
@@ -118,6 +131,14 @@ class Fragment:
                 holder = next(mapping for mapping in mappings if name in mapping)
                 origins = holder.key_origins if isinstance(holder, SourceMap) else {}
                 yield name, origins.get(name) or origin_of(holder[name])
+
+    def ignored_ports(self, inventory: Inventory) -> Iterator[tuple[str, list[str]]]:
+        """Yield each host that has lost ports when this fragment was merged into `inventory`, with those ports."""
+        for name in dict.fromkeys([*self.ports, *self.all_ports]):
+            named = _ports(self.ports.get(name), NO_VARS) | self.all_ports.get(name, set())
+            used = inventory.hosts[name].vars.get("ansible_port", _SSH_PORT)
+            if ignored := named - {str(used)}:
+                yield name, sorted(ignored)
 
     def trust_option_values(self) -> None:
         """Mark the values of connection options and similar variables as trusted, like text from the user's own files.

@@ -211,6 +211,7 @@ class _InventoryLoader:
             message = f"invalid characters in group names become underscores, as in {renamed[0]}"
             hint = "set force_valid_group_names to silently to hide this warning"
             warnings.append(Diagnostic("group-name", message, Origin(source), severity=Severity.WARNING, help=hint))
+        warnings += (_ignored_ports(host, ports, source) for host, ports in fragment.ignored_ports(self.inventory))
         for warning in warnings:
             self.context.on_warning(warning)
         for variable, origin in fragment.bad_variable_names():
@@ -260,6 +261,12 @@ class _InventoryLoader:
             message = f"some group names are not valid variable names: {names}"
             hint = "templates can access them only as groups['name']"
             on_warning(Diagnostic("group-name", message, severity=Severity.WARNING, help=hint))
+
+
+def _ignored_ports(host: str, ports: list[str], source: str) -> Diagnostic:
+    message = f"the entries for '{host}' are one host with one port, so port {' and '.join(ports)} is ignored"
+    hint = "give each machine a name of its own, with ansible_host and ansible_port"
+    return Diagnostic("two-ports", message, Origin(source), severity=Severity.WARNING, help=hint)
 
 
 def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "") -> Diagnostic:

@@ -26,6 +26,7 @@ from pyplay.base.source.decoding import BOM
 from pyplay.base.source.inputs import stat
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating import functions
+from pyplay.language.templating.character_loops import are_characters_of_list, characters_warning
 from pyplay.language.templating.compiler.calls import CallTable
 from pyplay.language.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
 from pyplay.language.templating.compiler.lexer import TemplateLexer
@@ -231,6 +232,13 @@ class JinjaEnvironment(SandboxedEnvironment):
         if self.owner.secrets:
             self.owner.secrets.derive((obj,), result)
         return result
+
+    def looped(self, items: Any) -> Any:
+        """Return the `items` of a `for` in a compiled template. Warn if they are the characters of a list's text."""
+        if are_characters_of_list(items):
+            note_impure()
+            self.owner.state.warn(characters_warning(origin_of(self.owner.state.template)))
+        return items
 
     @staticmethod
     def missing_else() -> MissingElse:
@@ -492,7 +500,7 @@ class TemplateEnvironment:
         if match is None:
             return None
         name, *keys = match[1].split(".")
-        if name in _JINJA_KEYWORDS or "__class__" in keys:
+        if name in _JINJA_KEYWORDS or name == "vars" or "__class__" in keys:
             return None
         return PathTemplate(name, tuple(keys), text.endswith("\n"))
 

@@ -65,12 +65,14 @@ class OldSigns:
     """A context that notes the signs of old forms while an argument, an environment or a loop's items are rendered.
 
     Attributes:
+        is_stored: Whether 2.16 kept the value, and rendered it again when it was used.
         has_braces: Whether a template has run that has template syntax in a string constant or a `raw` block.
         has_omitted_member: Whether `omit` was dropped from a list.
         omitted_keys: The keys that were dropped from mappings because their value was `omit`.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, *, is_stored: bool) -> None:
+        self.is_stored = is_stored
         self.has_braces = self.has_omitted_member = False
         self.omitted_keys: set[Any] = set()
 

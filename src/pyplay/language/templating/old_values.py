@@ -20,8 +20,10 @@ from typing import TYPE_CHECKING, Any, cast
 from jinja2 import nodes
 from jinja2.visitor import NodeTransformer
 
-from pyplay.base.source.text import Trusted, Verbatim, origin_of
+from pyplay.base.source.text import SourceList, SourceMap, Trusted, Verbatim, origin_of
 from pyplay.language.templating.atoms import Placeholder
+from pyplay.language.templating.compiler.codegen import LOOKUP_FUNCTIONS
+from pyplay.language.templating.context import VarsView
 from pyplay.language.templating.lazy import LazyList, LazyMap
 from pyplay.language.templating.literals import MAX_LENGTH, parse_literal
 from pyplay.language.templating.memo import note_impure
@@ -86,6 +88,14 @@ class OldValues:
         """Note that a template runs that may give another template. Compiled templates call this."""
         if (signs := SIGNS.get()) is not None:
             signs.has_braces = True
+
+    @staticmethod
+    def as_written(variables: Any) -> Any:
+        """Return what the name `vars` stands for, given its value in later releases. Compiled templates call this."""
+        signs = SIGNS.get()
+        if type(variables) is not VarsView or (signs is not None and signs.is_stored):
+            return variables  # where 2.16 rendered the text later, it is rendered now
+        return _WrittenVars(variables.templar)
 
     def convert(self, value: Any) -> Any:
         """Return what a template that outputs `value` gives."""
@@ -163,6 +173,21 @@ class OldValues:
         return converted if any(map(operator.is_not, converted, operands)) else None
 
 
+class _WrittenVars(VarsView):
+    """The `vars` of 2.16, in which templates are not rendered."""
+
+    def __getitem__(self, name: str) -> Any:
+        raw = self.templar.scope.get(name)
+        return self._written(raw) if type(raw) in (Trusted, SourceMap, SourceList) else super().__getitem__(name)
+
+    def _written(self, raw: Any) -> Any:
+        if type(raw) is SourceMap:
+            return LazyMap(self._written, raw)
+        if type(raw) is SourceList:
+            return LazyList(self._written, raw)
+        return str.__str__(raw) if type(raw) is Trusted and is_template(raw) else self.templar.render(raw)
+
+
 def _constants(tree: nodes.Template) -> Iterator[Any]:
     """Yield the constants in a template, and the text between its tags."""
     yield from (node.value for node in tree.find_all(nodes.Const))
@@ -170,6 +195,23 @@ def _constants(tree: nodes.Template) -> Iterator[Any]:
 
 
 class _Rewriter(NodeTransformer):
+    _open_lookups = 0
+
+    def visit_Call(self, node: nodes.Call) -> nodes.Node:  # noqa: N802  # Jinja's name
+        """Note where the terms of a lookup are, which 2.16 rendered again."""
+        is_lookup = isinstance(node.node, nodes.Name) and node.node.name in LOOKUP_FUNCTIONS
+        self._open_lookups += is_lookup
+        self.generic_visit(node)
+        self._open_lookups -= is_lookup
+        return node
+
+    def visit_Name(self, node: nodes.Name) -> nodes.Node:  # noqa: N802  # Jinja's name
+        """Pass `vars` through `as_written`."""
+        if node.name != "vars" or node.ctx != "load" or self._open_lookups:
+            return node
+        function = nodes.EnvironmentAttribute("owner.old.as_written")
+        return nodes.Call(function, [node], [], None, None).set_lineno(node.lineno)
+
     def visit_Filter(self, node: nodes.Filter | nodes.Test) -> nodes.Node:  # noqa: N802  # Jinja's name
         """Pass `a` to the filter in `a.b | default(c)`, and likewise to tests of existence."""
         self.generic_visit(node)

@@ -120,7 +120,7 @@ class Templar:
         """
         if not self.environment.settings.gives_old_values:
             return render()
-        with OldSigns() as signs:
+        with OldSigns(is_stored=is_stored) as signs:
             value = render()
         self.notices.extend(signs.warnings(value if is_stored else None, origin_of(raw)))
         return value

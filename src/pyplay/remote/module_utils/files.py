@@ -235,3 +235,9 @@ def has_same_content(source: int, name: str, directory: int) -> bool:
                 return True
     finally:
         os.close(fd)
+
+
+def lines_of(text: str) -> "list[str]":
+    """Return the lines of a file without their LF. `str.splitlines` would also break one at a form feed or U+2028."""
+    lines = text.split("\n")
+    return lines if lines[-1] else lines[:-1]

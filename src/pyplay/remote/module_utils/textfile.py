@@ -48,7 +48,7 @@ def finish(
     if changed and not module.check_mode:
         if args["backup"] and before is not None:
             result[backup] = copies.backup(path)
-        make_directory_of(module, path)
+        _make_directory_of(module, path)
         attributes = replacing.replace_content(
             path, after, wanted, args["validate"], None if replaces_link else original, not replaces_link
         )
@@ -77,7 +77,7 @@ def finish(
     return dict(result, changed=changed or bool(attributes), msg=msg, diff=[content, ownership])
 
 
-def make_directory_of(module: object, path: str) -> None:
+def _make_directory_of(module: object, path: str) -> None:
     """Create the missing directories above the file `path`. Raises ModuleFailed."""
     try:
         parents.make_directories(os.path.dirname(os.path.realpath(path)))

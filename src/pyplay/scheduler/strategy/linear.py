@@ -93,6 +93,10 @@ class Linear(BaseStrategy):
         if choice is DebuggerChoice.REDO:
             return
         result = self.results.take(task, result, self._sharers, shown=choice is not None)
+        if result.skipped and task.when and len(self._represented) > 1:
+            from pyplay.scheduler.missed_hosts import check_condition  # noqa: PLC0415  # rarely needed
+
+            check_condition(self.batch, task, list(dict.fromkeys((result.host, *self._represented))))
         if result.retried:
             for host in self._represented:
                 if host != result.host and host in self._sharers:

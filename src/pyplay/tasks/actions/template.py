@@ -130,7 +130,9 @@ def render_template(call: ActionCall, path: str) -> bytes:
     src, dest = str(args["src"]), str(args["dest"])
     if RUN_DATE in content:
         report_clock()
-    templar = call.templar.with_vars(file_variables(path, src, dest, call.templar.scope, call.settings))
+    variables = file_variables(path, src, dest, call.templar.scope, call.settings)
+    search_path = [*call.search_path, call.templar.basedir, os.path.dirname(path)]  # noqa: PTH120  # plain strings
+    templar = call.templar.with_vars({**variables, "ansible_search_path": search_path})
     newline = _newline(args)
     output = templar.render_text(
         content.replace("\r\n", "\n") if newline != "\n" else content,

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.config.setting import SettingKind
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.reads import SetBy, who_may_set
 from pyplay.base.source.text import origin_of
@@ -51,7 +52,12 @@ def read_engine(
     for invalid settings and PlaybookError for invalid variables.
     """
     engine = ENGINES[kind]
-    settings = cache.of(engine.name, engine.options)
+    settings = cache.of(engine.name, (*engine.options, *engine.ignored))
+    for row in engine.ignored:
+        if sources.variable(*row.variables) is not None or settings.get(row.name) is not None:
+            message = f"{row.variables[0]} has no effect in pyplay"
+            warning = Diagnostic("ignored-option", message, help=row.doc, severity=Severity.WARNING)
+            sources.templar.notices.append(warning)
     values: dict[str, str] = {}
     for row in engine.options:
         value = sources.variable(*row.variables)

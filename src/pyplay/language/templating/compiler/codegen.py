@@ -81,6 +81,22 @@ class NativeCodeGenerator(CodeGenerator):
                 self.visit(bound, frame)
         self.write(")")
 
+    def visit_For(self, node: nodes.For, frame: Frame) -> None:  # noqa: N802  # Jinja's name
+        """Write a loop, whose items pass through `environment.looped`."""
+        items = node.iter
+        node.iter = nodes.Call(nodes.EnvironmentAttribute("looped"), [items], [], None, None, lineno=items.lineno)
+        super().visit_For(node, frame)
+        node.iter = items
+
+    def visit_Call(self, node: nodes.Call, frame: Frame, forward_caller: bool = False) -> None:  # noqa: FBT001, FBT002, N802  # Jinja's
+        """Write a call. That of `looped` is our own, and so bypasses the sandbox."""
+        if not (isinstance(node.node, nodes.EnvironmentAttribute) and node.node.name == "looped"):
+            super().visit_Call(node, frame, forward_caller=forward_caller)
+            return
+        self.write("environment.looped(")
+        self.visit(node.args[0], frame)
+        self.write(")")
+
     def visit_CondExpr(self, node: nodes.CondExpr, frame: Frame) -> None:  # noqa: N802  # Jinja's name
         """Write `a if b else c`. A missing `else` gives `MissingElse`, our version of Jinja's lenient undefined."""
         frame = frame.soft()

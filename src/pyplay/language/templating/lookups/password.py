@@ -12,6 +12,7 @@ import string
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.base.source.splitter import split_args, unquote
 from pyplay.language.templating.effects import Reads, effects
@@ -92,6 +93,10 @@ def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
 def _lookup_term(term: str, base: PasswordSpec, call: LookupCall) -> str:
     name, term_options = _parse(term)
     spec = _apply_options(base, term_options)
+    if _is_option(name):
+        message = f"lookup 'password' names no file, so it keeps the password in a file called {short_repr(name)}"
+        hint = "start with the name of a file, and rename that one to it; /dev/null stores nothing"
+        call.on_warning(Diagnostic("password-file", message, help=hint, severity=Severity.WARNING))
     if not name:
         raise LookupFailed("lookup 'password': a term names no file")
     path = os.path.join(call.templar.basedir or os.curdir, os.path.expanduser(name))
@@ -181,12 +186,18 @@ def _characters(chars: tuple[str, ...]) -> str:
     return unique
 
 
+def _is_option(word: str) -> bool:
+    key, equals, _ = word.partition("=")
+    return bool(equals) and key in _OPTIONS
+
+
 def _parse(term: str) -> tuple[str, dict[str, Any]]:
-    """Split a term into its path, which may contain spaces, and the `key=value` options after the path."""
+    """Split a term into its path, which may contain spaces, and the `key=value` options after the path.
+
+    As in ansible-core, the first word belongs to the path even if it looks like an option.
+    """
     words = split_args(term)
-    first = next(
-        (index for index, word in enumerate(words) if word.partition("=")[0] in _OPTIONS and "=" in word), len(words)
-    )
+    first = next((index for index, word in enumerate(words) if index and _is_option(word)), len(words))
     options: dict[str, Any] = {}
     for word in words[first:]:
         key, equals, value = word.partition("=")
@@ -194,7 +205,7 @@ def _parse(term: str) -> tuple[str, dict[str, Any]]:
             raise LookupFailed(f"lookup 'password': expected key=value, not {short_repr(word)}")
         options[key] = unquote(value)
     name = " ".join(words[:first])
-    stray = next((word for word in words[:first] if "=" in word and "/" not in word), None)
+    stray = next((word for word in words[1:first] if "=" in word and "/" not in word), None)
     if stray is not None:  # probably a misspelled option, so let `check_known` report it
         options[stray.partition("=")[0]] = ""
     check_known(options, "password", _OPTIONS)

@@ -84,8 +84,9 @@ def select_text(selector, lines):
     if form == "block":
         begin, _, end = value.partition(_MARKER_SEPARATOR)
         text = "\n%s\n" % "\n".join(bare)
-        first, last = sorted(text.rfind("\n%s\n" % marker) for marker in (begin, end))
-        return None if first < 0 else content_of([text[first:last]])
+        last = text.rfind("\n%s\n" % end)
+        first = text.rfind("\n%s\n" % begin, 0, last + len(end) + 2)
+        return None if min(first, last) < 0 else content_of([text[first:last]])
     return {}
 
 

@@ -76,6 +76,7 @@ class Engine:
         shells: The variables that name the shell inside the target.
         options: The engine's options, read from variables and then from settings. If several variables of one option
             are set, the one that is listed last wins.
+        ignored: The plugin's options that have no effect. The `doc` of each is the advice in the warning.
         mappings: The names of the options whose values are mappings.
         takes_user: Whether the engine can run a program as a chosen user.
         default_user: The user that programs run as if none is chosen, if known. Become is skipped for that user.
@@ -88,6 +89,7 @@ class Engine:
     users: tuple[str, ...] = ()
     shells: tuple[str, ...] = ()
     options: tuple[Setting, ...] = ()
+    ignored: tuple[Setting, ...] = ()
     mappings: frozenset[str] = frozenset()
     takes_user: bool = True
     default_user: str | None = None

@@ -15,6 +15,7 @@ if TYPE_CHECKING:
 
 
 _ESCALATIONS = {"sudo": ("sudo", "-n"), "su": ("su", "root", "-c", 'exec "$0" "$@"')}
+_NO_MOUNTS = "pyplay mounts nothing; files are transferred over the connection"
 
 
 def _command(target: EngineTarget, program: str, *words: str) -> CommandPrefix:
@@ -64,7 +65,9 @@ def enter_buildah(target: EngineTarget) -> CommandPrefix:
     )
 
 
-def _engine(name: str, enter: Callable[[EngineTarget], CommandPrefix], *own: Setting) -> Engine:
+def _engine(
+    name: str, enter: Callable[[EngineTarget], CommandPrefix], *own: Setting, ignored: tuple[Setting, ...] = ()
+) -> Engine:
     def configured(key: str, doc: str) -> Setting:
         full = f"{name}_{key}"
         return option(key, f"ansible_{full}", doc, env=f"ANSIBLE_{full.upper()}", ini=f"defaults.{full}")
@@ -80,6 +83,23 @@ def _engine(name: str, enter: Callable[[EngineTarget], CommandPrefix], *own: Set
             configured("extra_args", f"Extra arguments for {name} itself."),
             option("extra_env", f"ansible_{name}_extra_env", "Environment variables in the container, as a mapping."),
             *own,
+        ),
+        ignored=(
+            option(
+                "container_timeout",
+                f"ansible_{name}_timeout",
+                "one command serves the whole run; give tasks a `timeout` instead",
+                env=f"ANSIBLE_{name.upper()}_TIMEOUT",
+                ini=f"defaults.{name}_timeout",
+            ),
+            option(
+                "mount_detection",
+                f"ansible_{name}_mount_detection",
+                _NO_MOUNTS,
+                env=f"ANSIBLE_{name.upper()}_MOUNT_DETECTION",
+            ),
+            option("ignore_mount_errors", f"ansible_{name}_ignore_mount_errors", _NO_MOUNTS),
+            *ignored,
         ),
     )
 
@@ -97,4 +117,5 @@ BUILDAH = _engine(
     option(
         "working_directory", "ansible_buildah_working_directory", _DIRECTORY, env="ANSIBLE_BUILDAH_WORKING_DIRECTORY"
     ),
+    ignored=(option("auto_commit", "ansible_buildah_auto_commit", "to make an image, run `buildah commit` in a task"),),
 )

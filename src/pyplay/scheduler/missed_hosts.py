@@ -1,0 +1,58 @@
+"""Warn where one host decides for several, and so work is left undone without a word.
+
+These checks evaluate templates that the run itself does not. So they give up at anything that may have an effect.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.base.blocking import AHEAD, NotAhead
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.text import origin_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.language.playbook.model import Task
+    from pyplay.scheduler.batch import Batch
+
+
+def check_condition(batch: Batch, task: Task, hosts: Sequence[str]) -> None:
+    """Warn if the `when` that has skipped `task` for the first of `hosts`, and so for all, is true for another."""
+
+    def holds(host: str) -> Any:
+        return _without_effects(batch.renderer.conditions, task.when, host, task)
+
+    if holds(hosts[0]) is not False:
+        return
+    if (other := next(filter(holds, hosts[1:]), None)) is None:
+        return
+    message = f"'when' is true for {other}, but only {hosts[0]} is asked, so the task is skipped for all hosts"
+    hint = "write a condition about all hosts, with `hostvars`, or let each host decide: `end_host`, or no `run_once`"
+    origin = origin_of(task.when[-1]) or task.origin
+    batch.context.reporter.warn(Diagnostic("first-host-decides", message, origin, help=hint, severity=Severity.WARNING))
+
+
+def check_delegates(batch: Batch, handler: Task, host: str, delegates: Sequence[str | None]) -> None:
+    """Warn if one task has notified `handler` for several `delegates` of `host`, and it runs for only one of them."""
+    if handler.delegate_to is None or handler.loop is not None:
+        return
+    if _without_effects(batch.renderer.value, handler.delegate_to, host, handler) not in delegates:
+        return
+    message = f"the handler '{handler.label}' is notified for several delegates, but runs only once, for the last"
+    hint = "let the handler loop over the delegates, or give them a play of their own"
+    warning = Diagnostic("handler-delegates", message, handler.origin, help=hint, severity=Severity.WARNING)
+    batch.context.reporter.warn(warning)
+
+
+def _without_effects(evaluate: Callable[..., Any], *args: Any) -> Any:
+    """Return `evaluate(*args)`, or None if that fails, or would call a lookup or a plugin that may have an effect."""
+    token = AHEAD.set(True)
+    try:
+        return evaluate(*args)
+    except (AuthorError, NotAhead):
+        return None
+    finally:
+        AHEAD.reset(token)
