@@ -428,6 +428,8 @@ def copy_tree(module, source, target):
                 shown_path = target + path[len(top) :]
                 if file_attributes.apply(name, ownership, module.check_mode, shown_path, parent_fd):
                     module.note_difference(target, "." + path[len(top) :], "attributes")
+                    if not os.path.lexists(source + path[len(top) :]):
+                        module.warn("owner and group also apply to files in %s that are not in the source" % target)
                     changed = True
         if file_attributes.apply(".", wanted, module.check_mode, target, tree.fd):
             module.note_difference(target, "", "attributes")
@@ -452,6 +454,9 @@ class TreeCopier:
         self.wanted = file_attributes.WantedAttributes.from_args(module.args).copy_with(mode=None)
         self.follow = bool(module.args["local_follow"])
         self.new_ids = self.ids_for_new_files()
+        self.withheld = 0  # the read permissions of the group and of others that `mode` takes away
+        if module.args["mode"] not in (None, "", "preserve"):
+            self.withheld = 0o044 & ~modes.parse_mode(module.args["mode"], 0o644, False)
 
     def ids_for_new_files(self):
         """Return the (uid, gid) for `copies.create_copy`, or None if a new file needs more than that gives it."""
@@ -604,6 +609,8 @@ class TreeCopier:
             return False
         if mode & (stat.S_ISUID | stat.S_ISGID) and self.gets_other_owner(old_stat):
             mode = file_attributes.mode_after_chown(mode)
+        if old_stat is None and mode & self.withheld:
+            module.warn("mode does not apply to the files copied to %s, so others have more access" % self.tree.path)
         if old_stat is None and self.new_ids and not module.notes["leftovers"][target_path]:
             times = keeps_times and (source_stat.st_atime_ns, source_stat.st_mtime_ns)
             if copies.create_copy(source_fd, name, target_fd, self.new_ids, mode, times):

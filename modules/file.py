@@ -114,12 +114,12 @@ class FileTask:
         against a file with the mode `initial_mode`.
 
         `directory_fd` is an optional file descriptor for the parent of `path`. Using it keeps another user from
-        swapping the parent for a link.
+        swapping the parent for a link. Returns whether an existing file has changed.
         """
         if self.check and initial_mode is not None and files.lstat(path) is None:
             file_stat = os.stat_result((initial_mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
             file_attributes.predict(file_stat, self.wanted, path)
-            return
+            return False
         name = path if directory_fd is None else os.path.basename(path)
         changes = file_attributes.apply(name, self.wanted, self.check, path, directory_fd)
         if changes and directory_fd is None and path in (self.path, os.path.realpath(self.path)):
@@ -129,6 +129,7 @@ class FileTask:
             directory, base = os.path.split(path)
             self.module.note_difference(directory, base, "attributes")
         self.changed = self.changed or bool(changes)
+        return bool(changes)
 
     def result(self, key="path", **more):
         """Return the module's result, with the path's current attributes."""
@@ -306,6 +307,7 @@ def set_attributes_recursively(task):
     from pyplay.remote.module_utils import walks  # noqa: PLC0415  # needed only for `recurse`
 
     pending, seen = [task.path], {os.path.realpath(task.path)}
+    top = os.path.join(os.path.realpath(task.path), "")
     sets_times = task.module.args["access_time"] or task.module.args["modification_time"]
     while pending:
         for entry, _, directory_fd in walks.entries(pending.pop(), skip_unreadable=True):
@@ -314,7 +316,11 @@ def set_attributes_recursively(task):
                 set_times(task, entry, directory_fd)
             if task.follow and os.path.islink(entry) and os.path.exists(entry):
                 target = os.path.realpath(entry)
-                task.set_attributes(target)
+                if task.set_attributes(target) and not (target + "/").startswith(top):
+                    task.module.warn(
+                        "recurse follows links out of %s, and changes their targets: set follow=false to spare them"
+                        % task.path
+                    )
                 set_times(task, target)
                 if os.path.isdir(target) and target not in seen:
                     seen.add(target)

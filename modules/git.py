@@ -486,6 +486,12 @@ def verify_signature(repository, commit="HEAD"):
         repository.module.fail("%s is signed with a key that is not allowed" % args["version"], **details)
 
 
+def verify_before_checkout(repository, revision):
+    """With `verify_commit`, fail if the fetched `revision` is refused, so that it is never checked out."""
+    if repository.args["verify_commit"] and not repository.bare:
+        verify_signature(repository, fetch_commit(repository, revision).commit or "HEAD")
+
+
 def write_archive(repository, result):
     """Write an archive of the version to the path in the `archive` option, unless that file is already identical."""
     args = repository.args
@@ -570,6 +576,7 @@ def update(repository, result):
         if result["remote_url_changed"]:
             repository.run_or_fail("remote", "set-url", args["remote"], args["repo"])
         fetch(repository, revision)
+        verify_before_checkout(repository, revision)
         check_out(repository, revision, result, dirty or target != result["before"])
         update_submodules(repository, result)
         changed = changed or "submodules_changed" in result
@@ -595,8 +602,7 @@ def create(repository, result):
         revision = repository.default_branch(revision)
     if revision.kind == "reference" or args["refspec"]:
         fetch(repository, revision)
-    if args["verify_commit"] and not repository.bare:  # a refused version is not checked out
-        verify_signature(repository, fetch_commit(repository, revision).commit or "HEAD")
+    verify_before_checkout(repository, revision)
     check_out(repository, revision, result, repository.remote_has_moved or bool(args["refspec"]))
     update_submodules(repository, result)
     result["after"] = repository.head()

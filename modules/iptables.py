@@ -259,6 +259,9 @@ def rule_arguments(args, version):
     return rule.arguments
 
 
+_CANNOT_LOOK = 4  # the exit status if another program holds the lock, which says nothing about the rules
+
+
 class Tables:
     """Runs iptables or ip6tables on the task's table and chain."""
 
@@ -274,7 +277,7 @@ class Tables:
         if chain and self.args["chain"]:
             argv.append(self.args["chain"])
         rc, out, err = self.module.run_command(argv + list(rest))
-        if check and rc != 0:
+        if rc == _CANNOT_LOOK or (check and rc != 0):
             command_line = " ".join(argv + list(rest))
             self.module.fail((err or out).strip(), rc=rc, cmd=command_line, stdout=out, stderr=err)
         return rc, out

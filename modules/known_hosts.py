@@ -75,31 +75,50 @@ def parse(line):
     return marker, words[0], words[1], words[2]
 
 
-def requested_line(module):
-    """Return the line to write for the `key` option, and its parts (see `parse`).
+def requested_lines(module):
+    """Return each line to write for the `key` option, with its parts (see `parse`). ssh-keyscan prints several.
 
-    Fails if the line is for a server other than `name`.
+    Fails if none of them is for the server `name`.
     """
-    name, text = module.args["name"], module.args["key"].strip()
-    parsed = parse(text)
-    if parsed is None:
+    name, requested = module.args["name"], []
+    for text in map(str.strip, module.args["key"].split("\n")):
+        parsed = parse(text)
+        if parsed is None:
+            continue
+        if module.args["hash_host"] and matches_host(parsed[1], name) and not parsed[1].startswith("|1|"):
+            words = text.split(None, 2 if parsed[0] else 1)
+            requested.append((" ".join(([parsed[0]] if parsed[0] else []) + [hash_name(name), words[-1]]), parsed))
+        else:
+            requested.append((text, parsed))
+    if not requested:
         module.fail("key must be a known_hosts line: names, key type and key", rc=1)
-    if not matches_host(parsed[1], name):
-        module.fail("the key is for %s, not for %s" % (parsed[1], name), rc=1)
-    words = text.split(None, 2 if parsed[0] else 1)
-    if module.args["hash_host"] and not parsed[1].startswith("|1|"):
-        text = " ".join(([parsed[0]] if parsed[0] else []) + [hash_name(name), words[-1]])
-    return text, parsed
+    if not any(matches_host(parsed[1], name) for _, parsed in requested):
+        module.fail("the key is for %s, not for %s" % (requested[0][1][1], name), rc=1)
+    return requested
 
 
 def edit(module, lines):
     """Return the new lines of the file."""
     args = module.args
-    wanted = None
-    if args["state"] == "present" or args["key"]:
-        text, wanted = requested_line(module)
+    if args["state"] == "absent" and not args["key"]:
+        return [line for line in lines if not _should_remove(parse(line), args["name"], None)]
+    requested = requested_lines(module)
+    own = [wanted for _, wanted in requested if matches_host(wanted[1], args["name"])]
     if args["state"] == "absent":
-        return [line for line in lines if not _should_remove(parse(line), args["name"], wanted)]
+        return [line for line in lines if not any(_should_remove(parse(line), args["name"], each) for each in own)]
+    for text, wanted in requested:
+        if wanted in own:
+            lines = with_key(lines, args, text, wanted, own)
+        elif wanted not in map(parse, lines):
+            lines = lines + [text]
+    return lines
+
+
+def with_key(lines, args, text, wanted, own):
+    """Return `lines` with the line `text`, whose parts are `wanted`, in place of the server's keys of that type.
+
+    `own` holds the parts of all the server's keys that the task names. Those stay.
+    """
     result = []
     for line in lines:
         parts = parse(line)
@@ -109,8 +128,8 @@ def edit(module, lines):
             is_hashed = parts[1].startswith("|1|")
             if is_hashed == args["hash_host"] and (is_hashed or parts[1] == wanted[1]):
                 return lines
-        elif parts[0]:
-            result.append(line)  # keep @revoked lines, and other @cert-authority lines for the server
+        elif parts[0] or any(_is_same_key(parts, each) for each in own):
+            result.append(line)  # also keep @revoked lines, and other @cert-authority lines for the server
     return result + [text]
 
 

@@ -64,6 +64,7 @@ OPTIONS = {
 }
 
 FIELDS = ("src", "name", "fstype", "opts", "dump", "passno")
+_RESTRICTIONS = {"nodev", "noexec", "nosuid"}
 
 
 def escape(text):
@@ -280,6 +281,9 @@ class MountTask:
         # As in ansible.posix, an ephemeral mount is always remounted. A plan compares the options instead.
         remounts = (module.terms is None or self.options_differ()) if without_fstab else self.write_fstab(True)
         if self.mounted is not None and not remounts:
+            lacking = set((self.args["opts"] or "").split(",")) & _RESTRICTIONS - self.mounted["opts"]
+            if lacking:
+                module.warn("%s stays mounted without %s: use state=remounted" % (path, ", ".join(sorted(lacking))))
             return
         self.result["changed"] = True
         if module.check_mode:

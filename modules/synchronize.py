@@ -204,7 +204,10 @@ def check_options(module):
 
 def lists_a_change(out):
     """Whether rsync's output has an entry for something that it has changed."""
-    entries = (line.partition(CHANGE_MARKER)[2] for line in out.split("\n"))
+    lines = out.split("\n")
+    if any(line.startswith("created directory ") for line in lines):  # this is `dest`, which may have no entry
+        return True
+    entries = (line.partition(CHANGE_MARKER)[2] for line in lines)
     return any(entry and not _UNCHANGED.match(entry) for entry in entries)
 
 

@@ -219,3 +219,11 @@ def test_options_for_an_existing_clone(module, tmp_path: Path) -> None:
     assert not module("git", separate_git_dir=apart, depth=1, **args)["changed"]
     assert git("-C", dest, "rev-parse", "--git-dir") == str(apart)
     assert git("-C", dest, "rev-list", "--count", "HEAD") == "1"
+
+
+def test_a_commit_without_a_signature_is_not_checked_out(site):
+    """Report 75609 of ansible/ansible."""
+    site.git("main")
+    site.sh(ADVANCE)
+    assert "is not valid" in site.git("main", verify_commit=True)["msg"]
+    assert site.content() == "three"

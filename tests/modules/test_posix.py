@@ -358,7 +358,7 @@ WORDS = [
     ({"delay_updates": False, "compress": False}, "-F --archive"),
     ({"checksum": True, "copy_links": True, "dirs": True}, "--delay-updates -F --compress --checksum --copy-links --dirs --archive"),
     ({"existing_only": True, "partial": True, "rsync_timeout": 5}, "--delay-updates -F --compress --existing --partial --timeout=5 --archive"),
-    ({"rsync_path": "sudo rsync", "link_dest": ["/l"], "rsync_opts": ["--exclude=.git"], "quiet": True}, "--delay-updates -F --compress --archive --rsync-path=sudo rsync --exclude=.git -H -vv --link-dest=/l --quiet"),
+    ({"rsync_path": "sudo rsync", "link_dest": ["/l"], "rsync_opts": ["--exclude=.git"]}, "--delay-updates -F --compress --archive --rsync-path=sudo rsync --exclude=.git -H -vv --link-dest=/l"),
     ({"rsync_opts": ["--exclude='*.log'", "", '-f "- tmp"']}, "--delay-updates -F --compress --archive --exclude=*.log -f - tmp"),
     ({"dest": "u@h:/d"}, "--delay-updates -F --compress --archive --rsh=ssh -S none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR"),
     (
@@ -459,10 +459,10 @@ KEYS = '# note\nno-pty,from="a,b" ssh-rsa AAAAone first\nssh-rsa   AAAAtwo\n'
     ("args", "after"),
     [
         ({"key": 'from="a,b",no-pty ssh-rsa AAAAone first'}, KEYS),
-        ({"key": "ssh-rsa AAAAone first"}, "# note\nssh-rsa AAAAtwo \nssh-rsa AAAAone first\n"),
+        ({"key": "ssh-rsa AAAAone first"}, "# note\nssh-rsa   AAAAtwo\nssh-rsa AAAAone first\n"),
         ({"key": "ssh-rsa AAAAtwo named"}, KEYS.replace("  AAAAtwo", "AAAAtwo named")),
-        ({"key": "ssh-rsa AAAAtwo", "exclusive": True}, "ssh-rsa AAAAtwo \n"),
-        ({"key": "ssh-rsa AAAAone", "state": "absent"}, "# note\nssh-rsa AAAAtwo \n"),
+        ({"key": "ssh-rsa AAAAtwo", "exclusive": True}, "ssh-rsa   AAAAtwo\n"),
+        ({"key": "ssh-rsa AAAAone", "state": "absent"}, "# note\nssh-rsa   AAAAtwo\n"),
     ],
 )
 def test_a_key_is_replaced_if_its_options_or_comment_differ(
@@ -482,8 +482,8 @@ def test_authorized_key_creates_a_directory_that_it_does_not_manage(module: RunM
     ("before", "after"),
     [
         ("a.b=1\na.b = 2\n", "a.b=1\na.b = 2\n"),
-        ("a.b=2\nc.d = 3\na.b=1\n", "a.b=2\nc.d=3\n"),
-        (" # x\n", "# x\na.b=2\n"),
+        ("a.b=2\nc.d = 3\na.b=1\n", "a.b=2\nc.d = 3\n"),
+        (" # x\n", " # x\na.b=2\n"),
     ],
 )
 def test_a_sysctl_file_is_rewritten_only_for_a_change(

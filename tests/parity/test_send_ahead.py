@@ -48,7 +48,7 @@ def run(case: Path, directory: Path, variables: str, *, ahead: bool) -> list[str
     (directory / "inventory.ini").write_text(f"a {own}\n[pair]\na\n[all:vars]{common}\n")
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYPLAY_"))}
     kept |= {"HOME": str(directory / "home"), "PYPLAY_SEND_AHEAD": str(int(ahead)), "ANSIBLE_NOCOLOR": "1"}
-    kept |= {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3", "PYPLAY_WORK": str(directory), "ANSIBLE_VERBOSITY": "1"}
+    kept |= {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3", "ANSIBLE_VERBOSITY": "1"}
     listed = case / "arguments"
     lines = [line.split() for line in listed.read_text().splitlines()] if listed.exists() else [[]]
     told: list[str] = []

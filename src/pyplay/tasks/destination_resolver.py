@@ -89,6 +89,7 @@ class DestinationResolver:
         request, context, reader = self._request, self._context, self.option_reader()
         self.open_files = _open_files_limit(request.templar, context.settings.python_module_rlimit_nofile)
         destination = reader.destination_for_core() if request.core else context.destinations.read(reader)
+        request.templar.notices.extend(reader.sources.warnings)
         login, secrets = destination.connection, request.templar.environment.secrets
         become_password = destination.become and destination.become.password
         for text in (login.password, login.passphrase, login.private_key, become_password):

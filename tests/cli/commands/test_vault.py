@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from typing import TYPE_CHECKING
 
 import pytest
@@ -239,3 +240,19 @@ def test_listed_identities_that_are_missing_leave_the_others_usable(vault: Comma
     words = ("vault", "encrypt_string", "text", "--encrypt-vault-id", label)
     done = vault(*words, ANSIBLE_VAULT_IDENTITY_LIST="prod@missing,dev@one")
     assert (bool(done.code), "AES256;dev" in done.out) == (bool(code), not code)
+
+
+@pytest.mark.needs("setfacl")
+@pytest.mark.parametrize("is_linked", [False, True])
+@pytest.mark.parametrize("words", [["edit"], ["rekey", "--new-vault-password-file", "one"]])
+def test_a_changed_vault_keeps_its_acl_and_hard_links(vault: CommandLine, words: list[str], *, is_linked: bool) -> None:
+    path = vault.root / "plain"
+    vault("vault", "encrypt", "--vault-id", "one", "plain")
+    subprocess.run(["setfacl", "-m", "u:1:r", path], check=True)
+    if is_linked:
+        (vault.root / "link").hardlink_to(path)
+    before, acl = path.read_bytes(), subprocess.check_output(["getfacl", "-pn", path])
+    assert vault("vault", *words, "--vault-id", "one", "plain", EDITOR="./ed").code == 0
+    assert path.read_bytes() != before
+    assert (subprocess.check_output(["getfacl", "-pn", path]), path.stat().st_nlink) == (acl, 1 + is_linked)
+    assert shown(vault, "plain").startswith("text\n")

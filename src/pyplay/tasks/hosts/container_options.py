@@ -55,9 +55,11 @@ def read_engine(
     settings = cache.of(engine.name, (*engine.options, *engine.ignored))
     for row in engine.ignored:
         if sources.variable(*row.variables) is not None or settings.get(row.name) is not None:
-            message = f"{row.variables[0]} has no effect in pyplay"
-            warning = Diagnostic("ignored-option", message, help=row.doc, severity=Severity.WARNING)
-            sources.templar.notices.append(warning)
+            name = row.variables[0]
+            message = f"{name} has no effect in pyplay"
+            sources.warnings.append(
+                Diagnostic("ignored-option", message, help=row.doc, severity=Severity.WARNING, key=name)
+            )
     values: dict[str, str] = {}
     for row in engine.options:
         value = sources.variable(*row.variables)

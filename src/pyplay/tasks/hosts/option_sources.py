@@ -6,6 +6,7 @@ options and become options.
 
 from __future__ import annotations
 
+from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.base.dataclass import dataclass
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.config.options import RunOptions
     from pyplay.base.config.settings import Settings
+    from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Task
     from pyplay.language.templating.scope import Scope
     from pyplay.language.templating.templar import Templar
@@ -69,7 +71,10 @@ def defined_names(scope: Scope, overlay: Mapping[str, Any]) -> set[str]:
 
 @dataclass(frozen=True, slots=True)
 class OptionSources:
-    """The option sources of one task on one host. `defined` holds the connection variables that are set."""
+    """The option sources of one task on one host.
+
+    `defined` holds the connection variables that are set. Those who read the options add to `warnings`.
+    """
 
     host: str
     templar: Templar
@@ -77,6 +82,7 @@ class OptionSources:
     options: RunOptions
     settings: Settings
     defined: set[str]
+    warnings: list[Diagnostic] = field(default_factory=list["Diagnostic"])
 
     def keyword(self, raw: Any) -> Any:
         """Return the rendered value of a keyword, or None if the task has none."""

@@ -16,6 +16,7 @@ options:
   path: [$D/t, $D/n/t]
 observe: find /home/pk/.ssh -printf '%p %m %u:%g\n'; grep -n '' /home/pk/.ssh/authorized_keys
 documented:
+  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^authorized_key: .*(AAAAone\\+nbroken|echo ssh-rsa AAAAone >)', lines: 'AAAAone(\\n|'').* for .*AAAAone (\\n|'')|\.size: '}
   - {row: "`authorized_key` removes a key", case: '^authorized_key: .*"absent"', lines: 'host: \[./home/pk/\.ssh 755 pk:root.\] for \[./home/pk/\.ssh 700 pk:pk.\]$'}
   - {row: "`authorized_key` after a last line", case: '^authorized_key: .*"absent".*broken line', lines: 'diff\.after: .broken line\\n. for .broken line.$'}
   - {row: "`authorized_key` with a `path`", case: '^authorized_key: .*(Failed to create directory|Too many levels)', lines: 'status: \w+ for failed|host: '}

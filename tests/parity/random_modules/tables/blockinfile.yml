@@ -21,6 +21,8 @@ forms:
   - always: {insertafter: [EOF, "^a", "^b", "^z", c, '(?m)^a\nb']}
   - always: {insertbefore: [BOF, "^a", "^b", "^z", '(?m)^b\nc']}
 documented:
+  - {row: "`blockinfile` finds an opening marker", case: '^blockinfile: .*printf .# END ANSIBLE MANAGED BLOCK\\+na', lines: ''}
+  - {row: "`blockinfile` with `state: absent` and `create`", case: '^blockinfile: (?=.*"create": (true|"yes"))(?=.*"absent")', lines: 'host: \[\] for \[.\./n: directory'}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^blockinfile: .*invalid group reference', lines: 'status: (ok|changed) for failed|host: '}
   - {row: "`blockinfile` creates a file", case: '^blockinfile: .*\(\?m\).*bytes-like object, got .NoneType', lines: ''}
 plain:

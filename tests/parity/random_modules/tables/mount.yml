@@ -49,6 +49,9 @@ cases:
   - ["listed; echo /a none swap sw 0 0 >> fstab", {<<: *tmpfs, src: /a, path: none, state: absent, backup: true}, *once]
   - ["echo /a swap swap sw 0 0 > fstab", {<<: *tmpfs, src: /b, path: swap, fstype: swap, state: present}, *once]
 documented:
+  - {row: "`mount` with `state: absent` cannot unmount", case: '^mount: .*"absent".*Error unmounting', lines: 'host: .*fstab:1:tmpfs /srv/pm'}
+  - {row: "`mount` with `state: absent` cannot remove", case: '^mount: .*"absent".*Error rmdir', lines: '^first status: changed for failed'}
+  - {row: "`mount` has unmounted", case: '^mount: .*"sise=1m".* after \["mounted', lines: 'host: \[./srv/pm +tmpfs[^]]*\] for \[\]'}
   - {row: '`mount` removes an entry that has a comment or only four fields', case: '^mount: .*(absent_from_fstab.*printf)', lines: ''}
   - {row: '`mount` when the fstab file is missing', case: '^mount: .*(after \[\])', lines: '^check host: \[\] for \[.\./(new/)?fstab: f'}
   - {row: '`mount` repeats an ephemeral bind mount from another file system', case: '^mount: .*(bind,ro.*already mounted)', lines: '^again status'}

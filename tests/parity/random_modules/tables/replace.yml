@@ -21,4 +21,5 @@ once:
   - [*text, {path: $D, regexp: b}]
   - ["echo b > t; chmod 600 t", {path: $D/t, regexp: b}, {become: true, become_user: nobody}]
 documented:
+  - {row: "`lineinfile` or `replace` on a file with CRLF", case: '^replace: .*\\r\\+n', lines: 'host: .*\^M|diff\.(before|after): .*\\r\\n'}
   - {row: 'a required module option is null', case: '^replace: .*"regexp": null', lines: 'status: failed for changed|host: '}

@@ -1,7 +1,7 @@
 where: lab
 reset: echo 7200 > /proc/sys/net/ipv4/tcp_keepalive_time; echo 32768 60999 > /proc/sys/net/ipv4/ip_local_port_range; echo 1 > /proc/sys/net/ipv4/tcp_sack
 states:
-  - ["", ": > t", "printf '# c\\n\\nnet.ipv4.tcp_keepalive_time = 600\\n; d\\nnet.ipv4.tcp_sack=1' > t", "printf 'net.ipv4.tcp_keepalive_time=1\\nnet.ipv4.tcp_keepalive_time=7200\\n' > t; chmod 600 t"]
+  - ["", ": > t", "printf '# c\\n\\nnet.ipv4.tcp_keepalive_time=600\\n; d\\nnet.ipv4.tcp_sack=1' > t", "printf 'net.ipv4.tcp_keepalive_time=1\\nnet.ipv4.tcp_keepalive_time=7200\\n' > t; chmod 600 t"]
 always: {sysctl_file: [$D/t]}
 forms:
   - always: {name: [net.ipv4.tcp_keepalive_time], value: [600, "600", " 7200 ", bad]}
@@ -12,6 +12,8 @@ observe: cd /proc/sys/net/ipv4; grep '' tcp_keepalive_time tcp_sack ip_local_por
 plain:
   - ["", &time {name: net.ipv4.tcp_keepalive_time, value: 600, sysctl_file: $D/t}]
 cases:
+  - ["echo 'net.ipv4.tcp_keepalive_time = 600' > t", *time]
+  - ["echo 'net.ipv4.tcp_sack = 1' > t", *time]
   - ["echo net.ipv4.tcp_keepalive_time=600 > t", *time]
   - ["echo net.ipv4.tcp_keepalive_time=600 > t", {<<: *time, state: absent}]
   - ["echo net.ipv4.tcp_keepalive_time= > t", {<<: *time, state: absent}, &once {runs: [first]}]
@@ -34,3 +36,7 @@ cases:
 left_out:
   platform: [173, 278, 293-299, 319-332, 315]
   dead: [436, 438, 248-251, 260]
+documented:
+  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^sysctl: .*tcp_sack = 1', lines: 'host: .*tcp_sack = 1.* for .*tcp_sack=1'}
+  - {row: "`sysctl` finds another key twice", case: '^sysctl: (?!.*"(name|key)": " ?net.ipv4.tcp_keepalive_time).*time=1\\+nnet.ipv4.tcp_keepalive_time=7200', lines: 'host: .*keepalive_time[=:]7200'}
+  - {row: "`sysctl` writes its file", case: '^sysctl: .*Failed to reload', lines: '^first\.changed: True for False'}

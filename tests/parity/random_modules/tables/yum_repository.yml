@@ -1,5 +1,5 @@
 states:
-  - ["", "printf '[epel]\\nname = Old\\nbaseurl = file:///a\\n' > epel.repo", "printf '# c\\n[other]\\nname=O\\nbaseurl=file:///o\\n' > epel.repo; chmod 600 epel.repo"]
+  - ["", "printf '[epel]\\nname = Old\\nbaseurl = file:///a\\n' > epel.repo", "printf '[other]\\nname = O\\nbaseurl = file:///o\\n\\n' > epel.repo; chmod 600 epel.repo"]
 always: {name: [epel], reposdir: [$D], description: [Old, Extra é]}
 options:
   file: [epel, more]
@@ -38,6 +38,7 @@ cases:
   - ["echo nonsense > epel.repo", *epel, *once]
   - ["", {<<: *epel, reposdir: $D/missing}, *once]
 documented:
+  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^yum_repository: .*name=O\\', lines: 'host: .*:name=O.* for .*:name = O'}
   - {row: 'a module fails before it runs a program, or runs another one', case: '^yum_repository: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
   - {row: 'a required module option is null', case: '^yum_repository: .*"name": null', lines: 'status: failed for changed|host: \[\] for'}
   - {row: 'an empty `file` of', case: '^yum_repository: .*"file": ""', lines: 'status: failed for changed|host: \[\] for'}

@@ -70,7 +70,7 @@ class AuthorizedKeys(part.PartSurvey):
         if not args["manage_dir"]:
             return self.with_file(keys, creates=True, makes_parents=True)
         directory = path_target(self.paths, os.path.dirname(real), {"type": "directory"}, implied=True)
-        lines = replacing.Original(real).text().splitlines()
+        lines = files.lines_of(replacing.Original(real).text())
         if self.code["edit"](lines, parsed, args) != lines:
             want_attributes(directory, {"owner": args["user"], "group": files.group_name(entry.pw_gid), "mode": "0700"})
         keys[0].reads.append(directory.identity)
@@ -101,8 +101,9 @@ class KnownHost(part.PartSurvey):
 
     def targets(self):
         """Return the host's key, and the file if that is new."""
-        self.select, row = self._select, self.code["parse"](self.args["key"] or "")
-        selector = self.args["name"].lower() + (" " + row[2] if row else "")
+        self.select = self._select
+        kinds = {row[2] for row in map(self.code["parse"], (self.args["key"] or "").split("\n")) if row}
+        selector = self.args["name"].lower() + (" " + kinds.pop() if len(kinds) == 1 else "")
         target = self.part(self.paths.real(self.args["path"]), selector)
         return self.with_file([target], creates=self.present, makes_parents=True)
 
