@@ -27,7 +27,8 @@ def check_condition(batch: Batch, task: Task, hosts: Sequence[str]) -> None:
 
     if holds(hosts[0]) is not False:
         return
-    if (other := next(filter(holds, hosts[1:]), None)) is None:
+    other = next((host for host in hosts[1:] if holds(host)), None)
+    if other is None:
         return
     message = f"'when' is true for {other}, but only {hosts[0]} is asked, so the task is skipped for all hosts"
     hint = "write a condition about all hosts, with `hostvars`, or let each host decide: `end_host`, or no `run_once`"
