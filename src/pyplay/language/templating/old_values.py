@@ -91,11 +91,13 @@ class OldValues:
 
     @staticmethod
     def as_written(variables: Any) -> Any:
-        """Return what the name `vars` stands for, given its value in later releases. Compiled templates call this."""
+        """Return the `vars` of 2.16, given that of later releases. Compiled templates call this."""
+        return _WrittenVars(variables.templar) if type(variables) is VarsView else variables
+
+    def as_output(self, variables: Any) -> Any:
+        """Like `as_written`, where the text may become output. If 2.16 rendered that later, it is rendered now."""
         signs = SIGNS.get()
-        if type(variables) is not VarsView or (signs is not None and signs.is_stored):
-            return variables  # where 2.16 rendered the text later, it is rendered now
-        return _WrittenVars(variables.templar)
+        return variables if signs is not None and signs.is_stored else self.as_written(variables)
 
     def convert(self, value: Any) -> Any:
         """Return what a template that outputs `value` gives."""
@@ -195,26 +197,30 @@ def _constants(tree: nodes.Template) -> Iterator[Any]:
 
 
 class _Rewriter(NodeTransformer):
-    _open_lookups = 0
+    _vars_through: str | None = "as_output"  # the method of `OldValues` that gives `vars` its meaning here
+
+    def _visit_children(self, node: nodes.Node, vars_through: str | None) -> None:
+        outer, self._vars_through = self._vars_through, vars_through
+        self.generic_visit(node)
+        self._vars_through = outer
 
     def visit_Call(self, node: nodes.Call) -> nodes.Node:  # noqa: N802  # Jinja's name
-        """Note where the terms of a lookup are, which 2.16 rendered again."""
+        """Leave `vars` alone in the terms of a lookup, which 2.16 rendered again."""
         is_lookup = isinstance(node.node, nodes.Name) and node.node.name in LOOKUP_FUNCTIONS
-        self._open_lookups += is_lookup
-        self.generic_visit(node)
-        self._open_lookups -= is_lookup
+        self._visit_children(node, None if is_lookup else self._vars_through)
         return node
 
     def visit_Name(self, node: nodes.Name) -> nodes.Node:  # noqa: N802  # Jinja's name
-        """Pass `vars` through `as_written`."""
-        if node.name != "vars" or node.ctx != "load" or self._open_lookups:
+        """Give `vars` its old meaning."""
+        if node.name != "vars" or node.ctx != "load" or self._vars_through is None:
             return node
-        function = nodes.EnvironmentAttribute("owner.old.as_written")
+        function = nodes.EnvironmentAttribute(f"owner.old.{self._vars_through}")
         return nodes.Call(function, [node], [], None, None).set_lineno(node.lineno)
 
     def visit_Filter(self, node: nodes.Filter | nodes.Test) -> nodes.Node:  # noqa: N802  # Jinja's name
         """Pass `a` to the filter in `a.b | default(c)`, and likewise to tests of existence."""
-        self.generic_visit(node)
+        only_measures = isinstance(node, nodes.Test) or node.name in ("length", "count")
+        self._visit_children(node, "as_written" if only_measures else self._vars_through)
         whole = node.node
         while isinstance(whole, nodes.Getattr | nodes.Getitem):
             whole = whole.node

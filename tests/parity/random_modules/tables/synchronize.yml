@@ -57,6 +57,7 @@ once:
   - ["", *push, {vars: {<<: *noting, ansible_connection: ssh, ansible_host: "::1", ansible_port: 9}}]
   - ["", *push, {vars: {<<: *noting, ansible_connection: ssh, ansible_host: localhost, ansible_port: 9}}]
 documented:
+  - {row: "`synchronize` with `link_dest`", case: '^synchronize: (?=.*"link_dest")', lines: 'status: ok for changed .*total size'}
   - {row: "`synchronize` with `link_dest`", case: '^synchronize: .*"(link_dest|quiet|existing_only)"', lines: 'status: changed for ok'}
   - {row: "`synchronize` with `link_dest`", case: '^synchronize: .*"quiet"', lines: 'host: .* for .*--quiet'}
   - {row: "`synchronize` with `delay_updates", case: '^synchronize: .*"delay_updates": (false|"no")', lines: 'skip|size'}
