@@ -89,6 +89,17 @@ def test_a_variable_that_nothing_reads(pyplay: CommandLine) -> None:
     assert (said.count("warning"), "PYPLAY_FORK is not" in said, "'PYPLAY_FORKS'" in said) == (1, True, True)
 
 
+def test_a_saved_plan_and_its_apply_warn_too(pyplay: CommandLine) -> None:
+    loop = "debug: {msg: '{% for x in text %}{{ x }}{% endfor %}'}"
+    once = """{debug: {}, run_once: true, when: "inventory_hostname == 'b'"}"""
+    play(pyplay, f"{loop}, {once}, copy: {{content: a, dest: '{{{{ playbook_dir }}}}/t'}}")
+    (pyplay.root / "t").unlink()
+    for words in (["plan", "site.yml", "-i", "a,b,c", "-c", "local", "-o", "saved"], ["apply", "saved"]):
+        done = pyplay(*words, PYPLAY_FORK="1")
+        assert done.code == 0, done.out + done.err
+        assert (done.err.count("PYPLAY_FORK is not"), done.err.count("'when' is true for b")) == (1, 1)
+
+
 def test_a_password_lookup_without_a_file_finds_the_stored_password(pyplay: CommandLine) -> None:
     pyplay.write({"length=15": "stored long ago\n"})
     task = """assert: {that: "lookup('password', 'length=15 chars=digits') == 'stored long ago'"}"""

@@ -128,7 +128,7 @@ def read_settings(
             parser.home = value
     if whole:
         errors += _unknown_key_errors(table, config, path)
-        warnings += _unread_variables(table, environ)
+        warnings += _unread_variables(table)
         warnings += _unread_parts(table, path) if path and inputs.is_file(path) else ()
     if errors:
         raise OptionsError(errors)
@@ -339,9 +339,12 @@ def _unknown_key_errors(
             yield Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, valid_keys))
 
 
-def _unread_variables(table: Sequence[Setting], environ: Mapping[str, str]) -> Iterator[Diagnostic]:
-    """Yield a warning for each `PYPLAY_…` variable that pyplay does not read."""
-    names = sorted(name for name in environ if name.startswith("PYPLAY_"))
+def _unread_variables(table: Sequence[Setting]) -> Iterator[Diagnostic]:
+    """Yield a warning for each `PYPLAY_…` variable that pyplay does not read.
+
+    These are the variables of this process, since a plan records only those that are read.
+    """
+    names = sorted(name for name in os.environ if name.startswith("PYPLAY_"))
     known = OTHER_OWN_VARIABLES.union(row.own_env for row in table) if names else OTHER_OWN_VARIABLES
     for name in names:
         if name not in known:
