@@ -52,6 +52,7 @@ GENERAL = {
     "scheduler/graph/preview.py": "what templates name",
     "language/templating/accumulation.py": "what templates name",
     "language/templating/context.py": "what templates name",
+    "language/templating/old_values.py": "what templates name",
     "plugins/api/plugin_options.py": "options of users' plugins: facts do not count, see `option_variable`",
     "language/templating/templar.py": "what templates name",
     "language/templating/untrusted_templates.py": "what templates name",
