@@ -20,8 +20,10 @@ from typing import TYPE_CHECKING, Any, cast
 from jinja2 import nodes
 from jinja2.visitor import NodeTransformer
 
-from pyplay.base.source.text import Trusted, Verbatim, origin_of
+from pyplay.base.source.text import SourceList, SourceMap, Trusted, Verbatim, origin_of
 from pyplay.language.templating.atoms import Placeholder
+from pyplay.language.templating.compiler.codegen import LOOKUP_FUNCTIONS
+from pyplay.language.templating.context import VarsView
 from pyplay.language.templating.lazy import LazyList, LazyMap
 from pyplay.language.templating.literals import MAX_LENGTH, parse_literal
 from pyplay.language.templating.memo import note_impure
@@ -86,6 +88,16 @@ class OldValues:
         """Note that a template runs that may give another template. Compiled templates call this."""
         if (signs := SIGNS.get()) is not None:
             signs.has_braces = True
+
+    @staticmethod
+    def as_written(variables: Any) -> Any:
+        """Return the `vars` of 2.16, given that of later releases. Compiled templates call this."""
+        return _WrittenVars(variables.templar) if type(variables) is VarsView else variables
+
+    def as_output(self, variables: Any) -> Any:
+        """Like `as_written`, where the text may become output. If 2.16 rendered that later, it is rendered now."""
+        signs = SIGNS.get()
+        return variables if signs is not None and signs.is_stored else self.as_written(variables)
 
     def convert(self, value: Any) -> Any:
         """Return what a template that outputs `value` gives."""
@@ -163,6 +175,21 @@ class OldValues:
         return converted if any(map(operator.is_not, converted, operands)) else None
 
 
+class _WrittenVars(VarsView):
+    """The `vars` of 2.16, in which templates are not rendered."""
+
+    def __getitem__(self, name: str) -> Any:
+        raw = self.templar.scope.get(name)
+        return self._written(raw) if type(raw) in (Trusted, SourceMap, SourceList) else super().__getitem__(name)
+
+    def _written(self, raw: Any) -> Any:
+        if type(raw) is SourceMap:
+            return LazyMap(self._written, raw)
+        if type(raw) is SourceList:
+            return LazyList(self._written, raw)
+        return str.__str__(raw) if type(raw) is Trusted and is_template(raw) else self.templar.render(raw)
+
+
 def _constants(tree: nodes.Template) -> Iterator[Any]:
     """Yield the constants in a template, and the text between its tags."""
     yield from (node.value for node in tree.find_all(nodes.Const))
@@ -170,9 +197,30 @@ def _constants(tree: nodes.Template) -> Iterator[Any]:
 
 
 class _Rewriter(NodeTransformer):
+    _vars_through: str | None = "as_output"  # the method of `OldValues` that gives `vars` its meaning here
+
+    def _visit_children(self, node: nodes.Node, vars_through: str | None) -> None:
+        outer, self._vars_through = self._vars_through, vars_through
+        self.generic_visit(node)
+        self._vars_through = outer
+
+    def visit_Call(self, node: nodes.Call) -> nodes.Node:  # noqa: N802  # Jinja's name
+        """Leave `vars` alone in the terms of a lookup, which 2.16 rendered again."""
+        is_lookup = isinstance(node.node, nodes.Name) and node.node.name in LOOKUP_FUNCTIONS
+        self._visit_children(node, None if is_lookup else self._vars_through)
+        return node
+
+    def visit_Name(self, node: nodes.Name) -> nodes.Node:  # noqa: N802  # Jinja's name
+        """Give `vars` its old meaning."""
+        if node.name != "vars" or node.ctx != "load" or self._vars_through is None:
+            return node
+        function = nodes.EnvironmentAttribute(f"owner.old.{self._vars_through}")
+        return nodes.Call(function, [node], [], None, None).set_lineno(node.lineno)
+
     def visit_Filter(self, node: nodes.Filter | nodes.Test) -> nodes.Node:  # noqa: N802  # Jinja's name
         """Pass `a` to the filter in `a.b | default(c)`, and likewise to tests of existence."""
-        self.generic_visit(node)
+        only_measures = isinstance(node, nodes.Test) or node.name in ("length", "count")
+        self._visit_children(node, "as_written" if only_measures else self._vars_through)
         whole = node.node
         while isinstance(whole, nodes.Getattr | nodes.Getitem):
             whole = whole.node
