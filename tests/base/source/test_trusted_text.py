@@ -22,6 +22,7 @@ REASONS = {
         "tasks/actions/local/set_stats.py": 1, "scheduler/batch.py": 1, "commands/explain/assignments.py": 1, "scheduler/render.py": 2, "scheduler/graph/preview.py": 1,
         "base/source/splitter.py": 1, "language/templating/conditional.py": 4, "tasks/actions/local/debug.py": 1, "language/templating/functions.py": 1, "language/templating/lazy.py": 1,
         "plugins/api/construct.py": 4, "language/variables/magic.py": 1, "tasks/projections.py": 2, "language/playbook/repeats.py": 1,
+        "scheduler/hidden_values.py": 1,
     },
     "a constant, a number or the name of a variable": {
         "playset/project.py": 1, "language/playbook/fields.py": 1, "language/playbook/taskparse.py": 1,

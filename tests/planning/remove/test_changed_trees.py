@@ -280,7 +280,8 @@ def test_a_release_in_place_keeps_all_its_settings_and_the_earlier_one_is_not_ca
         unpack = {"unarchive": {"src": f"{number}.tar", "dest": "{{ playbook_dir }}/host"}}
         lines = ["a=1", "b=1"] if number == releases else ["a=1"]
         settings = {"lineinfile": {"path": f"{APP}/main", "line": "{{ item }}"}, "loop": lines}
-        apply(unpack, settings, options=["--prune"])
+        said = apply(unpack, settings, options=["--prune"])
+    assert ".tar, restored" not in said
     undone = pyplay(*UNDO)
     assert (undone.code, (pyplay.root / "host/app/main").read_text()) == (2, "old\na=1\nb=1\n"), undone.out
     assert f"#{releases}.tar, kept" in undone.out

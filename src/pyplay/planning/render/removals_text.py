@@ -172,7 +172,9 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
 def _entry_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     """Yield a line such as `- path /etc/motd  [Greet]`, and the details below it."""
     task = ("came with: " if removal["implied"] else "") + removal["task"]
-    yield title(style.sign, _name_of(removal) + style.suffix, style.colour, task)
+    is_overwriting_archive = removal["kind"] == "archive" and _style_of(removal) == "restore"
+    suffix = ", loses only the files that it has added" if is_overwriting_archive else style.suffix
+    yield title(style.sign, _name_of(removal) + suffix, style.colour, task)
     diff = removal.get("diff", "")
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
     details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
