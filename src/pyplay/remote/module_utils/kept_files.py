@@ -15,7 +15,7 @@ from pyplay.remote.module_utils import files, replacing, walks
 
 TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
-    from typing import Iterator
+    from typing import Any, Iterator
 
 RECORDS = "/var/lib/pyplay/kept"
 # No tool hands these out. The first range also exists in containers. Source: systemd's "Users, Groups, UIDs and GIDs".
@@ -103,7 +103,8 @@ def _change_id(kind: str, paths: "list[str]", old: int, new: int) -> None:
 def _open_all(paths: "list[str]") -> "Iterator[files.FileHandle]":
     """Yield each of `paths` and all below it, without following a link."""
     for top in paths:
-        for path, name, directory in itertools.chain([(top, top, None)], walks.entries(top)):
+        below: Any = walks.entries(top)
+        for path, name, directory in itertools.chain([(top, top, None)], below):
             try:
                 yield files.FileHandle(name, directory, path)
             except FileNotFoundError:

@@ -33,7 +33,7 @@ def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool
     if "end" not in tables:
         _add_end(tables, is_running=is_running)
     if "mended" in tables:
-        _count_as_rescued(tables, dict(tables.pop("mended")))
+        _count_as_rescued(tables, {row[0]: row[1] for row in tables.pop("mended")})
     end, job = tables["end"][0], tables["scope"][0][1] if "scope" in tables else ""
     drop_running(database, "id = ?", head[0])
     drop(database, "id = ?", head[0])

@@ -37,7 +37,7 @@ def _has_other_name(kind: str, name: str, number: int) -> bool:
     return any(user.pw_uid == number and user.pw_name != name for user in pwd.getpwall())
 
 
-def _find(context: Any, item: dict) -> "Iterator[tuple[str, os.stat_result]]":
+def _find(context: Any, item: dict) -> "Iterator[tuple[str, Any]]":
     """Yield the item's paths that stay, and what is directly in them. The home of an SFTP account belongs to root."""
     for top in map(os.path.realpath, item["paths"]):
         names = os.listdir(top) if os.path.isdir(top) else []
