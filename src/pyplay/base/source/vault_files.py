@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import os
 import shlex
+import shutil
 import stat
 import subprocess
 import sys
@@ -16,7 +17,6 @@ from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.pasted import late_vault_header
 from pyplay.base.source.vault import encrypt, is_vault_text, vault_text_of
-from pyplay.remote.module_utils import xattrs
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -71,14 +71,21 @@ def _replace(path: Path, data: bytes, *, is_edit: bool) -> None:
             stream.write(data)
             if before is not None and (before.st_uid, before.st_gid) != (os.geteuid(), os.getegid()):
                 os.fchown(handle, before.st_uid, before.st_gid)
-            if is_edit and before is not None:
-                xattrs.drop_inherited_acls(handle)
-                xattrs.write_xattrs(handle, xattrs.read_xattrs(str(path)), before.st_mode)
-                os.fchmod(handle, stat.S_IMODE(before.st_mode))
+        if is_edit and before is not None:
+            _copy_permissions(path, name)
         Path(name).replace(path)
     except BaseException:
         Path(name).unlink(missing_ok=True)
         raise
+
+
+def _copy_permissions(source: Path, target: str) -> None:
+    """Give `target` the mode of `source`, and on Linux its ACL in place of any that the directory has passed on."""
+    if sys.platform == "linux":
+        with contextlib.suppress(OSError):  # it has none
+            os.removexattr(target, "system.posix_acl_access")
+    shutil.copystat(source, target)
+    os.utime(target)
 
 
 def _overwrite(path: Path, data: bytes, size: int) -> None:

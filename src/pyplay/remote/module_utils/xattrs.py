@@ -16,7 +16,7 @@ def _names(path: "str | int") -> "list[str]":
         return []
 
 
-def read_xattrs(source: "str | int", label: bool = False) -> "dict[str, bytes]":
+def read_xattrs(source: "str | int", label: bool = False) -> dict:
     """Return the extended attributes of a path or an open file, but its SELinux label only with `label`."""
     values = {}
     for name in _names(source):
@@ -35,7 +35,7 @@ def drop_inherited_acls(path: "str | int") -> None:
             os.removexattr(path, name)
 
 
-def write_xattrs(target: "str | int", values: "dict[str, bytes]", mode: int) -> None:
+def write_xattrs(target: "str | int", values: dict, mode: int) -> None:
     """Set extended attributes, skipping any that cannot be set.
 
     The ACL is adjusted to `mode` first, as chmod would do. That way it never grants more than `mode`, even briefly.
