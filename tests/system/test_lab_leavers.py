@@ -20,7 +20,8 @@ SITE = """
   tasks:
     - {group: {name: "{{ item }}"}, loop: "{{ teams }}"}
     - {user: {name: "{{ item }}", groups: "{{ teams }}"}, loop: "{{ people }}"}
-    - {file: {path: "/home/{{ item }}/.ssh", state: directory, owner: "{{ item }}", mode: "700"}, loop: "{{ people }}"}
+    - file: {path: "/home/{{ item }}/.ssh", state: directory, owner: "{{ item }}", group: "{{ item }}", mode: "700"}
+      loop: "{{ people }}"
     - {file: {path: "/srv/{{ item }}", state: directory, group: "{{ item }}", mode: "2770"}, loop: "{{ teams }}"}
 """
 WORK = """umask 077; echo home >~/.ssh/token; cp /bin/true ~/tool; chmod 4700 ~/tool; ln -s /etc/passwd ~/link
