@@ -181,3 +181,15 @@ def test_a_process_that_the_system_refuses_is_not_a_bug() -> None:
         assert files() <= before
 
     in_child(start_a_zygote)
+
+
+def test_a_zygote_and_its_workers_end_while_a_later_one_lives() -> None:
+    def start():
+        zygote = Zygote(nothing, lambda _: lambda channel: channel.recv(1))
+        zygote.send_setup([])
+        return zygote, zygote.fork()
+
+    for zygote, worker in [start(), start()]:
+        worker.socket.close()
+        assert zygote.reap(worker.pid) == "exit status 0"
+        zygote.close()

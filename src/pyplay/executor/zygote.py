@@ -20,6 +20,7 @@ import sys
 import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
+from weakref import WeakSet
 
 from pyplay.base import fork_safety
 from pyplay.base.diagnostics.bugs import (
@@ -40,6 +41,10 @@ if TYPE_CHECKING:
 _MESSAGE_SIZE = 64  # Messages are padded to this size, since macOS has no sockets that keep message boundaries.
 _REAP_SECONDS = 2.0
 _GC_THRESHOLD = 50_000  # objects
+
+# The controller's ends of the sockets to all its zygotes and workers. A new zygote closes its copies, which would keep
+# end-of-file from the other ends.
+_controller_ends = WeakSet[socket.socket]()
 
 
 class WorkerHandle:
@@ -62,6 +67,7 @@ class Zygote:
 
     def __init__(self, load: Callable[[], object], set_up: Callable[[Sequence[int]], RunWorker]) -> None:
         ours, theirs = _socket_pair()
+        _controller_ends.add(ours)
         # Skip the usual collection before freezing. It takes 25 ms and frees little, since early objects last the whole
         # run.
         gc.freeze()
@@ -71,7 +77,7 @@ class Zygote:
             with deferrable_ctrl_c(), UNINTERRUPTED:
                 self._pid = fork_safety.fork()
                 if self._pid == 0:
-                    _run_and_exit(lambda: _serve(ours, theirs, load, set_up))
+                    _run_and_exit(lambda: _serve(theirs, load, set_up))
         except OSError as error:
             ours.close()
             raise _start_error(error) from error
@@ -120,6 +126,7 @@ class Zygote:
     def _request_worker(self) -> socket.socket:
         """Request a worker and return our end of its socket; `_read_answer` reads the reply."""
         ours, theirs = _socket_pair()
+        _controller_ends.add(ours)
         self._forked = True
         try:
             self._request("fork", [theirs.fileno()])
@@ -282,19 +289,12 @@ def _run_and_exit(work: Callable[[], None]) -> None:
         os._exit(status)
 
 
-def _serve(
-    controller_end: socket.socket,
-    control: socket.socket,
-    load: Callable[[], object],
-    set_up: Callable[[Sequence[int]], RunWorker],
-) -> None:
-    """The zygote's main loop: answer requests on `control` until the controller exits.
-
-    `controller_end` is the inherited copy of the controller's end of that socket, which is closed here.
-    """
+def _serve(control: socket.socket, load: Callable[[], object], set_up: Callable[[Sequence[int]], RunWorker]) -> None:
+    """The zygote's main loop: answer requests on `control` until the controller exits."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
-    controller_end.close()
+    for end in _controller_ends:
+        end.close()
     null = os.open(os.devnull, os.O_RDONLY)
     os.dup2(null, 0)
     os.close(null)
