@@ -144,3 +144,14 @@ def test_what_a_command_does_to_the_resource_of_a_skipped_task_is_no_drift(pypla
     assert pyplay(*APPLY, "-elater=1", "--skip-tags=other").code == 0
     drifted = json.loads(pyplay("drift", "--json").out)["hosts"]["localhost"]["drifted"]
     assert [each["id"] for each in drifted] == [f"{pyplay.root}/other"]
+
+
+def test_what_an_undone_run_did_not_want_is_watched_again(pyplay):
+    line = {"lineinfile": {"path": "{{ playbook_dir }}/conf", "line": "a=1", "create": True}}
+    for name in ("old", "new"):
+        write_play(pyplay, {"name": name, **line}, {"copy": {"dest": "{{ playbook_dir }}/" + name, "content": "x"}})
+        assert pyplay(*APPLY, "--prune").code == 0
+    assert pyplay("undo", "last", "--auto-approve").code == 0
+    (pyplay.root / "old").unlink()
+    pyplay.write({"conf": "edited"})
+    assert "2 drifted" in pyplay("drift").out

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.long
 
 DIRECTORY = "{{ playbook_dir }}/{{ inventory_hostname }}"
 FILE = {"name": "Compress", "copy": {"dest": DIRECTORY + "/{{ file }}.conf", "content": "gzip\n"}, "notify": "Check"}
-TEST = {"shell": "test $(cat *.conf | wc -l) = 1 -a ! -e broken", "args": {"chdir": DIRECTORY}}
+TEST = {"shell": "test $(cat *.conf | wc -l) = 1 -a ! -e broken || ! echo refused >&2", "args": {"chdir": DIRECTORY}}
 CHECK = {"name": "Check", **TEST, "notify": "Reload"}
 RELOAD = {"name": "Reload", "shell": "ls *.conf >loaded", "args": {"chdir": DIRECTORY}}
 FLUSH = {"meta": "flush_handlers"}
@@ -109,6 +109,7 @@ def test_other_hosts_keep_their_orphans_while_a_handler_still_fails(pyplay):
     pyplay.write({"one/broken": ""})
     done = apply(pyplay, plays, "new")
     assert done.code == 2, done
+    assert "Its status was 1. refused" in done.out
     assert (files(pyplay), files(pyplay, "two")) == (["new"], ["new", "old"])
     assert states(pyplay)["one"] == ["failed", "pending"]
     (pyplay.root / "one/broken").unlink()

@@ -13,17 +13,19 @@ want, each with the last run that did.
 from __future__ import annotations
 
 from collections import defaultdict
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import WANTED
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.runs import read_runs
 from pyplay.planning.model.checkout import Checkout
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator
 
-    from pyplay.ledger.model import Document, LedgerEntry
+    from pyplay.ledger.model import Claim, Document, LedgerEntry
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.model.steps import Plan
@@ -77,10 +79,17 @@ def wanted_document(
 
 def is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
     """Whether the last runs have found that no task wants `entry` any more."""
-    return all(
-        str(claim.order) in LastWanted(ledger, claim.stack).hosts.get(claim.host, {}).get("earlier", ())
-        for claim in entry.claims
-    )
+    return all(_is_unwanted_claim(ledger, claim) for claim in entry.claims)
+
+
+def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
+    """Whether a run that has not been undone has found that."""
+    wanted = LastWanted(ledger, claim.stack)
+    if str(claim.order) not in wanted.hosts.get(claim.host, {}).get("earlier", ()):
+        return False
+    runs = [run for run in read_runs(ledger) if run.stack == claim.stack and claim.host in run.seen and not run.reverts]
+    last = wanted.of(claim.host, claim.order).name
+    return any(not run.undone for run in takewhile(lambda run: run.name != last, reversed(runs)))
 
 
 def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:

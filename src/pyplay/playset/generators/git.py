@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
 _MAX_BYTES = 32 << 20
+_UNREADABLE_HINT = "commit its files; or add its path with `exclude: true`, which removes its application"
 
 
 def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
@@ -85,7 +86,7 @@ class _Selection:
             is_selected = () in self._left_after(entry.path)
             is_unknown = entry.mode in (LINK, SUBMODULE) and self._may_select_below(entry.path)
             if is_unknown or (is_selected and entry.mode == LINK):
-                raise tree.unreadable(entry, "to leave it out, add its path with `exclude: true`")
+                raise tree.unreadable(entry, _UNREADABLE_HINT)
             if is_selected and (entry.mode in (DIRECTORY, SUBMODULE)) == self._is_of_directories:
                 found.append(entry._replace(path=os.fsencode(entry.path).decode(errors="replace")))
         return found

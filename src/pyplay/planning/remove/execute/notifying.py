@@ -410,7 +410,8 @@ class RemovalHandlers(Observer):
         if not is_handler and (result.ignored or not (result.failed or result.unreachable)):
             return
         if result.failed or result.unreachable:
-            detail = "" if result.private else f": {str(result.result.get('msg'))[:MAX_REASON_LENGTH]}"
+            reason = " ".join(str(result.result[key]) for key in ("msg", "stderr") if result.result.get(key))
+            detail = "" if result.private else f": {self._project.secrets.mask(reason)[:MAX_REASON_LENGTH]}"
             failure = f"The {'handler' if is_handler else 'task'} {name} failed on {result.host}{detail}"
             self._remover.print_line(failure)
             if not result.ignored and not iterator.state(result.host).guarded:

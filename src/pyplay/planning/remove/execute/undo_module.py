@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from pyplay.transport.shipping.build import BuiltModule
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
+_SPOOLS = ("/var/mail", "/var/spool/cron", "/var/spool/cron/crontabs", "/var/spool/cron/tabs")
 
 
 def uses_undo_module(removal: Removal) -> bool:
@@ -75,7 +76,7 @@ def account_files_item(removal: Removal, account: Attributes, entries: Iterable[
     The host looks for them in the homes, and at the paths among the `entries` of its machine.
     """
     kind, name = removal.key.id
-    paths = {account.get("home"), f"/var/mail/{name}"}
+    paths = {account.get("home"), *(f"{spool}/{name}" for spool in _SPOOLS)}
     for entry in entries:
         if entry.key.kind == "user":
             paths.add((entry.attributes or {}).get("home"))
