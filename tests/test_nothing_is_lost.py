@@ -226,7 +226,7 @@ PLACES = [
     Place("downloads, clones and unpacked archives", SCRATCH,
           "galaxy/context.py galaxy/server.py galaxy/metadata.py galaxy/network/download.py galaxy/repository.py "
           "galaxy/signatures.py galaxy/unpack.py galaxy/mirror/build.py galaxy/mirror/content_source.py galaxy/mirror/network.py "
-          "galaxy/mirror/registry.py galaxy/mirror/zips.py"),
+          "galaxy/mirror/registry.py galaxy/mirror/zips.py galaxy/checkouts.py"),
     Place("the private directory of an ansible-core, and the files for its task", SCRATCH,
           "tasks/ansible_core/server.py tasks/ansible_core/action.py tasks/ansible_core/sources.py "
           "tasks/ansible_core/environment.py tasks/ansible_core/playbook/strategy_plugins/pyplay_requests.py"),
