@@ -817,7 +817,7 @@ def run(module):
     if not os.path.isdir(dest):
         module.note_difference(dest, "", "content")
         module.fail(phrases.NO_UNPACK_DIRECTORY % dest, lacks=("path", dest))
-    was_shared = os.stat(dest).st_mode & stat.S_ISVTX
+    former_mode = os.stat(dest).st_mode
     with LocalArchive(module) as source:
         if os.path.getsize(source.path) == 0:
             module.fail("the archive %s is empty" % args["src"])
@@ -837,7 +837,7 @@ def run(module):
                 module.fail("cannot unpack %s: %s" % (args["src"], error.strerror or error))
             except RecursionError:
                 module.fail("cannot unpack %s: its directories are nested too deeply" % args["src"])
-    if was_shared and not os.stat(dest).st_mode & stat.S_ISVTX:
+    if former_mode & stat.S_ISVTX and os.stat(dest).st_mode != former_mode:
         module.warn("the shared directory %s has lost its mode to the archive's ./: unpack into another one" % dest)
     result.update(files.describe(dest), changed=changed, dest=dest, src=args["src"], handler=archive.handler)
     if args["list_files"]:

@@ -85,7 +85,7 @@ def render_arguments(task: Task, templar: Templar, names: ModuleSearch) -> dict[
                 render = partial(render_with_trust, name, raw, templar)
             else:
                 render = partial(templar.resolve, raw)
-            is_stored = bool(traits.args_are_variables or traits.statement)
+            is_stored = bool(traits.is_set_fact or traits.statement)
             render = partial(templar.compare_with_old, render, raw, is_stored=is_stored)
             args[name] = logged(("option", name), render)
             if templar.environment.secrets.expects_short:
