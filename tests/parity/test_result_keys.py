@@ -150,7 +150,7 @@ def test_results_have_the_keys_of_core(kind: str, output: str, tmp_path: Path) -
         shown(run(command, tmp_path / name, tasks, "default"))
         for name, command in (("core", f"{projects.ORACLE}/ansible-playbook"), ("ours", f"{sys.executable} -m pyplay"))
     )
-    assert len(core) > 2 * len(kinds) * (len(WAYS) - 3)
+    assert set(core) == {task["name"] for task in tasks}
     differing = [name for name, lines in core.items() if ours.get(name) != lines and name not in KINDER]
     assert {name: ours.get(name) for name in differing} == {name: core[name] for name in differing}
 
