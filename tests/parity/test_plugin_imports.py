@@ -14,7 +14,7 @@ KINDS = "action become cache callback cliconf connection filter httpapi inventor
 KINDS += " terminal test vars"
 PARTS = 24
 # These need parts of ansible-core for which pyplay has no counterpart; see plugin-compatibility.md.
-LACKING = ("connection.aws_ssm", "netcommon.plugins.connection.grpc", "netcommon.plugins.connection.persistent")
+LACKING = ("netcommon.plugins.connection.grpc", "netcommon.plugins.connection.persistent")
 SURVEY = """
 import importlib, json
 from ansible.plugins.callback import CallbackBase

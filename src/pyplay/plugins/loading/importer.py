@@ -36,7 +36,13 @@ if TYPE_CHECKING:
 ROOTS = ("ansible", COLLECTIONS_PACKAGE)
 _SHIPPED_MODULE_UTILS = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")
 _SHIMS = Path(api.__file__).parent
-_EXPORTED_PRIVATE_NAMES = ("__version__", "__getattr__", "_get_collection_metadata", "_AnsibleActionDone")
+_EXPORTED_PRIVATE_NAMES = (
+    "_common_args",
+    "__version__",
+    "__getattr__",
+    "_get_collection_metadata",
+    "_AnsibleActionDone",
+)
 _UTILS = "ansible.module_utils."
 
 
