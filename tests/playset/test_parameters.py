@@ -24,6 +24,8 @@ def play(task):
     ({"site.yml": ROLE, "ansible.cfg": "[defaults]\nroles_path=x", "x/r/tasks/main.yml": "[set_fact: path=1]"}, "x/r/tasks"),
     ({"site.yml": play("include_role: {name: a.b.c}"), "collections/ansible_collections/a/b/roles/c/vars/main.yml": "path: 1"}, "c/vars"),
     ({"site.yml": play("block: [include_tasks: '{{ os }}.yml']"), "debian.yml": "[{ping: , register: path}]"}, "debian.yml"),
+    ({"site.yml": play("include_tasks: 't{{ n }}.yml'"), **{f"t{n}.yml": "[{include_tasks: 't{{ n }}.yml', vars: {path: 1}}]" for n in range(15)}}, "t0.yml"),
+    ({"site.yml": "[{hosts: all, roles: [missing, r], tasks: [mine: {}]}]", "roles/r/tasks/main.yml": "[set_fact: path=1]"}, "r/tasks"),
     ({"site.yml": "[import_playbook: b.yml]", "b.yml": "[{hosts: all, vars_files: [v.yml]}]", "v.yml": "path: 1"}, "v.yml"),
     ({"site.yml": play("include_vars: v.yml"), "vars/v.yml": "path: 1"}, "vars/v.yml"),
     ({"group_vars/all.yml": "path: 1"}, "group_vars/all.yml"),

@@ -1,12 +1,11 @@
-"""List the variables that a playbook defines and reads, by following its files without running it.
+"""List the variables that a playbook defines and reads, without running it.
 
-The result is approximate. If the name of an included file or role is a template, every candidate counts, and all
-files of a role count, whether or not they are included.
+The result is approximate. If the name of an included file is a template, every candidate counts. All variables and
+templates of a role count, whether or not its tasks use them.
 """
 
 from __future__ import annotations
 
-import glob
 import re
 from contextlib import suppress
 from pathlib import Path
@@ -18,9 +17,11 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import RESERVED
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
-from pyplay.language.playbook.mentions import Mentions, literal_parts
+from pyplay.language.playbook.mentions import Mentions
 from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.playset.definition.selector import as_list
+from pyplay.playset.playbook_files import playbook_files
+from pyplay.run.reachable import files_like
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
@@ -30,7 +31,6 @@ if TYPE_CHECKING:
 _JINJA = TemplateEnvironment(Settings(jinja2_extensions=("jinja2.ext.do", "jinja2.ext.loopcontrols"))).jinja
 _CONDITIONS = frozenset({"when", "until", "changed_when", "failed_when", "that", "var"})
 _SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers", "block", "rescue", "always")
-_FILE_INCLUDES = frozenset({"import_playbook", "import_tasks", "include_tasks"})
 _YAML = ("", ".yml", ".yaml", ".json")
 
 
@@ -45,8 +45,13 @@ class PlaybookNames:
     def __init__(self, playbook: Path, paths: SearchPaths) -> None:
         self.defined: dict[str, tuple[Path, int]] = {}
         self.read: dict[str, Path] = {}
-        self._top, self._paths, self._seen = playbook.parent, paths, set[Path]()
-        self._tasks_file(playbook)
+        self._top = playbook.parent
+        self._seen: set[Path] = set()
+        files, roles = playbook_files(playbook, paths)
+        for file in files:
+            self._tasks(file, self._load(file))
+        for role in roles:
+            self._role(role)
         self._variable_files([self._top / "group_vars", self._top / "host_vars"])
         self._templates(self._top)
 
@@ -81,67 +86,56 @@ class PlaybookNames:
             if file.suffix in _YAML:
                 self._define_keys(file, self._load(file))
 
-    def _tasks_file(self, file: Path) -> None:
-        self._tasks(file, self._load(file))
-
     def _tasks(self, file: Path, items: Any) -> None:
-        """Follow a list of plays, blocks or tasks."""
+        """Note what a list of plays, blocks or tasks in `file` defines."""
         for item in _mappings(items):
             self._define_keys(file, item.get("vars"))
-            self._define(
-                file, [prompt["name"] for prompt in _mappings(item.get("vars_prompt")) if "name" in prompt], {}
-            )
-            self._define(file, [item["register"]] if isinstance(item.get("register"), str) else (), {})
-            self._roles(file, item.get("roles"))
+            prompts = _mappings(item.get("vars_prompt"))
+            self._define(file, [prompt["name"] for prompt in prompts if "name" in prompt], {})
+            if isinstance(item.get("register"), str):
+                self._define(file, [item["register"]], {})
+            self._role_parameters(file, item.get("roles"))
             for section in _SECTIONS:
                 self._tasks(file, item.get(section))
-            for names in as_list(item.get("vars_files", [])):
-                self._variable_files(path for name in as_list(names) for path in self._find(file, name, "vars"))
+            for alternatives in as_list(item.get("vars_files", [])):
+                for name in as_list(alternatives):
+                    self._named_variable_files(file, name)
             for key, arguments in item.items():
                 self._action(file, short_name(str(key)), arguments)
 
     def _action(self, file: Path, action: str, arguments: Any) -> None:
-        options: Mapping[str, Any] = arguments if is_map(arguments) else {}
-        words = dict(re.findall(r"(?:^|\s)(\w+)=(\S+)", arguments)) if isinstance(arguments, str) else {}
-        options = options or words
+        options: Mapping[str, Any] = {}
+        if is_map(arguments):
+            options = arguments
+        elif isinstance(arguments, str):
+            options = dict(re.findall(r"(?:^|\s)(\w+)=(\S+)", arguments))
         if action == "set_fact":
             self._define(file, options.keys() - {"cacheable"}, options)
-        elif action in ("import_role", "include_role"):
-            self._role(file, options.get("name"))
-        elif action in _FILE_INCLUDES:
-            for path in self._find(file, options.get("file", arguments), "tasks"):
-                self._tasks_file(path)
         elif action == "include_vars" and "name" in options:
             self._define(file, [options["name"]], {})
         elif action == "include_vars":
-            self._variable_files(self._find(file, options.get("file") or options.get("dir") or arguments, "vars"))
+            self._named_variable_files(file, options.get("file") or options.get("dir") or arguments)
 
-    def _roles(self, file: Path, entries: Any) -> None:
-        """Follow the `roles` of a play or the `dependencies` of a role. Keys other than keywords are parameters."""
-        for entry in entries if is_list(entries) else ():
-            if is_map(entry):
-                self._define_keys(file, entry.get("vars"))
-                self._define(file, entry.keys() - RESERVED - {"role", "vars"}, entry)
-            self._role(file, entry.get("role", entry.get("name")) if is_map(entry) else entry)
+    def _named_variable_files(self, file: Path, name: Any) -> None:
+        """Note the variables of every file that `name`, which stands in `file`, may mean."""
+        if isinstance(name, str):
+            folders = (file.parent / "vars", file.parent, self._top / "vars", self._top)
+            name = name.replace("{{ playbook_dir }}/", "")
+            self._variable_files(map(Path, files_like(name, map(str, folders))))
 
-    def _role(self, file: Path, name: Any) -> None:
-        places = [self._top / "roles", *map(Path, self._paths.roles), file.parent.parent.parent, file.parent / "roles"]
-        roles = _first_matches([*places, self._top], name)
-        if not roles and isinstance(name, str) and name.count(".") == 2:
-            namespace, collection, role = name.split(".")
-            places = (self._top / "collections", *map(Path, self._paths.collections))
-            roles = _first_matches(places, f"ansible_collections/{namespace}/{collection}/roles/{role}")
-        for role in set(roles) - self._seen:
-            self._seen.add(role)
-            self._variable_files([role / "defaults", role / "vars"])
-            self._templates(role)
-            for path in _files([role / "tasks", role / "handlers"]):
-                self._tasks_file(path)
-            for path in _files([role / "meta"]):
-                self._roles(path, meta.get("dependencies") if is_map(meta := self._load(path)) else None)
+    def _role_parameters(self, file: Path, entries: Any) -> None:
+        """Note what the `roles` of a play or the `dependencies` of a role pass. Keys other than keywords count."""
+        for entry in _mappings(entries):
+            self._define_keys(file, entry.get("vars"))
+            self._define(file, entry.keys() - RESERVED - {"role", "vars"}, entry)
 
-    def _find(self, file: Path, name: Any, folder: str) -> list[Path]:
-        return _first_matches([file.parent / folder, file.parent, self._top / folder, self._top], name)
+    def _role(self, directory: Path) -> None:
+        self._variable_files([directory / "defaults", directory / "vars"])
+        self._templates(directory)
+        for file in _files([directory / "meta"]):
+            meta = self._load(file)
+            if is_map(meta):
+                self._role_parameters(file, meta.get("dependencies"))
 
 
 def names_read(document: Any) -> set[str]:
@@ -162,20 +156,6 @@ def names_read(document: Any) -> set[str]:
 
 def _mappings(items: Any) -> list[Mapping[Any, Any]]:
     return [item for item in items if is_map(item)] if is_list(items) else []
-
-
-def _first_matches(directories: Iterable[Path], name: Any) -> list[Path]:
-    """Return the paths that `name` may stand for, in the first directory that has any. A template matches any text."""
-    if not isinstance(name, str):
-        return []
-    literals = literal_parts(_JINJA, name)
-    if not any(literals):
-        return []
-    pattern = "*".join(map(glob.escape, literals))
-    for directory in directories:
-        if found := glob.glob(pattern, root_dir=directory):  # noqa: PTH207  # `Path.glob` refuses absolute patterns
-            return [directory / path for path in sorted(found)]
-    return []
 
 
 def _files(paths: Iterable[Path]) -> Iterator[Path]:

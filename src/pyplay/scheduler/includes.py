@@ -17,6 +17,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.addresses import loop_key
+from pyplay.language.playbook.builtin import ROLE_LOAD_OPTIONS
 from pyplay.language.playbook.compile import role_handlers
 from pyplay.language.playbook.model import Block, TaskKind
 from pyplay.language.playbook.unused_plugins import late_plugins, unused_plugins
@@ -34,17 +35,6 @@ if TYPE_CHECKING:
     from pyplay.scheduler.batch import Batch
     from pyplay.scheduler.results import Results
     from pyplay.tasks.contract.messages import IncludeCall
-
-ROLE_OPTIONS = (
-    "tasks_from",
-    "vars_from",
-    "defaults_from",
-    "handlers_from",
-    "allow_duplicates",
-    "public",
-    "rolespec_validate",
-)
-
 
 _PER_HOST_ERRORS = frozenset(("missing-file", "missing-role", "missing-role-file", "two-loops"))
 """Include errors that fail only the requesting hosts, not the run. Source: observed with ansible-core."""
@@ -248,7 +238,7 @@ class Includes:
     def _load_role_blocks(self, task: Task, group: _IncludeGroup, params: Variables, *, handler: bool) -> list[Block]:
         args = group.call.args
         name = str(args.get("name") or args.get("role") or args.get("_raw_params") or "")
-        options = {key: args[key] for key in ROLE_OPTIONS if key in args}
+        options = {key: args[key] for key in ROLE_LOAD_OPTIONS if key in args}
         try:
             role, blocks = self._batch.context.loader.load_role(
                 name, task, handler=handler, params=params, apply=group.call.apply, key=group.key, **options

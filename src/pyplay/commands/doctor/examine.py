@@ -477,12 +477,12 @@ class _Examination(Reachable):
             if not file.builtin:
                 self._plugins.libraries(f"the module {task.action}", file.place, certain=certain)
 
-    def text(self, template: str, task: Task) -> str | None:
+    def texts(self, template: str, task: Task) -> list[str] | None:
         """Render a template that reads only where its task stands. Any other variable may differ in a run."""
         project = self.project
         if _PLACE_VARIABLES.issuperset(analyze_text(project.environment.jinja, template).names):
             with suppress(AuthorError):
-                return str(project.services.render(template, project.loader.plays[task.play_id], task))
+                return [str(project.services.render(template, project.loader.plays[task.play_id], task))]
         return None
 
     def stopped(self, include: Task, error: AuthorError | None, *, certain: bool) -> None:

@@ -27,6 +27,16 @@ RAW_OPTIONS = frozenset({
 
 INCLUDE_TASKS_OPTIONS = option_names("include_tasks")
 ROLE_OPTIONS = option_names("include_role")
+ROLE_LOAD_OPTIONS = (
+    "tasks_from",
+    "vars_from",
+    "defaults_from",
+    "handlers_from",
+    "allow_duplicates",
+    "public",
+    "rolespec_validate",
+)
+"""The options of `include_role` that `PlaybookLoader.load_role` takes."""
 
 
 def resolve_action(name: str) -> str:

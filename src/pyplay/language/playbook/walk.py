@@ -1,7 +1,7 @@
 """Go through the tasks of blocks in the order in which they are written, without running them.
 
 Everything that examines a play without a host uses this walk. Listings and resume use it as it is. The checks before
-a run (`run/checks/plays.py`) and `run/reachable.py`, which follows includes, are subclasses of `Visitor`.
+a run (`run/checks/plays.py`) and `include_walk.py`, which follows includes, are subclasses of `Visitor`.
 """
 
 from __future__ import annotations

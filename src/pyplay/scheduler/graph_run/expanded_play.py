@@ -5,16 +5,11 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.compile import compile_play
-from pyplay.language.playbook.model import Block, Play, Task, TaskKind
+from pyplay.language.playbook.include_walk import IncludeWalk
 from pyplay.language.playbook.uses import UNKNOWN
-from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.names import TaskNames
 from pyplay.scheduler.graph.preview import texts_on_any_host
 from pyplay.scheduler.graph.profiles import names_set_by
@@ -22,12 +17,11 @@ from pyplay.scheduler.graph.units import Unit, is_include, rewrite_tasks
 
 if TYPE_CHECKING:
     from pyplay.language.playbook.loader import PlaybookLoader
+    from pyplay.language.playbook.model import Block, Play, Task
     from pyplay.scheduler.graph_run.analyses import PlayAnalyses
 
-_ROLE_FILES = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
 
-
-class ExpandedPlay:
+class ExpandedPlay(IncludeWalk):
     """A play whose includes are expanded by `loader`, which must not be the loader that the run uses.
 
     Attributes:
@@ -37,50 +31,32 @@ class ExpandedPlay:
     """
 
     def __init__(self, analyses: PlayAnalyses, play: Play, loader: PlaybookLoader) -> None:
-        self._loader, self._profiles = loader, analyses.profiles(play)
+        super().__init__(loader)
+        self._profiles = analyses.profiles(play)
         blocks = compile_play(play)
+        for task, _ in self.walk(blocks):
+            # The name of a later include is unknown if it reads a variable that this task sets.
+            self._profiles.changing.update(names_set_by(task))
         self.names = TaskNames(blocks)
         self.included_blocks: dict[Task, list[Block]] = {}
         self.unexpanded: list[Task] = []
         self.items = rewrite_tasks(blocks, self._expand)
 
-    def with_included(self, task: Task) -> list[Task]:
-        """Return `task` and everything that it includes, at any depth."""
-        return [
-            task,
-            *(
-                included
-                for inner in tasks_of(self.included_blocks.get(task, ()))
-                for included in self.with_included(inner)
-            ),
-        ]
+    def texts(self, template: str, task: Task) -> list[str] | None:
+        """Return what `template` gives on any host, or None if that is unknown on one."""
+        texts = texts_on_any_host(self._profiles.variables, self._profiles.changing, template, task)
+        if any(UNKNOWN in text for text in texts):
+            return None
+        return texts
 
-    def _expand(self, task: Task, *outer_includes: Task) -> list[Unit]:
-        """Return `task`, followed by the tasks that it includes. An include that includes itself is not expanded."""
-        self._profiles.changing.update(names_set_by(task))
+    def _expand(self, task: Task) -> list[Unit]:
+        """Return `task`, followed by the tasks that it includes."""
         if not is_include(task):
             return [task]
-        blocks = None if any(task.origin == outer.origin for outer in outer_includes) else self._load(task)
-        if blocks is None:
+        if task in self.unread or task not in self.included:  # the latter if it includes itself
             self.unexpanded.append(task)
             return [task]
+        blocks = self.included[task]
         self.names.add(blocks, task)
         self.included_blocks[task] = blocks
-        return [task, *rewrite_tasks(blocks, lambda inner: self._expand(inner, task, *outer_includes))]
-
-    def _load(self, task: Task) -> list[Block] | None:
-        """Load every file or role that the include `task` may name on any host. Return None if one is unknown."""
-        profiles = self._profiles
-        options = [name for name in ("name", RAW, *_ROLE_FILES) if name in task.args]
-        choices = [texts_on_any_host(profiles.variables, profiles.changing, task.args[name], task) for name in options]
-        if options and not any(UNKNOWN in text for texts in choices for text in texts):
-            with suppress(PlaybookError):  # the run reports the error if it gets there
-                calls = [dict(zip(options, texts, strict=True)) for texts in product(*choices)]
-                return [block for call in calls for block in self._load_blocks(task, call)]
-        return None
-
-    def _load_blocks(self, task: Task, call: dict[str, Any]) -> list[Block]:
-        name = call.pop("name", "") or call.pop(RAW, "")
-        if task.kind is TaskKind.INCLUDE_ROLE:
-            return self._loader.load_role(name, task, **call)[1]
-        return self._loader.load_tasks(name, task)
+        return [task, *rewrite_tasks(blocks, self._expand)]

@@ -2,21 +2,17 @@
 
 A skipped `include_tasks: web.yml` loads nothing, but the tasks of `web.yml` may still want their resources. So the file
 is read here, without running it. That is impossible if its name is a template.
-
-An *address* names a task across runs, as in `site.yml > Web > Sites`. The *stable* address leaves out the loop items of
-includes.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.compile import compile_handlers, role_handlers
+from pyplay.language.playbook.include_walk import IncludeWalk
 from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
-from pyplay.language.templating.syntax import is_template
 from pyplay.planning.record.read_records import project_reads
 
 if TYPE_CHECKING:
@@ -67,37 +63,15 @@ class IncludeReader:
     """Loads the tasks of includes without running them."""
 
     def __init__(self, project: Project) -> None:
-        self._loader = project.loader
-        self._included: dict[Task, list[IncludedTask]] = {}
+        # This walk renders no template. The variables that would name the file are the very ones in doubt.
+        self._walk = IncludeWalk(project.loader)
+        self._walked: set[Task] = set()
 
-    def with_included(self, task: Task, outer: tuple[str, ...] = ()) -> list[IncludedTask]:
+    def with_included(self, task: Task) -> list[IncludedTask]:
         """Return `task`, followed by the tasks that it includes at any depth.
 
-        The ledger may have recorded those tasks under other addresses. `outer` stops an include that includes itself.
+        The ledger may have recorded those tasks under other addresses.
         """
-        if task.kind not in INCLUDES or task.origin.shown in outer:
-            return [IncludedTask(task)]
-        if task not in self._included:
-            tasks = self._load(task)
-            included = [IncludedTask(task, is_unread=tasks is None)]
-            for inner in tasks or ():
-                included += self.with_included(inner, (*outer, task.origin.shown))
-            self._included[task] = included
-        return self._included[task]
-
-    def _load(self, include: Task) -> list[Task] | None:
-        """Return the tasks that `include` would load, or None if its name is a template or it cannot be loaded."""
-        if include.repeat is not None and include.body is None:  # a pause or a further attempt brings no other tasks
-            return []
-        args = include.args
-        name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
-        options = {"tasks_from": args["tasks_from"]} if "tasks_from" in args else {}
-        if not isinstance(name, str) or any(map(is_template, (name, *options.values()))):
-            return None
-        try:
-            if include.kind is TaskKind.INCLUDE_ROLE:
-                _role, blocks = self._loader.load_role(name, include, **options)
-                return tasks_of(blocks)
-            return tasks_of(self._loader.load_tasks(name, include))
-        except AuthorError:
-            return None
+        if task not in self._walked:
+            self._walked.update(inner for inner, _ in self._walk.walk([task]))
+        return [IncludedTask(inner, is_unread=inner in self._walk.unread) for inner in self._walk.with_included(task)]
