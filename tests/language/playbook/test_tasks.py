@@ -4,6 +4,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.text import Trusted
 from pyplay.language.playbook.model import TaskKind
@@ -192,6 +193,19 @@ FAULTS = [
     ("- debug: {}\n  wehn: x\n- name: y\n- copy:\n  register: 1x", [("unknown-keyword", 4), ("no-action", 5), ("bad-value", 7)]),
     ("- ping:\n  throttle: few", [("bad-value", 4)]),
 ]  # fmt: skip
+
+
+@pytest.mark.parametrize(("text", "advice"), [
+    pytest.param("- command: x\n  always_run: true", "check_mode: false", id="beside a module"),
+    pytest.param("- action: ping\n  sudo_user: x", "become_user", id="beside action"),
+    pytest.param("- block: []\n  sudo: true", "become", id="on a block"),
+])  # fmt: skip
+def test_a_removed_keyword_is_named_with_the_form_of_today(project: Project, text: str, advice: str) -> None:
+    with pytest.raises(PlaybookError) as raised:
+        project.tasks(text)
+    (error,) = raised.value.diagnostics
+    assert "is a keyword of old Ansible releases" in error.message
+    assert advice in error.help
 
 
 @pytest.mark.parametrize(("text", "expected"), FAULTS)

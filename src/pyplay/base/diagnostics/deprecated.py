@@ -79,6 +79,27 @@ OLD_FORMS: Mapping[str, tuple[str, str, str]] = {
 }
 """For each code: the release of ansible-core that removed the form, the message and the advice. See `old_form`."""
 
+REMOVED_KEYWORDS: Mapping[str, str] = {
+    "always_run": "write `check_mode: false` for `always_run: true`",
+    "sudo": "write `become`",
+    "sudo_user": "write `become_user`",
+    "sudo_exe": "write `become_exe`",
+    "sudo_flags": "write `become_flags`",
+    "sudo_pass": "set the variable `ansible_become_password`",
+    "su": "write `become`, with `become_method: su`",
+    "su_user": "write `become_user`, with `become_method: su`",
+    "su_exe": "write `become_exe`",
+    "su_flags": "write `become_flags`",
+    "su_pass": "set the variable `ansible_become_password`",
+    "first_available_file": "write `with_first_found`, and use `{{ item }}` as the file",
+    "static": "write `import_tasks` for `static: true`, and `include_tasks` for `static: false`",
+    "only_if": "write `when`",
+    "accelerate": "remove it: a host's connection stays open anyway",
+    "accelerate_port": "remove it: a host's connection stays open anyway",
+    "accelerate_ipv6": "remove it: a host's connection stays open anyway",
+}
+"""Keywords that were gone before ansible-core 2.16, so that no `compat` accepts them, and today's form of each."""
+
 _REMOVAL_VERSIONS = {"follow-redirects": "2.22", "injected-fact": "2.24", "vars-dictionary": "2.24"}
 
 ONCE_PER_RUN = frozenset({"injected-fact"})

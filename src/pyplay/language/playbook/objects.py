@@ -9,6 +9,7 @@ import re
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.diagnostics.deprecated import REMOVED_KEYWORDS
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.suggest import did_you_mean, nearest
 from pyplay.base.source.shapes import is_list, is_map
@@ -148,6 +149,8 @@ def report_unknown_keyword(
         message, hint = f"{describe(key)} is not a keyword", "keys must be strings; quote this one if it is intended"
     elif text in OWN_VARIABLES:
         message, hint = f"'{text}' is a variable, not a keyword", "put it under `vars:`"
+    elif text in REMOVED_KEYWORDS:
+        message, hint = f"'{text}' is a keyword of old Ansible releases, and has been removed", REMOVED_KEYWORDS[text]
     elif row is not None and text not in table:
         places = " and ".join(f"{place}s" for place in KINDS if place in row.on)
         message, hint = f"a {kind} does not take '{text}'", f"it is allowed on {places}"
@@ -162,12 +165,12 @@ def _keywords_accepting(table: Collection[str], value: Any) -> Collection[str]:
     """Return the keywords in `table` that could take `value`, to narrow down the suggestions for a typo."""
     holds_mappings = is_list(value) and any(map(is_map, value))
     # A keyword that takes tasks or roles is a candidate only if the value is empty or is a list of mappings.
-    candidates = [
-        name
-        for name in table
-        if (row := keywords.KEYWORDS.get(name)) is None
-        or (row.takes in _NESTED_TYPES) <= (holds_mappings or value is None)
-    ]
+    may_be_nested = holds_mappings or value is None
+    candidates: list[str] = []
+    for name in table:
+        row = keywords.KEYWORDS.get(name)
+        if may_be_nested or row is None or row.takes not in _NESTED_TYPES:
+            candidates.append(name)
     if holds_mappings:
         return [
             name

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.deprecated import MODULES
+from pyplay.base.diagnostics.deprecated import MODULES, REMOVED_KEYWORDS
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean, nearest
@@ -186,7 +186,10 @@ class TaskParser:
         return action_keys[0]
 
     def _likely_modules(self, names: list[str], kind: str, *, has_long_form: bool) -> list[str]:
-        """Return the unknown keys that look like module names rather than misspelt keywords."""
+        """Return the unknown keys that look like module names rather than misspelt or removed keywords."""
+        others = [name for name in names if name not in REMOVED_KEYWORDS]
+        if others or has_long_form:  # otherwise one may be the user's own module, say `sudo`
+            names = others
         definite = [name for name in names if builtin.is_builtin(name) or name.count(".") >= 2]
         if definite or has_long_form:
             table = keywords.keywords_of(kind)
