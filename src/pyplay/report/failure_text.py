@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list
 from pyplay.report.dump import dump
-from pyplay.report.failures import EXITED_WITH, failure_reason, plain_message
+from pyplay.report.failures import EXITED_WITH, failure_reason, plain_message, without_contradiction
 from pyplay.report.shown import clean
 
 if TYPE_CHECKING:
@@ -53,6 +53,7 @@ def failure_text(result: ResultView, action: str, host: str, *, private: bool, v
     """Return the text of the failed `result` of `host`. `private` means that the task has `no_log`."""
     if private:
         return FailureText("the result is hidden by no_log")
+    result = without_contradiction(result)
     values = clean(result, verbosity=verbosity, action=action)
     place = f" ({result.get('_ansible_origin')})"  # the source line below the failure has it
     msg = plain_message(_as_text(result.get("msg") or ""), host).removesuffix(place)

@@ -17,6 +17,8 @@ if TYPE_CHECKING:
 
 _NON_ZERO = "The command exited with a non-zero return code. Its status was"  # playbooks test these words
 EXITED_WITH = "The command exited with status"
+NO_LONGER_MATCHES = "The host no longer matches the plan, so this task and the remaining ones are not applied."
+SEE_BELOW = "The apply stops here. The reason is below the recap."
 _MAX_MESSAGE_LINES = 12
 """How many lines of a failure message are shown. The rest are replaced by "(N more lines)"."""
 
@@ -99,6 +101,14 @@ def plain_message(message: str, host: str = "") -> str:
     """Return a failure's `message` for a person who already reads that it is a failure, and on which `host`."""
     message = message.removeprefix("Task failed: ").replace(_NON_ZERO, EXITED_WITH, 1)
     return re.sub(rf"^{re.escape(host)} \((\S+)\): ", r"\1: ", message) if host else message
+
+
+def without_contradiction(result: ResultView) -> ResultView:
+    """Return `result` for a person. If an apply has stopped the host, its summary says why, so this does not."""
+    if result.get("msg") != NO_LONGER_MATCHES:
+        return result
+    shown = {key: value for key, value in result.items() if key != "contradiction"}
+    return shown | {"msg": SEE_BELOW}
 
 
 def failure_reason(result: ResultView) -> str:

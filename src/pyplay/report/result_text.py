@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.report.dump import dump
+from pyplay.report.failures import without_contradiction
 from pyplay.report.shown import clean, is_verbose
 
 if TYPE_CHECKING:
@@ -20,7 +21,7 @@ def result_text(
     Whether JSON is indented depends on `form.pretty`, or on the argument `pretty` if `form.pretty` is None. If both are
     None, only results such as those of `debug` are indented. At -vvv, JSON is indented unless `form.pretty` is False.
     """
-    shown = clean(result, verbosity=verbosity, action=action)
+    shown = clean(without_contradiction(result), verbosity=verbosity, action=action)
     if form.sections:
         return with_sections(shown, form.indent)
     if form.yaml:

@@ -46,7 +46,9 @@ def test_a_difference_stops_only_its_host_and_before_any_task(pyplay: Any) -> No
     done = pyplay("apply", "saved")
     assert (done.code, stopped(done.out)) == (6, set(hosts[:-2])), done.out + done.err
     assert {path.stem for path in pyplay.root.glob("*.ran")} == {"neighbour", "touched"}
-    assert "+hotfix" in done.out
+    assert "\n    +hotfix\n" in done.out
+    assert done.out.count("hotfix") == 1
+    assert done.out.count("no longer matches") == len(hosts[:-2])
 
 
 @pytest.mark.long

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.ledger.resources.model import DIGESTS, Attributes
+from pyplay.report.failures import NO_LONGER_MATCHES
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import SecretFiles
 
@@ -31,8 +32,7 @@ CONTRADICTION = "contradiction"
 
 def halting_result(lines: Sequence[str]) -> Result:
     """Return the result of the task at which a host stops. `lines` say how it differs from the plan."""
-    message = "The host no longer matches the plan, so this task and the remaining ones are not applied."
-    return {"failed": True, "changed": False, "msg": message, CONTRADICTION: list(lines)}
+    return {"failed": True, "changed": False, "msg": NO_LONGER_MATCHES, CONTRADICTION: list(lines)}
 
 
 def has_same_state(approved: Call, observed: Sequence[Resource]) -> bool:

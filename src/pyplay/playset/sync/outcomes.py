@@ -9,6 +9,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.playset.rollout.state import Health, JobEnd
+from pyplay.report.failures import NO_LONGER_MATCHES, SEE_BELOW
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -39,7 +40,10 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> JobEnd:
         # Report the last failure of the host whose name sorts first, so that the reason does not depend on timing.
         failure = min(reversed(failures), key=lambda match: match[1])
         message = _MESSAGE.search(failure[0])
-        return _failure(f"{failure[1]}: {message[1] if message else states[failure[1]]}", states)
+        reason = message[1] if message else states[failure[1]]
+        if reason == SEE_BELOW:
+            reason = NO_LONGER_MATCHES
+        return _failure(f"{failure[1]}: {reason}", states)
     if "error[empty-limit]" in output:
         return _failure("none of its hosts is in the inventory any more", states)
     error = _ERROR.search(output)
