@@ -142,3 +142,19 @@ def test_click_through_the_fleet(state, open_report, tmp_path) -> None:
     page.select_option("#state", "ok")
     page.fill("#host", "WEB5")
     assert page.inner_text("#count") == "11 of 62 rows"
+
+
+@pytest.mark.long
+def test_the_tiles_of_the_fleet_add_up_and_names_stay_whole(state, open_report) -> None:
+    long_name = "web-frontend-01.eu-west-1.production.example.org"
+    record(state, "first", {"Task": {long_name: "ok", "db": "ok"}})
+    recorder = begin(state, "second")
+    recorder.handler_changed(("/ops", "site.yml"), "db", "key", "Restart", is_pending=True)
+    recorder.end("failed", 2)
+    record(state, "third", {"Task": {"db": "failed"}})
+    page = open_report("-i", f"{long_name},db", "--format", "html", command=["status"])
+    assert page.locator("#state option").all_inner_texts() == ["any", "failed", "pending", "ok"]
+    assert page.inner_text("#totals").split() == ["2", "hosts", "1", "failed", "1", "ok"]
+    count_lines = "cell => { const text = new Range(); text.selectNode(cell.firstChild); return text.getClientRects().length }"
+    page.set_viewport_size({"width": 700, "height": 600})
+    assert page.locator("#fleet td", has_text=long_name).evaluate(count_lines) == 1

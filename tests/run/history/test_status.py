@@ -282,6 +282,16 @@ def test_a_row_names_the_task_and_the_first_line_without_secrets(pyplay, status)
     assert ("at 'Build': no " in page, "hunter" in page + a) == (True, False)
 
 
+def test_the_note_of_a_failed_command_has_its_last_line_of_stderr(pyplay, status) -> None:
+    script = "echo a warning >&2; echo disk full for {{ ansible_password }} >&2; exit 3"
+    Site(pyplay).write(play({"name": "Build", "shell": script}, hosts="a"))
+    pyplay(*RUN, "-e", "ansible_password=hunter-2-secret")
+    table = status("-i", "hosts").out
+    assert "at 'Build': The command exited with status 3: disk full for " in table
+    assert "warning" not in table
+    assert "hunter" not in table
+
+
 @pytest.mark.usefixtures("has_run")
 @pytest.mark.parametrize(
     ("plays", "words", "expected"),

@@ -28,3 +28,16 @@ def test_runs_name_their_directories(directories, shown):
     runs = [run | {"totals": {"changed": 0}, "check_mode": False, "directory": each} for each in directories]
     _, *lines = list_lines(runs, lambda text, _: text)
     assert [line.split()[-2] for line in lines] == shown
+
+
+@pytest.mark.parametrize("width", [100, None], ids=["a terminal", "a pipe"])
+def test_usual_runs_fit_a_hundred_columns_with_one_line_each(width):
+    run = {
+        "id": "20260101-000000-cd4cb49", "began": "2026-01-01T00:00:00", "outcome": "failed", "seconds": 100,
+        "hosts": 500, "totals": {"changed": 1200}, "check_mode": False, "directory": "/ops",
+        "command": "pyplay apply site.yml -i production.ini",
+    }  # fmt: skip
+    _, line = list_lines([run], lambda text, _: text, width)
+    assert "2026-01-01" in line or "2025-12-31" in line
+    assert line.endswith(f"1200     {run['command']}")
+    assert len(line) <= 100

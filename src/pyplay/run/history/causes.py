@@ -37,9 +37,16 @@ class Causes:
         summary, error = self._database.execute(_ENDING, (run_id,)).fetchone() or ("", None)
         if host in failures or (failures and not error):
             failed_host, task, sealed = failures.get(host) or next(iter(failures.values()))
-            return {"host": failed_host, "task": task, "message": self._first_line(run_id, sealed or error)}
-        message = self._first_line(run_id, error) or summary
-        return {"host": None, "task": None, "message": message} if message else None
+            return {
+                "host": failed_host,
+                "task": task,
+                "message": self._first_line(run_id, sealed or error, "failure"),
+                "stderr": self._first_line(run_id, sealed, "stderr"),
+            }
+        message = self._first_line(run_id, error, "failure") or summary
+        if not message:
+            return None
+        return {"host": None, "task": None, "message": message, "stderr": None}
 
     def failure_before(self, failure: sqlite3.Row) -> sqlite3.Row | None:
         """Return the finding of the failure that the same host and playbook have had before `failure`, if any."""
@@ -52,6 +59,8 @@ class Causes:
             failures.setdefault(row["host"], row)
         return failures
 
-    def _first_line(self, run_id: str, sealed: str | None) -> str | None:
-        texts = (self._outputs(run_id).open(sealed) if sealed else None) or {}
-        return one_line(texts.get("failure", "").strip().partition("\n")[0][:_MAX_MESSAGE]) or None
+    def _first_line(self, run_id: str, sealed: str | None, part: str) -> str | None:
+        if not sealed:
+            return None
+        texts = self._outputs(run_id).open(sealed) or {}
+        return one_line(texts.get(part, "").strip().partition("\n")[0][:_MAX_MESSAGE]) or None

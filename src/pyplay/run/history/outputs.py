@@ -20,7 +20,10 @@ _PURPOSE = "history"
 
 
 class Outputs:
-    """Encrypts and decrypts the outputs of the run `run_id`. An output has the texts `failure` and `diff`."""
+    """Encrypts and decrypts the outputs of the run `run_id`.
+
+    An output may have the texts `failure` and `diff`, and `stderr`, the last line of that of a failed command.
+    """
 
     def __init__(self, run_id: str) -> None:
         self._run_id = run_id

@@ -179,6 +179,7 @@ class History:
             key = Outputs(run["id"])
             for number, sealed in self._rows("SELECT result, sealed FROM outputs WHERE run = ? AND result", run["run"]):
                 texts = key.open(sealed) or {"locked": True}
+                texts.pop("stderr", None)  # the failure has it, too
                 results[number] |= {part: text for part, text in texts.items() if diffs or part != "diff"}
         return [
             task | {"seconds": max(r["seconds"] for r in task["results"])} for task in tasks.values() if task["results"]

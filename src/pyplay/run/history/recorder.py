@@ -373,6 +373,10 @@ class HistoryRecorder(Reporter):
         texts = self._texts.setdefault((ended.host, ended.task_id), {})
         if text and len(texts.get(part, "")) <= _MAX_OUTPUT:
             texts[part] = texts.get(part, "") + self._mask(text)
+        if part == "failure" and values.get("rc") and values.get("stderr"):
+            # A command's message has only its status. It is masked first, since a secret may have several lines.
+            last_line = self._mask(str(values["stderr"])).strip().rpartition("\n")[2]
+            texts.setdefault("stderr", last_line)
 
     def _add_output(self, result: int, texts: Mapping[str, str]) -> None:
         if encrypted := self._run.outputs.encrypt({part: printable(_shorten(text)) for part, text in texts.items()}):

@@ -38,12 +38,18 @@ def table_lines(status: Document, paint: Paint, width: int | None = None) -> Ite
     for line, (state, *_) in zip(lines, cells, strict=True):
         colour = "error" if state in PROBLEMS else "ok" if state == "ok" else "changed"
         yield paint(state, colour) + line.removeprefix(state)
-    worst = {row["host"]: row["state"] for row in sorted(rows, key=lambda row: -STATES.index(row["state"]))}
-    counts = Counter(worst.values())
-    totals = ", ".join(f"{counts[state]} {state}" for state in STATES if counts[state])
+    totals = ", ".join(f"{count} {state}" for state, count in hosts_by_worst_state(status).items())
     yield ""
     yield f"{status['hosts']} host{'' if status['hosts'] == 1 else 's'}{totals and ': '}{totals}."
     yield from (paint(line, "error") for line in not_started_lines(status))
+
+
+def hosts_by_worst_state(status: Document) -> dict[str, int]:
+    """Return the number of hosts by state. Each host counts once, with its worst state under any playbook."""
+    best_first = sorted(status["rows"], key=lambda row: -STATES.index(row["state"]))
+    worst = {row["host"]: row["state"] for row in best_first}
+    counts = Counter(worst.values())
+    return {state: counts[state] for state in STATES if counts[state]}
 
 
 def not_started_lines(status: Document) -> Iterator[str]:
@@ -76,12 +82,8 @@ def notes(row: Document) -> Iterator[str]:
     """Yield what is outstanding on the host of `row`."""
     if "unfinished" in row["states"]:
         yield "still running, or ended without a report"
-    if cause := row["cause"]:
-        place = f" on {cause['host']}" if cause["host"] != one_line(row["host"]) else ""
-        is_past = "incomplete" in row["states"] and not row["error"]
-        lead = "no whole run since the failure " if is_past else ""
-        message = plain_message(cause["message"] or "", cause["host"] or "").removesuffix(".")
-        yield lead + ": ".join(filter(None, [cause["task"] and f"at '{cause['task']}'{place}", message]))
+    if row["cause"]:
+        yield _cause_note(row)
     if row["locked_out"]:
         yield f"locked out after run {row['locked_out']['id']}: {row['locked_out']['result']}"
     if row["error"]:
@@ -98,6 +100,24 @@ def notes(row: Document) -> Iterator[str]:
             yield f"{row[key]['changes']} {verb}"
         if row[key] and row[key]["result"] not in ("ok", "partial"):
             yield f"last {check}: {row[key]['result']}"
+
+
+def _cause_note(row: Document) -> str:
+    """Return where and why the host has failed: "at 'Migrate': The command exited with status 3: disk full"."""
+    cause = row["cause"]
+    place = ""
+    if cause["task"]:
+        place = f"at '{cause['task']}'"
+        if cause["host"] != one_line(row["host"]):
+            place += f" on {cause['host']}"
+    message = plain_message(cause["message"] or "", cause["host"] or "").removesuffix(".")
+    parts = [place, message]
+    if cause["stderr"] and cause["stderr"].removesuffix(".") not in message:  # a module may quote its program
+        parts.append(cause["stderr"])
+    note = ": ".join(filter(None, parts))
+    if "incomplete" in row["states"] and not row["error"]:
+        return f"no whole run since the failure {note}"
+    return note
 
 
 def name_lines(status: Document) -> list[str]:

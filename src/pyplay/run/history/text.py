@@ -31,11 +31,16 @@ _COLOURS = {
     "rescued": "warn",
 }
 _RECAP_HOSTS = 30
+_USUAL_WIDTH = 100
+_COMMAND_ROOM = 36  # no column is left out to make room for a longer command
 _INDENT = "    "
 
 
 def list_lines(runs: Sequence[Document], paint: Paint, width: int | None = None) -> Iterator[str]:
-    """Yield a table of runs that fits `width` columns. Runs from several directories name theirs."""
+    """Yield a table of runs that fits `width` columns. Runs from several directories name theirs.
+
+    Without a `width`, as in a pipe, the table is made for 100 columns, but a long command stays on the line of its run.
+    """
     names = Counter(PurePath(directory).name for directory in {run["directory"] for run in runs})
 
     def directory_of(run: Document) -> str:
@@ -45,7 +50,7 @@ def list_lines(runs: Sequence[Document], paint: Paint, width: int | None = None)
     rows = [
         (
             run["id"],
-            local_time(run["began"]),
+            local_time(run["began"])[:-3],
             run["outcome"],
             _duration(run["seconds"]),
             str(run["hosts"]),
@@ -56,7 +61,12 @@ def list_lines(runs: Sequence[Document], paint: Paint, width: int | None = None)
         for run in runs
     ]
     titles = ("RUN", "BEGAN", "OUTCOME", "TIME", "HOSTS", "CHANGED", "DIRECTORY" * (names.total() > 1), "COMMAND")
-    lines = fitted_table([titles, *rows], width, ("TIME", "BEGAN", "HOSTS"), room=24)
+    spare = ("TIME", "HOSTS", "BEGAN")
+    room = min(_COMMAND_ROOM, max((len(run["command"]) for run in runs), default=0))
+    if width is None:
+        lines = table(_without_spare([titles, *rows], _USUAL_WIDTH, spare, room))
+    else:
+        lines = fitted_table([titles, *rows], width, spare, room=room)
     yield next(lines)
     for line, run in zip(lines, runs, strict=True):
         yield line.replace(f"  {run['outcome']}", f"  {_painted(run['outcome'], paint)}", 1)
@@ -203,15 +213,25 @@ def fitted_table(rows: Sequence[Sequence[str]], width: int | None, spare: Sequen
     The `spare` columns are left out in turn, until the last column has `room`. A last cell that is too long goes below
     its row, and is broken between words.
     """
-    for title in spare:
-        if width and len(next(table([(*row[:-1], "x" * room) for row in rows]))) > width:
-            rows = [[cell for cell, name in zip(row, rows[0], strict=True) if name != title] for row in rows]
+    if width:
+        rows = _without_spare(rows, width, spare, room)
     for line, row in zip(table(rows), rows, strict=True):
         if not width or len(line) <= width:
             yield line
             continue
         below = textwrap.wrap(row[-1], max(1, width - len(_INDENT)), break_long_words=False, break_on_hyphens=False)
         yield f"\n{_INDENT}".join([line.removesuffix(row[-1].rstrip()).rstrip(), *below])
+
+
+def _without_spare(
+    rows: Sequence[Sequence[str]], width: int, spare: Sequence[str], room: int
+) -> Sequence[Sequence[str]]:
+    """Return `rows` without as many `spare` columns as it takes to give the last column `room` within `width`."""
+    for title in spare:
+        needed = len(next(table([(*row[:-1], "x" * room) for row in rows])))
+        if needed > width:
+            rows = [[cell for cell, name in zip(row, rows[0], strict=True) if name != title] for row in rows]
+    return rows
 
 
 def terminal_width() -> int | None:

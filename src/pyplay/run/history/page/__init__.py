@@ -15,7 +15,7 @@ from importlib.resources import files
 from string import Template
 from typing import TYPE_CHECKING, Any
 
-from pyplay.run.history.status_text import not_started_lines, notes, table_lines
+from pyplay.run.history.status_text import hosts_by_worst_state, not_started_lines, notes, table_lines
 from pyplay.run.history.text import LOCKED, show_lines
 
 if TYPE_CHECKING:
@@ -48,6 +48,7 @@ def fleet_page(status: Document) -> str:
     ]
     fleet = {key: value for key, value in status.items() if key != "rows"} | {"time": datetime.now(UTC).isoformat()}
     fleet["not_started"] = [*not_started_lines(status)]
+    fleet["tiles"] = hosts_by_worst_state(status)
     data = {"fleet": fleet, "rows": rows, "runs": [dict(items) for items in runs]}
     title = f"pyplay status of {status['inventory']}"
     return _page("fleet", title, [title, *table_lines(status, lambda text, _: text)], data)

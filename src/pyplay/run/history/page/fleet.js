@@ -54,8 +54,8 @@ byId("name").append(`pyplay status · ${fleet.inventory} · ${moment(fleet.time)
 byId("outcome").append(fleet.has_problems ? element("span", "badge failed", "needs attention") : badge("ok"));
 byId("outdated").after(...fleet.not_started.map((line) => element("p", "", line)));
 byId("outdated").hidden = fleet.complete;
-for (const [name, count] of Object.entries({ hosts: fleet.hosts, ...fleet.totals })) {
+for (const [name, count] of Object.entries({ hosts: fleet.hosts, ...fleet.tiles })) {
   if (count) byId("totals").append(element("div", name, element("b", "", number(count)), name));
-  if (fleet.totals[name]) byId("state").append(element("option", "", name));
 }
+byId("state").append(...STATES.filter((name) => fleet.totals[name]).map((name) => element("option", "", name)));
 start(["host", "playbook", "state"], update);
