@@ -13,8 +13,6 @@ pytestmark = [pytest.mark.parity, needs_new]
 KINDS = "action become cache callback cliconf connection filter httpapi inventory lookup netconf shell strategy"
 KINDS += " terminal test vars"
 PARTS = 24
-# These need parts of ansible-core for which pyplay has no counterpart; see plugin-compatibility.md.
-LACKING = ("netcommon.plugins.connection.grpc", "netcommon.plugins.connection.persistent")
 SURVEY = """
 import importlib, json
 from ansible.plugins.callback import CallbackBase
@@ -55,4 +53,4 @@ def test_the_plugins_of_the_package_load(pyplay, part):
     pyplay("site.yml")
     ours = json.loads((pyplay.root / "errors.json").read_text())
     assert len(theirs) < len(names) / 2, theirs
-    assert not {name: error for name, error in ours.items() if name not in theirs and not name.endswith(LACKING)}
+    assert not {name: error for name, error in ours.items() if name not in theirs}

@@ -10,6 +10,7 @@ CLASS = "class ActionModule: pass"
 
 @pytest.mark.parametrize(("code", "name", "status"), [
     ("import ansible.executor.play_iterator", "ansible.executor.play_iterator", 1),
+    ("from ansible.plugins.connection import NetworkConnectionBase", "ansible.plugins.connection.NetworkConnectionBase", 1),
     ("from ..plugin_utils import deep", "ansible.errors.Unheard", 1),
     ("from ansible import constants as C\ndef late(): return C.UNHEARD", "ansible.constants.UNHEARD", 0),
     ("try:\n  import ansible.executor.play_iterator\nexcept ImportError:\n  pass", "", 0),
@@ -23,6 +24,25 @@ def test_an_import_that_pyplay_lacks_is_named(pyplay, code: str, name: str, stat
     })  # fmt: skip
     done = pyplay("doctor", "site.yml")
     assert (done.code, f"probe uses {name}" in done.out) == (status, bool(name)), done.out
+
+
+@pytest.mark.parametrize(("module", "name"), [
+    ("ansible.plugins.connection", "NetworkConnectionBase"), ("ansible.executor.task_executor", "start_connection"),
+])  # fmt: skip
+def test_a_name_for_persistent_connections_loads_and_is_refused_when_called(pyplay, module, name):
+    code = f"""from {module} import {name}
+class FilterModule:
+    def filters(self):
+        return {{"same": str, "connect": {name}}}
+"""
+    pyplay.write({"filter_plugins/own.py": code})
+    for filter_name, expected in ("same", 0), ("connect", 2):
+        pyplay.write(
+            {"site.yml": f"- {{hosts: localhost, gather_facts: false, tasks: [debug: {{var: 1 | {filter_name}}}]}}"}
+        )
+        done = pyplay("site.yml")
+        assert done.code == expected, done.out + done.err
+    assert "set pyplay_ansible" in done.out
 
 
 @pytest.mark.parametrize(

@@ -43,6 +43,10 @@ _EXPORTED_PRIVATE_NAMES = (
     "_get_collection_metadata",
     "_AnsibleActionDone",
 )
+_REFUSED_WHEN_CALLED = (
+    "ansible.executor.task_executor.start_connection",
+    "ansible.plugins.connection.NetworkConnectionBase",
+)
 _UTILS = "ansible.module_utils."
 
 
@@ -177,7 +181,9 @@ class Importer:
         return name.startswith(_UTILS) and (self._file(name) or "").startswith(tuple(self.module_utils))
 
     def lacking(self, name: str, member: str) -> str:
-        """Return the name in `ansible.*` that keeps plugins from importing `name` and its `member`, or ""."""
+        """Return the name in `ansible.*` that keeps plugins from using `name` and its `member`, or ""."""
+        if f"{name}.{member}" in _REFUSED_WHEN_CALLED:
+            return f"{name}.{member}"
         try:
             module = self._import(name, fromlist=[member or "*"])
         except ModuleNotFoundError as error:

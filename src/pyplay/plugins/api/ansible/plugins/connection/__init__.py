@@ -8,6 +8,7 @@ import os
 import shlex
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.ansible.plugins.shell import ShellBase
 
@@ -96,3 +97,12 @@ class ConnectionBase(AnsiblePlugin):
     @staticmethod
     def _split_ssh_args(argstring: str) -> list[str]:
         return shlex.split(argstring)
+
+
+class NetworkConnectionBase(ConnectionBase):
+    """The base class of `ansible.netcommon.grpc`. That connection loads here, and its tasks go to ansible-core."""
+
+    def __init__(self, *_args: Any, **_options: Any) -> None:
+        """Raise AnsibleError, since such a connection lives in a program that pyplay does not have."""
+        message = "pyplay cannot run a connection that is based on NetworkConnectionBase"
+        raise AnsibleError(f"{message}; set pyplay_ansible to hand the task to ansible-core")
