@@ -25,9 +25,10 @@ SITE = """
     - {file: {path: "/srv/{{ item }}", state: directory, group: "{{ item }}", mode: "2770"}, loop: "{{ teams }}"}
 """
 WORK = """umask 077; echo home >~/.ssh/token; cp /bin/true ~/tool; chmod 4700 ~/tool; ln -s /etc/passwd ~/link
+mkdir /var/tmp/ann; echo draft >/var/tmp/ann/draft
 umask 007; mkdir /srv/red/deep; echo shared >/srv/red/deep/plan; echo "@yearly true" | crontab -
 """
-STATE = "find /home/ann /srv/red /var/spool/cron /etc/passwd -printf '%p %m %u %g\\n' | sort"
+STATE = "find /home/ann /srv/red /var/tmp/ann /var/spool/cron /etc/passwd -printf '%p %m %u %g\\n' | sort"
 
 
 @pytest.fixture
@@ -48,11 +49,11 @@ def apply(lab: Any):
 
 def test_a_newcomer_gets_nothing_and_a_leaver_who_returns_gets_all(lab: Any, apply) -> None:
     before, ids = lab.exec(HOST, STATE), lab.exec(HOST, "id -u ann; id -G ann")
-    assert "its files in homes and managed directories go to an id that no account gets" in apply([], [])
+    assert "its files in homes, /tmp and managed directories go to an id that no account gets" in apply([], [])
     apply(["bob"], ["blue"])
     assert lab.exec(HOST, "id -u bob; id -G bob") == ids
     assert not lab.exec(HOST, "runuser -u bob -- cat /home/ann/.ssh/token /srv/red/deep/plan")
-    assert not lab.exec(HOST, "find /home/ann /srv/red /var/spool/cron -user bob -o -group bob -o -group blue")
+    assert not lab.exec(HOST, "find /home/ann /srv/red /var/tmp/ann /var/spool/cron -user bob -o -group bob -o -group blue")
     apply(["bob", "ann"], ["blue", "red"])
     assert lab.exec(HOST, STATE) == before
     assert not lab.exec(HOST, "ls /var/lib/pyplay/kept")

@@ -1,10 +1,10 @@
 """Build the requests to pyplay's own undo module, and validate its answers.
 
-That module runs on the host, and deletes or restores files, lines, packages and the like. One call takes many *items*,
+That module runs on the host, and deletes or restores files, lines, packages and the like. One call has a list of items,
 one for each resource. An item says how pyplay has left the resource, so that the host can refuse if it has changed.
 
-An item's *neighbours* are the resources that its removal must not harm: for a line, the other managed lines of its
-file, and for a package or unit file, the managed services.
+Under the key `neighbours`, an item lists the resources that its removal must not harm: for a line, the other managed
+lines of its file, and for a package or unit file, the managed services.
 """
 
 from __future__ import annotations
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 _SPOOLS = ("/var/mail", "/var/spool/cron", "/var/spool/cron/crontabs", "/var/spool/cron/tabs")
+_WRITABLE_BY_ALL = ("/tmp", "/var/tmp", "/dev/shm")  # noqa: S108  # they are only searched
 
 
 def uses_undo_module(removal: Removal) -> bool:
@@ -73,10 +74,11 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
 def account_files_item(removal: Removal, account: Attributes, entries: Iterable[LedgerEntry]) -> dict[str, Any]:
     """Return the item for the files of a user or group that had the attributes `account`.
 
-    The host looks for them in the homes, and at the paths among the `entries` of its machine.
+    The host looks for them where any user can write, in the homes, and at the paths among the `entries` of its machine.
+    It must not search all disks: in a container's files or in a backup, the same number is somebody else.
     """
     kind, name = removal.key.id
-    paths = {account.get("home"), *(f"{spool}/{name}" for spool in _SPOOLS)}
+    paths = {account.get("home"), *(f"{spool}/{name}" for spool in _SPOOLS), *_WRITABLE_BY_ALL}
     for entry in entries:
         if entry.key.kind == "user":
             paths.add((entry.attributes or {}).get("home"))

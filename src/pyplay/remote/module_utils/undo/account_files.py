@@ -10,7 +10,7 @@ from typing import Any, Iterator
 from pyplay.remote.module_utils import accounts, files, kept_files
 from pyplay.remote.module_utils.undo.context import GONE
 
-_KEPT = "its files in homes and managed directories go to an id that no account gets, until it returns"
+_KEPT = "its files in homes, /tmp and managed directories go to an id that no account gets, until it returns"
 _SHARED = "its files on a shared file system keep its id, which the next account may get"
 
 
