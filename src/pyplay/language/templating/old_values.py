@@ -4,6 +4,14 @@ A template gave text. Text that spelled a list, a mapping, `True` or `False` was
 came straight from a filter such as `to_json`. Here that is parsing of data: the strings in the result are not trusted,
 so they are never rendered. Lists and mappings skip the round trip.
 
+With `n: 5`, the template `"[{{ n }}]"` thus gives the list `[5]`, and `"{{ n + 1 }}"` the text `"6"`.
+
+The environment calls `OldValues` at three points:
+
+    rewrite   before a template is compiled, for expressions that meant something else, such as `vars`
+    adapt     around each filter and test, for their old answers to undefined values, `omit` and numbers in text
+    join      at the end, to turn the output into a value
+
 Where 2.16 failed and later releases did not, the later behaviour stays, so that their playbooks run too.
 Source: the changelog of ansible-core 2.19; observed with ansible-core 2.16.
 """
@@ -11,7 +19,6 @@ Source: the changelog of ansible-core 2.19; observed with ansible-core 2.16.
 from __future__ import annotations
 
 import functools
-import operator
 import re
 from collections.abc import Iterable, Mapping
 from contextvars import ContextVar
@@ -60,9 +67,11 @@ class OldValues:
     operators = frozenset({"+", "-", "*", "/", "//", "%", "**"})
 
     def __init__(self, secrets: SecretTexts, state: RenderState, *, native: bool) -> None:
-        self._secrets, self._state, self.native = secrets, state, native
+        self._secrets = secrets
+        self._state = state
+        self.native = native
         self.text_of: Callable[[Any], str] = old_text
-        self._literal = _NATIVE_LITERAL if native else _LITERAL
+        self._literal = _NATIVE_LITERAL if native else _LITERAL  # how a text begins that may spell a value
 
     def join(self, parts: Iterable[Any]) -> Any:
         """Return the value of a template in a playbook or a variable, from its output `parts`."""
@@ -71,7 +80,9 @@ class OldValues:
     def join_text(self, parts: Iterable[Any]) -> Any:
         """Return the text of a template file, or of a macro in it, from its output `parts`."""
         value = concat(parts, self._part_text)
-        return value if isinstance(value, (str, Placeholder)) else self._part_text(value)
+        if isinstance(value, (str, Placeholder)):
+            return value
+        return self._part_text(value)
 
     def _part_text(self, value: Any) -> str:
         if value is OMIT:
@@ -86,30 +97,39 @@ class OldValues:
     @staticmethod
     def note_braces() -> None:
         """Note that a template runs that may give another template. Compiled templates call this."""
-        if (signs := SIGNS.get()) is not None:
+        signs = SIGNS.get()
+        if signs is not None:
             signs.has_braces = True
 
     @staticmethod
     def as_written(variables: Any) -> Any:
         """Return the `vars` of 2.16, given that of later releases. Compiled templates call this."""
-        return _WrittenVars(variables.templar) if type(variables) is VarsView else variables
+        if type(variables) is VarsView:
+            return _WrittenVars(variables.templar)
+        return variables  # the user has a variable of their own with that name
 
     def as_output(self, variables: Any) -> Any:
         """Like `as_written`, where the text may become output. If 2.16 rendered that later, it is rendered now."""
         signs = SIGNS.get()
-        return variables if signs is not None and signs.is_stored else self.as_written(variables)
+        if signs is not None and signs.is_stored:
+            return variables
+        return self.as_written(variables)
 
     def convert(self, value: Any) -> Any:
         """Return what a template that outputs `value` gives."""
         if isinstance(value, str):
-            return self._parse(value) if type(value) is not Verbatim and self._literal.match(value) else value
+            if type(value) is Verbatim or not self._literal.match(value):
+                return value
+            return self._parse(value)
         if type(value) is MissingElse or (value is None and not self.native):
             return ""
         if isinstance(value, (bool, list, Mapping, Undefined, Undecryptable, Placeholder)) or value is OMIT:
             return cast("Any", value)
         if isinstance(value, Iterable) and not isinstance(value, (tuple, bytes)):
-            return list(cast("Iterable[Any]", value))
-        return cast("Any", value) if self.native else old_text(value)
+            return list(cast("Iterable[Any]", value))  # such as the generator that `map` gives
+        if self.native:
+            return cast("Any", value)
+        return old_text(value)  # a number, too
 
     def _parse(self, text: str) -> Any:
         if len(text) > MAX_LENGTH and spells_container(text):
@@ -117,46 +137,62 @@ class OldValues:
         value = parse_literal(text, json=not self.native)
         if value is text or isinstance(value, str):
             return text
-        self._secrets.derive((text,), value)
+        self._secrets.derive((text,), value)  # if the text is secret, so are the parts of the value
         return value
 
     def verbatim(self, value: Any) -> Any:
         """Return `value` in a form that stays as it is when a template outputs it."""
-        return Verbatim(value) if isinstance(value, str) and self._literal.match(value) else value
+        if isinstance(value, str) and self._literal.match(value):
+            return Verbatim(value)
+        return value
 
     def adapt(self, kind: str, name: str, call: Callable[..., Any]) -> Callable[..., Any]:
         """Return the filter or test `call` as it behaved in 2.16. `name` is spelled as in the template."""
-        short = name.rpartition(".")[2]
-        first = int(hasattr(call, "jinja_pass_arg"))
+        short_name = name.rpartition(".")[2]
+        # The subject is the `x` of `x | int`. Jinja may pass its context or environment before it.
+        subject_index = 1 if hasattr(call, "jinja_pass_arg") else 0
 
         @functools.wraps(call)
         def adapted(*given: Any, **options: Any) -> Any:
             args = list(given)
-            subject: Any = args[first] if len(args) > first else ...
+            subject: Any = args[subject_index] if len(args) > subject_index else ...
             [whole] = options.pop(_WHOLE, [None])  # in a list, so that a plan does not take it for an argument
-            if short in _EXISTENCE and (member := _undefined_member(subject)) is not None:
-                args[first] = member
-            elif (member := _undefined_beside(whole)) is not None:
-                message = f"a part of a variable is defined although another part is not ({member.message})"
-                self.warn(message, "define that value, or give it a default")
-            elif subject is OMIT and (kind == "filter" or short in _TEXT_TESTS):
-                args[first] = OMIT_TEXT
-            elif short == "type_debug" and (type(subject) is Trusted or _is_missing(subject)):
-                return "AnsibleUnicode" if type(subject) is Trusted else "AnsibleUndefined"
-            elif kind == "test" and short in TYPE_TESTS and _is_missing(subject):
-                return False
+            old_subject = _old_subject(kind, short_name, subject)
+            if old_subject is not subject:
+                args[subject_index] = old_subject
+            if not _is_missing(old_subject):
+                self._warn_if_partly_undefined(whole)
+            answer = _answer_about_type(kind, short_name, subject)
+            if answer is not None:
+                return answer
             result = call(*args, **options)
-            if short == "list" and _is_missing(result) and isinstance(subject, list):
-                return [*cast("list[Any]", subject)]  # it may hold undefined items, until they are used
-            if short in _NUMERIC and is_failed(result) and (numbers := self.numbers(*args)):
-                result = call(*numbers, **options)
-            if short == "type_debug" and isinstance(subject, str):
-                self.warn("type_debug gives 'str' also for text from a host, lookup or vault", "test with `is string`")
-            if subject is OMIT and isinstance(result, str) and result == OMIT_TEXT:
-                return OMIT
-            return self.verbatim(result) if name in _TEXT_FILTERS and kind == "filter" else result
+            if short_name in _NUMERIC and is_failed(result):
+                numbers = self.numbers(*args)
+                if numbers:  # later releases had numbers here, and their playbooks must run too
+                    result = call(*numbers, **options)
+            result = self._old_result(short_name, subject, result)
+            if kind == "filter" and name in _TEXT_FILTERS:
+                return self.verbatim(result)
+            return result
 
         return adapted
+
+    def _warn_if_partly_undefined(self, whole: object) -> None:
+        """In 2.16, `a.b is defined` was false if `a.c` used an undefined variable. Here it is true."""
+        undefined = _undefined_beside(whole)
+        if undefined is not None:
+            message = f"a part of a variable is defined although another part is not ({undefined.message})"
+            self.warn(message, "define that value, or give it a default")
+
+    def _old_result(self, name: str, subject: Any, result: Any) -> Any:
+        """Return what the filter or test `name` gave for `subject` in 2.16, if it gives `result` today."""
+        if name == "list" and _is_missing(result) and isinstance(subject, list):
+            return [*cast("list[Any]", subject)]  # it may hold undefined items, until they are used
+        if name == "type_debug" and isinstance(subject, str):
+            self.warn("type_debug gives 'str' also for text from a host, lookup or vault", "test with `is string`")
+        if subject is OMIT and isinstance(result, str) and result == OMIT_TEXT:
+            return OMIT
+        return result
 
     @staticmethod
     def rewrite(tree: nodes.Template, *, is_file: bool) -> nodes.Template:
@@ -172,7 +208,31 @@ class OldValues:
     def numbers(*operands: Any) -> list[Any] | None:
         """Return `operands` with the numbers that later releases would have in place of text, or None if none does."""
         converted = [*map(_as_number, operands)]
-        return converted if any(map(operator.is_not, converted, operands)) else None
+        if all(new is old for new, old in zip(converted, operands, strict=True)):
+            return None
+        return converted
+
+
+def _old_subject(kind: str, name: str, subject: Any) -> Any:
+    """Return what the filter or test `name` got in 2.16 in place of `subject`."""
+    if name in _EXISTENCE:
+        undefined = _undefined_member(subject)
+        if undefined is not None:
+            return undefined
+    if subject is OMIT and (kind == "filter" or name in _TEXT_TESTS):
+        return OMIT_TEXT  # `omit` was a text like any other
+    return subject
+
+
+def _answer_about_type(kind: str, name: str, subject: Any) -> str | bool | None:
+    """Return what 2.16 said about the type of `subject`, if that is not what the filter or test `name` says today."""
+    if name == "type_debug" and type(subject) is Trusted:
+        return "AnsibleUnicode"
+    if name == "type_debug" and _is_missing(subject):
+        return "AnsibleUndefined"
+    if kind == "test" and name in TYPE_TESTS and _is_missing(subject):
+        return False
+    return None
 
 
 class _WrittenVars(VarsView):
@@ -180,14 +240,18 @@ class _WrittenVars(VarsView):
 
     def __getitem__(self, name: str) -> Any:
         raw = self.templar.scope.get(name)
-        return self._written(raw) if type(raw) in (Trusted, SourceMap, SourceList) else super().__getitem__(name)
+        if type(raw) in (Trusted, SourceMap, SourceList):  # the user has written it
+            return self._written(raw)
+        return super().__getitem__(name)
 
     def _written(self, raw: Any) -> Any:
         if type(raw) is SourceMap:
             return LazyMap(self._written, raw)
         if type(raw) is SourceList:
             return LazyList(self._written, raw)
-        return str.__str__(raw) if type(raw) is Trusted and is_template(raw) else self.templar.render(raw)
+        if type(raw) is Trusted and is_template(raw):
+            return str.__str__(raw)  # plain text, which nothing renders later
+        return self.templar.render(raw)
 
 
 def _constants(tree: nodes.Template) -> Iterator[Any]:
@@ -197,10 +261,13 @@ def _constants(tree: nodes.Template) -> Iterator[Any]:
 
 
 class _Rewriter(NodeTransformer):
+    """Changes the syntax tree of a template. Jinja calls each `visit_` method for the nodes of that class."""
+
     _vars_through: str | None = "as_output"  # the method of `OldValues` that gives `vars` its meaning here
 
     def _visit_children(self, node: nodes.Node, vars_through: str | None) -> None:
-        outer, self._vars_through = self._vars_through, vars_through
+        outer = self._vars_through
+        self._vars_through = vars_through
         self.generic_visit(node)
         self._vars_through = outer
 
@@ -224,7 +291,8 @@ class _Rewriter(NodeTransformer):
         whole = node.node
         while isinstance(whole, nodes.Getattr | nodes.Getitem):
             whole = whole.node
-        if node.name.rpartition(".")[2] in _EXISTENCE and whole is not node.node and isinstance(whole, nodes.Name):
+        asks_for_existence = node.name.rpartition(".")[2] in _EXISTENCE
+        if asks_for_existence and whole is not node.node and isinstance(whole, nodes.Name):
             cast("Any", node.kwargs).append(nodes.Keyword(_WHOLE, nodes.List([nodes.Name(whole.name, "load")])))
         return node
 
@@ -235,12 +303,14 @@ class _Rewriter(NodeTransformer):
         self.generic_visit(node)
         if len(node.ops) != 1 or node.ops[0].op not in _ORDERINGS:
             return node
-        return nodes.Test(node.expr, _ORDERINGS[node.ops[0].op], [node.ops[0].expr], [], None, None, lineno=node.lineno)
+        [right] = node.ops
+        return nodes.Test(node.expr, _ORDERINGS[right.op], [right.expr], [], None, None, lineno=node.lineno)
 
     def visit_Getattr(self, node: nodes.Getattr) -> nodes.Node:  # noqa: N802  # Jinja's name
         """Write `a.__class__.__name__`, which the sandbox refuses, as `a | type_debug`."""
         self.generic_visit(node)
-        if node.attr == "__name__" and isinstance(inner := node.node, nodes.Getattr) and inner.attr == "__class__":
+        inner = node.node
+        if node.attr == "__name__" and isinstance(inner, nodes.Getattr) and inner.attr == "__class__":
             return nodes.Filter(inner.node, "type_debug", [], [], None, None, lineno=node.lineno)
         return node
 
@@ -248,14 +318,19 @@ class _Rewriter(NodeTransformer):
 def _as_number(value: Any) -> Any:
     """Return the number that the text `value` spells, or else `value`."""
     match = _NUMBER.fullmatch(value) if isinstance(value, str) else None
-    return value if match is None else float(value) if match[1] else int(value)
+    if match is None:
+        return value
+    has_fraction = match[1] is not None
+    return float(value) if has_fraction else int(value)
 
 
 def old_text(value: Any) -> str:
     """Return the text of one output part. Unlike in `text_of`, tuples keep their parentheses. Raises UndefinedUse."""
     if isinstance(value, bytes):
         return value.decode("utf-8", "surrogateescape")
-    return str(_with_tuples(value)) if _has_members(value) else text_of(value)
+    if _has_members(value):
+        return str(_with_tuples(value))
+    return text_of(value)
 
 
 def _has_members(value: object) -> bool:
@@ -263,6 +338,7 @@ def _has_members(value: object) -> bool:
 
 
 def _with_tuples(value: Any) -> Any:
+    """Return `value` as plain data without omitted members. Tuples stay tuples."""
     if not _has_members(value):
         return finish(value)
     if isinstance(value, Mapping):
@@ -273,6 +349,7 @@ def _with_tuples(value: Any) -> Any:
 
 
 def _is_missing(value: object) -> bool:
+    """Whether `value` is an undefined variable, rather than the result of a filter that has failed."""
     return type(value) is Undefined and not is_failed(value)
 
 
@@ -286,10 +363,13 @@ def _undefined_beside(whole: object) -> Undefined | None:
         return None
     token = _IS_SEARCHING.set(True)
     try:
+        # The first key or item tells who has written the whole: the user's texts are `Trusted`.
         first: object = whole
         while isinstance(first, LazyMap | LazyList):
             first = next(iter(first), None)
-        return _undefined_member(whole) if type(first) is Trusted else None
+        if type(first) is not Trusted:
+            return None
+        return _undefined_member(whole)
     finally:
         _IS_SEARCHING.reset(token)
 
@@ -298,7 +378,9 @@ def _undefined_member(value: Any) -> Undefined | None:
     """Return an undefined value inside the variable `value`. In 2.16, that made the whole variable undefined."""
     if not isinstance(value, (LazyMap, LazyList)):
         return value if _is_missing(value) else None
-    for member in value.values() if isinstance(value, LazyMap) else value:
-        if (undefined := _undefined_member(member)) is not None:
+    members = value.values() if isinstance(value, LazyMap) else value
+    for member in members:
+        undefined = _undefined_member(member)
+        if undefined is not None:
             return undefined
     return None
