@@ -111,18 +111,24 @@ class SecretFiles:
         texts = [text for side in ("before", "after") if isinstance(text := diff.get(side), str) and text]
         header = str(diff.get("before_header", "")).removesuffix(" (content)")
         own_names = {header, *names} - {"/dev/null"}
-        is_secret = texts and (
-            diff.get(HAD_SECRET)
-            or self.includes((*own_names, *related))
-            or (self._layouts and not self._layouts.keys().isdisjoint(map(_digest, texts)))
-            or any(map(self._secrets.spans, texts))
-            or (self._old_secrets and diff.get("before") and self._old_secrets.occur_in(texts[0]))
-            or self._has_unread_lines(diff, (*own_names, *related))
-            or (self._secrets and "after" not in diff)  # the new content is binary or large, and may be a secret
-        )
-        if is_secret:
-            self.add(own_names)
-        return bool(is_secret)
+        if not texts or not self._may_hold_secret(diff, texts, (*own_names, *related)):
+            return False
+        self.add(own_names)
+        return True
+
+    def _may_hold_secret(self, diff: Diff, texts: list[str], names: tuple[str, ...]) -> bool:
+        """Whether the file with these `names` may hold a secret. `texts` are the sides of `diff` that have any."""
+        if diff.get(HAD_SECRET) or self.includes(names):
+            return True
+        if self._layouts and any(_digest(text) in self._layouts for text in texts):
+            return True
+        if any(map(self._secrets.spans, texts)):
+            return True
+        if self._old_secrets and diff.get("before") and self._old_secrets.occur_in(texts[0]):
+            return True
+        if self._has_unread_lines(diff, names):
+            return True
+        return bool(self._secrets) and "after" not in diff  # the new content is binary or large, and may be a secret
 
     def _has_unread_lines(self, diff: Diff, names: Iterable[str]) -> bool:
         """Whether the old side of `diff` is not what pyplay wrote, and a run with secrets may have made it so."""

@@ -302,7 +302,9 @@ class Results:
 
 def notify_origin(task: Task, name: str) -> Origin:
     """Return the origin of the notification `name`, falling back to the task's origin."""
-    return origin_of(name) or next((o for raw in task.notify if raw == name and (o := origin_of(raw))), task.origin)
+    spellings = (name, *(written for written in task.notify if written == name))
+    origins = filter(None, map(origin_of, spellings))
+    return next(origins, task.origin)
 
 
 def _describe_task(task: Task, result: TaskResult) -> dict[str, Any]:

@@ -287,15 +287,18 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
     notes = [
         f"{name}: {each.message}" for name, each in others if short_name(name) not in {"auto", *SELF_MARKING_PARSERS}
     ]
+    message = f"{source} cannot be read as an inventory"
+    if not likeliest:
+        return Diagnostic("unparsed-inventory", message, Origin(source), severity=Severity.WARNING, notes=tuple(notes))
     return Diagnostic(
         "unparsed-inventory",
-        f"{source} cannot be read as an inventory" + (f": {likeliest.message}" if likeliest else ""),
-        likeliest.origin if likeliest else Origin(source),
-        length=likeliest.length if likeliest else 0,
-        label=likeliest.label if likeliest else "",
-        help=likeliest.help if likeliest else "",
+        f"{message}: {likeliest.message}",
+        likeliest.origin,
+        length=likeliest.length,
+        label=likeliest.label,
+        help=likeliest.help,
         severity=Severity.WARNING,
-        notes=(*(likeliest.notes if likeliest else ()), *notes),
+        notes=(*likeliest.notes, *notes),
     )
 
 

@@ -90,13 +90,20 @@ class SecretTexts:
             self._has_pairs = True
             self._remember(text)
             return
-        is_word, derived = isinstance(text, SecretWord), derived or isinstance(text, Derived)
+        is_word = isinstance(text, SecretWord)
+        derived = derived or isinstance(text, Derived)
         if self._is_known(text.strip(), derived=derived):
             return
-        kind = (DerivedWord if is_word else Derived) if derived else (SecretWord if is_word else str)
-        if is_large := len(text) > _LARGE:
+        if derived:
+            kind = DerivedWord if is_word else Derived
+        else:
+            kind = SecretWord if is_word else str
+        parts = [text]  # each line is a secret, too
+        if len(text) > _LARGE:
             self._index.add_lazily(map(str.strip, forms.lines_of(text)))
-        for part in (text,) if is_word or is_large else dict.fromkeys((text, *forms.lines_of(text))):
+        elif not is_word:
+            parts += forms.lines_of(text)
+        for part in dict.fromkeys(parts):
             stripped = str.__str__(part).strip()
             if len(stripped) < forms.MIN_LENGTH:
                 continue

@@ -28,11 +28,7 @@ _ERROR = re.compile(
 
 def run_outcome(code: int, output: str, hosts: Collection[str]) -> JobEnd:
     """Return the outcome of a command from its exit code and the end of its output."""
-    states = {
-        host: "failed" if int(failed) else "unreachable" if int(unreachable) else "changed" if int(changed) else "ok"
-        for host, changed, unreachable, failed in _RECAP.findall(output.rpartition("\nPLAY RECAP ")[2])
-        if host in hosts
-    }
+    states = _states_in_recap(output, hosts)
     last_line = output.strip().rpartition("\n")[2]
     if code == 0:
         return JobEnd(Health.HEALTHY, last_line[:_MAX_REASON], states)
@@ -48,6 +44,24 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> JobEnd:
         return _failure("none of its hosts is in the inventory any more", states)
     error = _ERROR.search(output)
     return _failure(error[1] or error[2] if error else f"exit code {code}: {last_line}", states)
+
+
+def _states_in_recap(output: str, hosts: Collection[str]) -> dict[str, str]:
+    """Return the state of each of `hosts` in the last recap of `output`."""
+    recap = output.rpartition("\nPLAY RECAP ")[2]
+    states: dict[str, str] = {}
+    for host, changed, unreachable, failed in _RECAP.findall(recap):
+        if host not in hosts:
+            continue
+        if int(failed):
+            states[host] = "failed"
+        elif int(unreachable):
+            states[host] = "unreachable"
+        elif int(changed):
+            states[host] = "changed"
+        else:
+            states[host] = "ok"
+    return states
 
 
 def plan_outcome(plan: JsonObject) -> JobEnd:
@@ -79,9 +93,11 @@ def drift_outcome(plan: JsonObject) -> JobEnd:
 
 def orphans_of(plan: JsonObject) -> tuple[str, ...]:
     """Return the resources that `plan` leaves alone, but that `--prune` would remove or restore."""
+    if plan["orphans"]["prunes"]:
+        return ()
     return tuple(
         f"{removal['kind']}:{removal['id']} on {host}"
-        for group in (() if plan["orphans"]["prunes"] else plan["orphans"]["groups"])
+        for group in plan["orphans"]["groups"]
         for removal in group["removals"]
         if removal["fate"] in ("remove", "restore")
         for host in group["hosts"]

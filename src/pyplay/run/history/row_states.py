@@ -107,33 +107,51 @@ def _pending(aspects: Aspects, succeeded: float) -> dict[str, Debt | None]:
     return {aspect: debts[aspect] for aspect in debts.keys() - set(is_met)}
 
 
+def _since(finding: sqlite3.Row | None, time: float) -> sqlite3.Row | None:
+    """Return `finding` if it is newer than `time`."""
+    if finding and finding["began"] > time:
+        return finding
+    return None
+
+
+def _open_drift(aspects: Aspects, succeeded: float) -> sqlite3.Row | None:
+    """Return the last check for drift, unless the success at `succeeded` has looked at all that had drifted."""
+    drift = aspects.get(DRIFT)
+    unseen = {row["id"] for aspect, row in aspects.items() if aspect.startswith(DRIFTED) and row["number"]}
+    if drift is not None and drift["id"] in unseen:
+        return drift
+    return _since(drift, succeeded)
+
+
 def row_document(
     aspects: Aspects, last_results: Callable[[str], Mapping[str, float]], causes: Causes, stale_before: float | None
 ) -> Document:
     """Return a row of `status --json`, without its names."""
-    failure, retired = _open_failure(aspects, last_results, causes), aspects.get(RETIRED)
-    last, success = _newest(aspects, RUN, START), aspects.get(SUCCESS)
+    failure = _open_failure(aspects, last_results, causes)
+    retired = aspects.get(RETIRED)
+    last = _newest(aspects, RUN, START)
+    success = aspects.get(SUCCESS)
     if failure and last and success and last["id"] == success["id"]:
         last = failure
     succeeded = success["began"] if success else 0
-    # A complete success has made the planned changes. It ends drift only if it has looked at all that had drifted.
-    planned, drift, undo = (
-        finding if finding and finding["began"] > succeeded else None
-        for finding in (aspects.get(CHECK), aspects.get(DRIFT), aspects.get(UNDO))
-    )
+    undo = _since(aspects.get(UNDO), succeeded)
+    planned = _since(aspects.get(CHECK), succeeded)  # a complete success has made the planned changes
     if planned and undo and planned["began"] < undo["began"]:  # it was made for the host as it was before
         planned = None
-    unseen = {row["id"] for aspect, row in aspects.items() if aspect.startswith(DRIFTED) and row["number"]}
-    if DRIFT in aspects and aspects[DRIFT]["id"] in unseen:
-        drift = aspects[DRIFT]
+    drift = _open_drift(aspects, succeeded)
     pending = _pending(aspects, succeeded)
-    reported, probe = _newest(aspects, *pending), _newest(aspects, PROBE, RUN)
+    reported = _newest(aspects, *pending)
+    probe = _newest(aspects, PROBE, RUN)
     unprobed = probe if probe and probe["aspect"] == PROBE and probe["number"] else None
     is_unread = unprobed is not None and unprobed["result"] == "failed"  # the host has answered
     refused = aspects[LOGIN] if LOGIN in aspects and aspects[LOGIN]["number"] else None
-    error, confirmed = _open_error(aspects), _confirmed_at(aspects)
+    error = _open_error(aspects)
+    confirmed = _confirmed_at(aspects)
     unmended = error or failure
-    result = last["result"] if last else "retired" if retired else "never"
+    if last:
+        result = last["result"]
+    else:
+        result = "retired" if retired else "never"
     is_undone = undo and last and undo["id"] == last["id"]
     is_deployed = last and (result != "reverted" or is_undone)
     conditions = {

@@ -66,16 +66,27 @@ def _origin(run: Document) -> str:
 
 
 def _cells(row: Document, *, with_project: bool) -> tuple[str, ...]:
-    last, success = row["last_run"], row["last_success"]
-    return (
-        row["state"],
-        one_line(row["host"]),
-        (row["playbook"] or "-") + (f" ({row['project']})" if with_project and row["project"] else ""),
-        *((local_time(last["began"])[:-3], last["result"], str(last["changes"])) if last else "---"),
-        local_time(success["began"])[:-3] if success else "never",
-        *(((last["revision"] or "-")[:8], last["user"]) if last else "--"),
-        "; ".join([*notes(row), *filter(None, [last and last["job_url"]])]),
-    )
+    """Return the cells of `row`, in the order of `_TITLES`."""
+    cells = dict.fromkeys(_TITLES, "-")
+    cells["STATE"] = row["state"]
+    cells["HOST"] = one_line(row["host"])
+    cells["PLAYBOOK"] = row["playbook"] or "-"
+    if with_project and row["project"]:
+        cells["PLAYBOOK"] += f" ({row['project']})"
+    success = row["last_success"]
+    cells["LAST SUCCESS"] = local_time(success["began"])[:-3] if success else "never"
+    remarks = list(notes(row))
+    last = row["last_run"]
+    if last:
+        cells["LAST RUN"] = local_time(last["began"])[:-3]
+        cells["RESULT"] = last["result"]
+        cells["CHANGED"] = str(last["changes"])
+        cells["REVISION"] = (last["revision"] or "-")[:8]
+        cells["WHO"] = last["user"]
+        if last["job_url"]:
+            remarks.append(last["job_url"])
+    cells["NOTES"] = "; ".join(remarks)
+    return tuple(cells.values())
 
 
 def notes(row: Document) -> Iterator[str]:

@@ -44,8 +44,10 @@ def list_lines(runs: Sequence[Document], paint: Paint, width: int | None = None)
     names = Counter(PurePath(directory).name for directory in {run["directory"] for run in runs})
 
     def directory_of(run: Document) -> str:
+        if names.total() == 1:
+            return ""
         name = PurePath(run["directory"]).name
-        return "" if names.total() == 1 else name if name and names[name] == 1 else run["directory"]
+        return name if name and names[name] == 1 else run["directory"]
 
     rows = [
         (

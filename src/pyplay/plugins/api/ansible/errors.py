@@ -27,8 +27,13 @@ class AnsibleError(FilterError):
         orig_exc: BaseException | None = None, *, help_text: str | None = None,
     ) -> None:  # fmt: skip
         del show_content, suppress_extended_error
-        text, cause = str(message), str(orig_exc or "")
-        super().__init__(text if cause in text else f"{text.rstrip('. ')}: {cause}" if text else cause, help_text or "")
+        text = str(message)
+        cause = str(orig_exc or "")
+        if not text:
+            text = cause
+        elif cause not in text:
+            text = f"{text.rstrip('. ')}: {cause}"
+        super().__init__(text, help_text or "")
         self.obj = obj
         self.orig_exc = orig_exc
 
