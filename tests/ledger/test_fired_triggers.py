@@ -21,7 +21,7 @@ def tainted_by(ledger, earlier, now, decided=()):
     Writer(ledger, "earlier").write(earlier)
     writer = Writer(ledger, "now")
     writer.write(now)
-    return [(entry.key, entry.tainted) for entry in writer.triggers.tainting_batch(decided).put]
+    return [(entry.key, entry.tainted) for entry in writer.triggers.tainting_transaction(decided).put]
 
 
 @pytest.mark.parametrize(("earlier", "now", "fires"), [

@@ -55,9 +55,9 @@ def test_a_long_loop_keeps_its_intents_in_order_and_leaves_nothing_behind(local)
         intents.add(local, [report(key.identity, None, FILE, key), report("no change", FILE, FILE)], "run")
     document = local.document(INTENT, "web1")
     assert (open_intents(local), len(document.body)) == ([key.identity for key in keys], 3)
-    intents.settle(local, "web1", dict.fromkeys(keys), ["another run"])
+    intents.resolve(local, "web1", dict.fromkeys(keys), ["another run"])
     assert len(open_intents(local)) == len(keys)
-    intents.settle(local, "web1", dict.fromkeys(keys), ["run"])
+    intents.resolve(local, "web1", dict.fromkeys(keys), ["run"])
     assert (local.documents(INTENT), local.blob(document.body[0]["earlier"])) == ([], None)
 
 
@@ -78,7 +78,7 @@ def test_what_is_recorded_for_a_crashed_run(local, recorded, planned, found, cha
     for run, made in recorded.items():
         Writer(local, run).write([made])
     intents.add(local, planned, "run 2")
-    intents.settle(local, "web1", {KEY: found}, ["run 2"])
+    intents.resolve(local, "web1", {KEY: found}, ["run 2"])
     assert [(each.change, each.entry.tainted) for each in local.changes("run 2")] == changes
     assert (local.entries("web1")[KEY].attributes, open_intents(local)) == (found, [])
 
@@ -92,7 +92,7 @@ def test_what_is_recorded_for_a_crashed_run(local, recorded, planned, found, cha
 ])  # fmt: skip
 def test_text_in_a_file_that_was_only_touched_is_somebody_elses(local, module, planned, found, is_empty):
     intents.add(local, [with_claim(planned, module=module)], "run")
-    intents.settle(local, "web1", {KEY: found}, ["run"])
+    intents.resolve(local, "web1", {KEY: found}, ["run"])
     kept = json.loads(local.content(local.entries("web1")[KEY].kept) or "{}")
     assert kept == ({"written": text_digest("")} if is_empty else {})
 

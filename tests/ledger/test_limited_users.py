@@ -30,7 +30,7 @@ def by(user: str, made: Report, module: str = "copy") -> Report:
 
 def test_recovery_takes_no_original_state_from_the_intent_of_another_user(ledger: Ledger) -> None:
     intents.add(ledger, [by("app", report("app", FORGED, {"type": "link"})), OF_ROOT], "run")
-    intents.settle(ledger, "web1", {FILE: WANTED}, ["run"])
+    intents.resolve(ledger, "web1", {FILE: WANTED}, ["run"])
     assert ledger.entries("web1")[FILE].original == REAL
 
 

@@ -109,9 +109,9 @@ def test_an_intent_stays_open_until_it_is_observed(
     ledger.write(transaction)
     assert not ledger.entries("web1")
     Writer(ledger, "run").write([planned] * confirmed)
-    intents.settle(ledger, "web1", {}, ["run"])
+    intents.resolve(ledger, "web1", {}, ["run"])
     assert ledger.documents(INTENT), "what was not observed stays open"
-    intents.settle(ledger, "web1", {FILE: found}, ["run"])
+    intents.resolve(ledger, "web1", {FILE: found}, ["run"])
     entries = [(each.ownership, each.original, ledger.content(each.kept)) for each in ledger.entries("web1").values()]
     assert entries == ([(expected, before, b'{"content":"old"}')] if expected else [])
     assert (ledger.documents(INTENT), len(ledger.changes("run"))) == ([], len(entries))

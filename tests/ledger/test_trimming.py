@@ -112,6 +112,22 @@ def test_nothing_is_trimmed_under_an_undo(ledger):
     assert trimmed(ledger) == []
 
 
+@pytest.mark.parametrize(
+    ("operation", "stack"),
+    [
+        ("apply site.yml", "site.yml"),
+        ("destroy my site.yml", "my site.yml"),
+        ("undo a.yml+b.yml", "a.yml+b.yml"),
+        ("ledger import site.yml", "site.yml"),
+        ("wait for site.yml", "site.yml"),
+        ("ledger mv", ""),
+        ("drift --accept", ""),
+    ],
+)
+def test_a_lock_names_its_stack(operation, stack):
+    assert Holder(id="", who="", space="", pid=1, operation=operation, since="").stack == stack
+
+
 @pytest.mark.long
 def test_what_is_still_needed_survives_trimming(pyplay):
     file = pyplay.root / "app.conf"

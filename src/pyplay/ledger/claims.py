@@ -1,4 +1,9 @@
-"""Update a ledger entry when a task reports what it did to the resource. All functions here are pure."""
+"""Update a ledger entry when a task reports what it did to the resource. All functions here are pure.
+
+The first change decides the ownership. If a task finds `/etc/motd` with the mode that it asks for, the file is
+observed. If it has to change the mode, the file is adopted, and the old mode is saved for a removal to restore. If it
+has to create the file, the file is owned.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +56,9 @@ def own_attributes(attributes: Attributes | None) -> dict[str, Any] | None:
 
     A resource that is part of a file, such as a line, reports the digest of the whole file under that name.
     """
-    return None if attributes is None else {name: value for name, value in attributes.items() if name != FILE_CONTENT}
+    if attributes is None:
+        return None
+    return {name: value for name, value in attributes.items() if name != FILE_CONTENT}
 
 
 def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int) -> LedgerEntry:
@@ -62,12 +69,13 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
     resource = report.resource
     entry = entry or LedgerEntry(key=report.key, attributes=own_attributes(resource.before))
     if entry.ended:
-        entry = _taken_up(entry, own_attributes(resource.before))
+        entry = _claimed_again(entry, own_attributes(resource.before))
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
         # The resource that pyplay created had disappeared, so someone else created the present one.
         entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
     if entry.ownership is Ownership.OBSERVED and resource.changes:
         entry = _after_first_change(entry, report, run)
+    has_new_files = resource.changes and kind_of(entry.key.kind).is_tree  # so its manifest is out of date
     return replace(
         entry,
         attributes=_updated_attributes(entry, report),
@@ -77,13 +85,13 @@ def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int
         pending=False,
         accepted=False,
         override="" if resource.changes else entry.override,
-        reading="" if resource.changes and kind_of(entry.key.kind).is_tree else entry.reading,  # it has new members
+        reading="" if has_new_files else entry.reading,
         secret=_secret_names(entry, resource),
         run=run if resource.changes else entry.run,
     )
 
 
-def _taken_up(entry: LedgerEntry, found: Attributes | None) -> LedgerEntry:
+def _claimed_again(entry: LedgerEntry, found: Attributes | None) -> LedgerEntry:
     """Return the entry of a left resource that a task manages again. One that has changed since starts afresh."""
     recorded = entry.attributes or {}
     if found is not None and all(recorded.get(name, value) == value for name, value in found.items()):
@@ -92,10 +100,13 @@ def _taken_up(entry: LedgerEntry, found: Attributes | None) -> LedgerEntry:
 
 
 def _secret_names(entry: LedgerEntry, resource: Resource) -> tuple[str, ...]:
-    """Return what is secret in `entry` after `resource`. A file that has had a secret keeps its newest layout."""
+    """Return the new value of `entry.secret`. A name stays in it even if `resource` no longer has it as secret."""
     names = (*_still_secret(entry), *resource.secret)
     layouts = [name for name in names if name.startswith(LAYOUT)]
-    return tuple(sorted(set(names).difference(layouts).union(layouts[-1:] if SECRET_TEXT in names else ())))
+    secret = set(names).difference(layouts)
+    if layouts and SECRET_TEXT in names:  # a file that has had a secret keeps its newest layout
+        secret.add(layouts[-1])
+    return tuple(sorted(secret))
 
 
 def _still_secret(entry: LedgerEntry) -> Collection[str]:
@@ -113,7 +124,8 @@ def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerE
     removal that only repairs drift leaves the resource observed.
     """
     resource = report.resource
-    before, after = own_attributes(resource.before), own_attributes(resource.after)
+    before = own_attributes(resource.before)
+    after = own_attributes(resource.after)
     # If several hosts share a delegate, one host may report the resource as existing before the host that created it
     # has reported. If all claims are from this run, pyplay therefore still counts as the creator.
     is_new = entry.attributes is None or all(claim.run == run for claim in entry.claims)
@@ -128,7 +140,9 @@ def _after_first_change(entry: LedgerEntry, report: Report, run: str) -> LedgerE
         # returns to that state.
         earlier_states = (original or {}, entry.original or {})
         only_repairs = bool(changed) and any(changed.items() <= state.items() for state in earlier_states)
-    return entry if only_repairs else replace(entry, ownership=Ownership.ADOPTED, original=original)
+    if only_repairs:
+        return entry
+    return replace(entry, ownership=Ownership.ADOPTED, original=original)
 
 
 def _without_drift(
@@ -139,8 +153,10 @@ def _without_drift(
     A drifted value stays if the task now asks for it, that is, if it is `watched` and is the same `after` the change.
     """
     recorded = entry.attributes
-    if before is None or recorded is None:
-        return recorded if before is None else before
+    if before is None:
+        return recorded
+    if recorded is None:
+        return before
     drifted = [
         name for name in drifted_attributes(entry, before) if name not in watched or after.get(name) != before[name]
     ]
@@ -158,11 +174,12 @@ def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: Js
 
     `previous` is the entry before the change, and `older` is its undo data.
     """
-    kept, recorded = dict(resource.kept), previous.attributes
+    kept = dict(resource.kept)
+    recorded = previous.attributes
     if recorded is None:
         return kept
     drifted = set(drifted_attributes(previous, own_attributes(resource.before)))
-    if "live" in drifted:
+    if "live" in drifted:  # the running value of a kernel parameter
         kept["live"] = recorded["live"]
     if drifted & {EXISTS, "type", "content", "value"}:
         kept.pop("edits", None)
@@ -174,7 +191,8 @@ def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: Js
 
 
 def _updated_attributes(entry: LedgerEntry, report: Report) -> Mapping[str, Any] | None:
-    resource, after = report.resource, own_attributes(report.resource.after)
+    resource = report.resource
+    after = own_attributes(resource.after)
     if after is None or entry.attributes is None or resource.change not in (Change.NONE, Change.UPDATE):
         return after
     if after.get("type") != entry.attributes.get("type"):
@@ -190,15 +208,19 @@ def _updated_attributes(entry: LedgerEntry, report: Report) -> Mapping[str, Any]
         managed["groups"] = sorted(groups_of(entry.attributes) | (appended & groups_of(after)))
     # A value that was lost with the key is read anew. Content is not, because pyplay may not have written it.
     lost = {name for name, value in entry.attributes.items() if isinstance(value, Unreadable) and name != "content"}
-    merged = {**after, **entry.attributes, **{name: after[name] for name in lost & after.keys()}, **managed}
-    return merged if merged == after else merged_or_latest(merged, after)
+    read_anew = {name: after[name] for name in lost & after.keys()}
+    merged = {**after, **entry.attributes, **read_anew, **managed}
+    if merged == after:
+        return merged
+    return merged_or_latest(merged, after)
 
 
 def _updated_claims(entry: LedgerEntry, report: Report, run: str, order: int) -> tuple[Claim, ...]:
     """Return the entry's claims with the reported claim added or updated. The most recent claim comes last."""
     claimant = report.claim.claimant
     old = next((claim for claim in entry.claims if claim.claimant == claimant), None)
-    new = _keep_watches(_keep_protection(report.claim, old), old)
+    new = _keep_protection(report.claim, old)
+    new = _keep_triggers(new, old)
     if old and not report.resource.changes and old == replace(new, order=old.order, run=old.run):
         return entry.claims
     others = (claim for claim in entry.claims if claim is not old)
@@ -215,11 +237,13 @@ def _keep_protection(claim: Claim, old: Claim | None) -> Claim:
     return replace(claim, lifecycle={"prevent_destroy": True, "place": old.lifecycle.get("place"), **claim.lifecycle})
 
 
-def _keep_watches(claim: Claim, old: Claim | None) -> Claim:
-    """Return `claim` with the `WATCHES` of the `old` claim, if its own run could not resolve them."""
-    if claim.lifecycle.get(WATCHES, ()) is not None:
+def _keep_triggers(claim: Claim, old: Claim | None) -> Claim:
+    """Return `claim` with the `replace_triggered_by` of the `old` claim, if its own run could not resolve that rule."""
+    is_unresolved = WATCHES in claim.lifecycle and claim.lifecycle[WATCHES] is None
+    if not is_unresolved:
         return claim
-    return replace(claim, lifecycle={**claim.lifecycle, WATCHES: old.lifecycle.get(WATCHES, []) if old else []})
+    recorded: list[Any] = old.lifecycle.get(WATCHES, []) if old else []
+    return replace(claim, lifecycle={**claim.lifecycle, WATCHES: recorded})
 
 
 def only_claimant(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
@@ -230,9 +254,11 @@ def only_claimant(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
 def displaced_by(entry: LedgerEntry, claim: Claim) -> LedgerEntry:
     """Return `entry` with only the claims that an undo must bring back after `claim` has changed the resource.
 
-    That is the earlier claim of the same task. A new task may have come in place of others, whose claims then end.
+    That is the earlier claim of the same task. A task without one may have replaced other tasks, whose claims then
+    end. So all claims of its stack and host are returned.
     """
-    if (own := only_claimant(entry, claim)).claims:
+    own = only_claimant(entry, claim)
+    if own.claims:
         return own
     others = (other for other in entry.claims if (other.stack, other.host) == (claim.stack, claim.host))
     return replace(entry, claims=tuple(others))
@@ -248,7 +274,9 @@ def by_claimant(entries: Iterable[LedgerEntry]) -> dict[tuple[str, ...], list[Le
     """Return the entries of the existing resources that each task or loop item names, by `Claim.claimant`."""
     claimed: dict[tuple[str, ...], list[LedgerEntry]] = {}
     for entry in entries:
-        for claim in entry.claims if entry.attributes is not None else ():
+        if entry.attributes is None:
+            continue
+        for claim in entry.claims:
             if claim.present and not claim.implied:
                 claimed.setdefault(claim.claimant, []).append(entry)
     return claimed
@@ -262,10 +290,13 @@ class ClaimIndex:
 
     def __init__(self, claims: Iterable[Claim]) -> None:
         self._claims: dict[object, Claim] = {}
-        self._watched, self._runs = Counter[str](), Counter[str]()
+        self._watched = Counter[str]()  # how many claims manage each attribute
+        self._runs = Counter[str]()  # how many claims each run has written
         for number, claim in enumerate(claims):
-            # Claims that cannot be decrypted may look as if they had the same claimant.
-            self._claims[number if claim.claimant in self._claims else claim.claimant] = claim
+            key = claim.claimant
+            if key in self._claims:  # claims that cannot be decrypted may look as if they had the same claimant
+                key = number
+            self._claims[key] = claim
             self._count(claim, 1)
 
     @property
@@ -276,7 +307,8 @@ class ClaimIndex:
     def condense(self, entry: LedgerEntry, claimant: tuple[str, ...] = ()) -> LedgerEntry:
         """Return `entry` with only the claim of `claimant`, and stand-ins for all others.
 
-        The stand-ins say which attributes any claim watches, and whether all claims are from one run.
+        The stand-ins are made-up claims. They say all that `apply_report` asks about the others: which attributes any
+        claim manages, and whether all claims are from one run.
         """
         watched = tuple(name for name in names_to_watch(entry.attributes or {}) if self._watched[name])
         run = next(iter(self._runs)) if len(self._runs) == 1 else ""
@@ -286,16 +318,18 @@ class ClaimIndex:
 
     def update(self, entry: LedgerEntry, claimant: tuple[str, ...]) -> None:
         """Take over the claim of `claimant` from a condensed `entry`. If it has changed, it becomes the last."""
-        old, new = self._claims.get(claimant), next(claim for claim in entry.claims if claim.claimant == claimant)
-        if new is not old:
-            if old is not None:
-                self._count(self._claims.pop(claimant), -1)
-            self._claims[claimant] = new
-            self._count(new, 1)
+        old = self._claims.get(claimant)
+        new = next(claim for claim in entry.claims if claim.claimant == claimant)
+        if new is old:
+            return
+        if old is not None:
+            self._count(self._claims.pop(claimant), -1)
+        self._claims[claimant] = new
+        self._count(new, 1)
 
-    def _count(self, claim: Claim, step: int) -> None:
+    def _count(self, claim: Claim, amount: int) -> None:
         for name in claim.watched:
-            self._watched[name] += step
-        self._runs[claim.run] += step
+            self._watched[name] += amount
+        self._runs[claim.run] += amount
         if not self._runs[claim.run]:
             del self._runs[claim.run]

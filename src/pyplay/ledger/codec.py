@@ -3,7 +3,7 @@
 Secret values are encrypted and authenticated with the user's key. A value that was encrypted with a different
 key is read as `Unreadable`, and is written back unchanged.
 
-A *body* is the JSON in a row. A *blob* is data that is stored separately, under its digest.
+A row keeps its JSON in the column `body`. Arguments and undo data are stored apart, as blobs under their digests.
 """
 
 from __future__ import annotations
@@ -50,7 +50,9 @@ _ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "override", "secret",
 
 def portable_arguments(args: ModuleOptions) -> dict[str, Any]:
     """Return `args` without the ones that differ between checkouts of a project, such as local paths."""
-    dropped = {"_source", "_diff_limit", "src"} if "_source" in args else {"_diff_limit"}
+    dropped = {"_diff_limit"}
+    if "_source" in args:
+        dropped |= {"_source", "src"}
     return {name: value for name, value in args.items() if name not in dropped}
 
 
@@ -63,7 +65,9 @@ class RowCodec:
     def digest(self, value: Any, *, secret: bool) -> str:
         """Return the digest of a JSON value. If `secret` is true, it is an HMAC, so that guesses cannot be tested."""
         data = dumps(value).encode()
-        return (self._key.digest(data) if secret else hashlib.sha256(data).hexdigest())[:32]
+        if secret:
+            return self._key.digest(data)[:32]
+        return hashlib.sha256(data).hexdigest()[:32]
 
     def short_digest(self, data: bytes) -> str:
         """Return a keyed digest that is cheap enough to compute for every position in a text."""
@@ -80,7 +84,7 @@ class RowCodec:
 
     def arguments(self, arguments: ModuleOptions, secret: Collection[str]) -> tuple[str, bytes]:
         """Return the digest and the blob for a call's arguments. The arguments named in `secret` are encrypted."""
-        blob = dumps([self._encrypt_members(arguments, secret), sorted(secret)]).encode()
+        blob = dumps([self._encrypt_values(arguments, secret), sorted(secret)]).encode()
         return self.arguments_digest(arguments, secret), blob
 
     def arguments_digest(self, arguments: ModuleOptions, secret: Collection[str]) -> str:
@@ -90,15 +94,18 @@ class RowCodec:
     def read_arguments(self, blob: bytes) -> tuple[dict[str, Any], list[str]]:
         """Return the arguments of a blob, and the names of the secret ones."""
         stored, secret = json.loads(blob)
-        return self._decrypt_members(stored, secret), secret
+        return self._decrypt_values(stored, secret), secret
 
     def content(self, data: bytes, in_clear: bytes = b"") -> tuple[str, bytes]:
         """Encrypt the undo data `data`, and return its digest and blob.
 
         `in_clear` is a single line that is stored unencrypted, as a fallback in case the key is lost.
         """
-        head = in_clear and _IN_CLEAR + in_clear + b"\n"
-        return self._key.digest(b"content\0" + head + data)[:32], head + self._key.encrypt(zlib.compress(data))
+        head = b""
+        if in_clear:
+            head = _IN_CLEAR + in_clear + b"\n"
+        digest = self._key.digest(b"content\0" + head + data)[:32]
+        return digest, head + self._key.encrypt(zlib.compress(data))
 
     def read_content(self, blob: bytes) -> bytes | None:
         """Return a blob's content.
@@ -109,72 +116,91 @@ class RowCodec:
         if blob.startswith(_IN_CLEAR):
             in_clear, _, blob = blob.removeprefix(_IN_CLEAR).partition(b"\n")
         packed = self._key.decrypt(blob)
-        return in_clear if packed is None else zlib.decompress(packed)
+        if packed is None:
+            return in_clear
+        return zlib.decompress(packed)
 
     def can_decrypt(self, blob: bytes) -> bool:
         """Whether a blob from `content` was encrypted with this key."""
-        return self._key.decrypt(blob.partition(b"\n")[2] if blob.startswith(_IN_CLEAR) else blob) is not None
+        if blob.startswith(_IN_CLEAR):
+            _, _, blob = blob.partition(b"\n")
+        return self._key.decrypt(blob) is not None
 
     def entry(self, entry: LedgerEntry) -> tuple[str, dict[str, Any]]:
         """Return the name under which `entry` is stored within its scope and kind, and its body.
 
         If the resource's identity is secret, the name is a placeholder, and the real identity is encrypted in the body.
         """
-        body = {name: value for name in _ENTRY_FIELDS if (value := getattr(entry, name))}
+        body = _fields_that_are_set(entry, _ENTRY_FIELDS)
         if layout := entry.layout:  # its digest would let someone check guesses
             body["secret"] = [name for name in entry.secret if not name.startswith(LAYOUT)]
             body["layout"] = self._encrypt(layout)
         if entry.reading:  # a command may have put a secret into any attribute
             body["reading"] = entry.reading if entry.reading == AS_RECORDED else self._encrypt(entry.reading)
         body["ownership"] = entry.ownership
-        body["attributes"] = self._encrypt_members(entry.attributes, entry.secret)
-        body["original"] = self._encrypt_members(entry.original, entry.secret)
+        body["attributes"] = self._encrypt_values(entry.attributes, entry.secret)
+        body["original"] = self._encrypt_values(entry.original, entry.secret)
         body["claims"] = [self._write_claim(claim) for claim in entry.claims]
         if entry.ended:
             body["ended"] = [self._write_claim(claim) for claim in entry.ended]
         identity = entry.key.identity
         if not entry.is_hidden:
             return identity, {**body, "needs": entry.needs}
-        if not entry.is_named:
+        if not entry.is_named:  # `read_entry` could not decrypt the identity, so it is written back as it was
             return entry.alias, {**body, "identity": identity.removeprefix(entry.alias)}
-        start = "" if IDENTITY in entry.secret else identity.partition("#")[0] + "#"
-        alias = f"{start}(secret-{self.digest(identity, secret=True)[:16]})"
+        public_start = ""
+        if IDENTITY not in entry.secret:  # only what follows the path of the file is secret
+            public_start = identity.partition("#")[0] + "#"
+        alias = f"{public_start}(secret-{self.digest(identity, secret=True)[:16]})"
         return alias, {**body, "identity": self._encrypt([identity, entry.needs])}
 
     def _write_claim(self, claim: Claim) -> dict[str, Any]:
-        body = {name: value for name in _CLAIM_FIELDS if (value := getattr(claim, name))}
+        body = _fields_that_are_set(claim, _CLAIM_FIELDS)
         body |= {name: getattr(claim, name) for name in _ALWAYS_STORED}
         if ON_DESTROY in claim.lifecycle:
-            body["lifecycle"] = self._encrypt_members(claim.lifecycle, (ON_DESTROY,))
+            body["lifecycle"] = self._encrypt_values(claim.lifecycle, (ON_DESTROY,))
         if claim.secret:
             sensitive = {name: body.pop(name) for name in _SENSITIVE_FIELDS if name in body}
             body["secret"] = claim.unreadable or self._encrypt(sensitive)
             if WATCHES in claim.lifecycle:
-                body["lifecycle"] = {WATCHES: []}  # so that `Ledger.watchers` finds the entry
+                body["lifecycle"] = {WATCHES: []}  # so that `Ledger.entries_with_triggers` finds the entry
         return body
 
     def _read_claim(self, body: dict[str, Any]) -> Claim:
         # Interned keyword names are matched by identity, which is faster than comparing text.
         fields: dict[str, Any] = dict(zip(map(sys.intern, body), body.values(), strict=True))
-        fields["watched"], fields["notify"] = tuple(body.get("watched", ())), tuple(body.get("notify", ()))
+        fields["watched"] = tuple(body.get("watched", ()))
+        fields["notify"] = tuple(body.get("notify", ()))
         if "secret" in body:
             decrypted = self.decrypt(body["secret"])
-            placeholders = {"address": "(secret)", "unreadable": body["secret"]}
-            fields |= {**(placeholders if isinstance(decrypted, Unreadable) else decrypted), "secret": True}
+            if isinstance(decrypted, Unreadable):
+                fields |= {"address": "(secret)", "unreadable": body["secret"]}
+            else:
+                fields |= decrypted
+            fields["secret"] = True
         if "lifecycle" in fields:
-            fields["lifecycle"] = self._decrypt_members(fields["lifecycle"], (ON_DESTROY,))
+            fields["lifecycle"] = self._decrypt_values(fields["lifecycle"], (ON_DESTROY,))
         if "along" in fields:
             fields["along"] = tuple(ResourceId(*item) for item in fields["along"])
         return Claim(**fields)
 
     def read_entry(self, key: Key, body: JsonObject, version: int = 0) -> LedgerEntry:
         """Return the entry that is stored under `key`."""
-        secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
-        if "layout" in body and isinstance(layout := self.decrypt(body["layout"]), str):
-            secret = tuple(sorted((*secret, LAYOUT + layout)))
+        secret = tuple(body.get("secret", ()))
+        needs = body.get("needs", ())
+        alias = ""
+        if "layout" in body:
+            layout = self.decrypt(body["layout"])
+            if isinstance(layout, str):
+                secret = tuple(sorted((*secret, LAYOUT + layout)))
         if "identity" in body:
-            alias, decrypted = key.identity, self.decrypt(body["identity"])
-            identity, needs = (alias + decrypted.sealed, ()) if isinstance(decrypted, Unreadable) else decrypted
+            alias = key.identity
+            decrypted = self.decrypt(body["identity"])
+            if isinstance(decrypted, Unreadable):
+                identity = alias + decrypted.sealed  # the encrypted text is kept here, for `entry` to write back
+                needs = ()
+            else:
+                identity, needs = decrypted
             key = key._replace(identity=identity)
         reading = body.get("reading", "")
         if reading not in ("", AS_RECORDED):
@@ -182,8 +208,8 @@ class RowCodec:
         return LedgerEntry(
             key=key,
             ownership=_OWNERSHIPS[body["ownership"]],
-            attributes=self._decrypt_members(body["attributes"], secret),
-            original=self._decrypt_members(body["original"], secret),
+            attributes=self._decrypt_values(body["attributes"], secret),
+            original=self._decrypt_values(body["original"], secret),
             kept=body.get("kept", ""),
             needs=tuple(map(ResourceId._make, needs)),
             claims=tuple(map(self._read_claim, body["claims"])),
@@ -207,7 +233,7 @@ class RowCodec:
             "change": record.change,
             "entry": entry,
             "previous": record.previous and self.entry(record.previous)[1],
-            "before": self._encrypt_members(record.before, record.entry.secret),
+            "before": self._encrypt_values(record.before, record.entry.secret),
             "kept": record.kept,
             **({"removal": True} if record.is_removal else {}),
         }
@@ -220,17 +246,17 @@ class RowCodec:
             change=Change(body["change"]),
             entry=entry,
             previous=body["previous"] and self.read_entry(key, body["previous"]),
-            before=self._decrypt_members(body["before"], entry.secret),
+            before=self._decrypt_values(body["before"], entry.secret),
             kept=body["kept"],
             is_removal="removal" in body,
         )
 
-    def _encrypt_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+    def _encrypt_values(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
         if values is None or not secret:
             return values
         return {name: self._encrypt(value) if name in secret else value for name, value in values.items()}
 
-    def _decrypt_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+    def _decrypt_values(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
         if values is None or not secret:
             return values
         return {name: self.decrypt(value) if name in secret else value for name, value in values.items()}
@@ -244,3 +270,11 @@ class RowCodec:
         """Return one encrypted value of a body, or `Unreadable`."""
         data = self._key.decrypt(base64.b64decode(encrypted))
         return Unreadable(encrypted) if data is None else json.loads(data)
+
+
+def _fields_that_are_set(record: LedgerEntry | Claim, names: Collection[str]) -> dict[str, Any]:
+    fields: dict[str, Any] = {}
+    for name in names:
+        if value := getattr(record, name):
+            fields[name] = value
+    return fields

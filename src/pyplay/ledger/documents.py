@@ -44,28 +44,28 @@ SOURCES = "sources"
 """One document per set of inventory sources, with their names. Its own name is the value of `Claim.sources`."""
 
 RENEWALS = "renewals"
-"""One document per stack and scope: a list of runs, each with the `claims` that it was the last to make or renew."""
+"""One document per stack and scope, with the read records of its claims. See `planning.record.read_records`."""
 
 READS, TASKS = "reads", "tasks"
-"""What such a run has read for a host, and which tasks it had. Each is named by the digest of its body."""
+"""What read records share: what a run has read, and which tasks it had. Each is named by the digest of its body."""
 
 SUPERSEDED = "superseded"
-"""One document per run that has read other sources than earlier ones: what it replaced in each RENEWALS document."""
+"""One document per run that has read other sources than earlier runs, with the read records that it has replaced."""
 
 WANTED = "wanted"
-"""One document per stack. By host, it has the `latest` run, and the `earlier` run of each claim it did not want."""
+"""One document per stack, which says which run last wanted each claim. See `planning.record.last_wanted`."""
 
 STEPS = "steps"
 """One document per stack and host, with the keyed digests of the actions of its last successful apply."""
 
 TREES = "trees"
-"""One document per stack and host. By its destination, it has the task of each tree that came from another machine."""
+"""One document per stack and host, with the trees that rsync has sent there. See `planning.record.unread_trees`."""
 
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""
 
 SECRETS = "secrets"
-"""One document, with a mark of each secret that a run has known. See `pyplay.ledger.old_secrets`."""
+"""One document, with a keyed digest of each secret that a run has known. See `pyplay.ledger.old_secrets`."""
 
 SECRET_RUNS = "secret runs"  # noqa: S105  # a name
 """One document per machine on which a run with secrets has worked. See `pyplay.ledger.secret_runs`."""
@@ -83,7 +83,7 @@ def new_run(stack: str, operation: str, name: str = "", **more: str) -> Document
 
 
 def update(ledger: Ledger, read_and_change: Callable[[], Transaction]) -> None:
-    """Call `read_and_change` and write the batch that it returns. After a conflict, retry both steps.
+    """Call `read_and_change` and write the transaction that it returns. After a conflict, do both again.
 
     Raises LedgerError.
     """

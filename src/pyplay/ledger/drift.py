@@ -1,4 +1,8 @@
-"""Compare a resource's actual state with what its tasks have left, or with the reading at the end of their apply."""
+"""Compare a resource's actual state with what its tasks have left, or with the reading at the end of their apply.
+
+Only an attribute that some task manages can drift. `file: {path: /etc/motd, mode: "0644"}` manages the file's type and
+mode, so a `chmod` by hand is drift, and an edit of the text is not. `Claim.watched` lists those attributes.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +21,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.codec import RowCodec
+    from pyplay.ledger.model import Claim
     from pyplay.ledger.resources.model import Resource
 
 EXISTS = "(exists)"
@@ -76,10 +81,12 @@ def is_pinned(args: ModuleOptions) -> bool:
 def drifted_attributes(entry: LedgerEntry, actual: Attributes | None) -> list[str]:
     """Return the managed attributes whose `actual` values differ from those that were applied."""
     if entry.attributes is None or actual is None:
-        return [] if entry.attributes is actual else [EXISTS]
+        if entry.attributes is None and actual is None:
+            return []
+        return [EXISTS]
     applied = {name: value for name, value in entry.attributes.items() if not isinstance(value, Unreadable)}
     names = {name for claim in entry.claims for name in claim.watched}
-    if watched_groups(names) & (groups_of(applied) - groups_of(actual)):
+    if watched_groups(names) & (groups_of(applied) - groups_of(actual)):  # a group that a task appends is gone
         names.add("groups")
     return sorted(name for name in names & applied.keys() & actual.keys() if applied[name] != actual[name])
 
@@ -90,7 +97,9 @@ def changed_since_apply(entry: LedgerEntry, actual: Attributes | None) -> list[s
     if entry.attributes is None and expected and actual and kind_of(entry.key.kind).is_part:
         # Its task removes lines that later ones put back. Any further line is drift.
         return [] if expected.get("content") == actual.get("content") else [EXISTS]
-    return drifted_attributes(entry if expected is entry.attributes else replace(entry, attributes=expected), actual)
+    if expected is not entry.attributes:
+        entry = replace(entry, attributes=expected)
+    return drifted_attributes(entry, actual)
 
 
 def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str, Any] | None]) -> dict[str, str]:
@@ -99,7 +108,8 @@ def contents_by_stack(entry: LedgerEntry, arguments: Callable[[str], Mapping[str
     for claim in entry.claims:
         args = arguments(claim.arguments) or {}
         if kind_of(entry.key.kind).is_part and args:
-            contents[claim.stack] = repr([args.get(name) for name in _TEXT_OPTIONS] if claim.present else None)
+            texts = [args.get(name) for name in _TEXT_OPTIONS] if claim.present else None
+            contents[claim.stack] = repr(texts)
         elif "content" in claim.watched and claim.module.endswith("copy") and args.get("checksum"):
             contents[claim.stack] = args["checksum"]
     return contents
@@ -131,17 +141,33 @@ def is_put_back(
     """
     if entry.key.kind != "part" or entry.attributes is not None or actual is None or not entry.claims:
         return False
-    file, last = entry.key.identity.partition("#")[0] + "#", entry.claims[-1]
-    removing = arguments(last.arguments) or {}
-    parts = (each for key, each in entries.items() if key.identity.startswith(file))
-    adding = (claim for part in parts for claim in part.claims[-1:] if claim.present and claim.stack == last.stack)
-    calls = (arguments(claim.arguments) or {} for claim in sorted(adding, key=lambda claim: claim.order))
-    lines = [line for args in calls for line in str(args.get("line") or args.get("block") or "").splitlines()]
-    if pattern := removing.get("regexp") or removing.get("regex"):
-        lines = [line for line in lines if re.search(str(pattern), line + "\n")]
+    removing = entry.claims[-1]
+    args = arguments(removing.arguments) or {}
+    added = _added_lines(entry.key.id.file, removing.stack, entries, arguments)
+    if pattern := args.get("regexp") or args.get("regex"):
+        removed = [line for line in added if re.search(str(pattern), line + "\n")]
     else:
-        lines = [line for line in lines if str(removing.get("search_string") or removing.get("line")) in line]
-    return bool(lines) and text_digest("\n".join(lines)) == actual.get("content")
+        text = str(args.get("search_string") or args.get("line"))
+        removed = [line for line in added if text in line]
+    return bool(removed) and text_digest("\n".join(removed)) == actual.get("content")
+
+
+def _added_lines(
+    file: str, stack: str, entries: Mapping[Key, LedgerEntry], arguments: Callable[[str], Mapping[str, Any] | None]
+) -> list[str]:
+    """Return the lines that the tasks of `stack` add to `file`, in the order in which they were first recorded."""
+    prefix = file + "#"
+    adding: list[Claim] = []
+    for key, part in entries.items():
+        if key.identity.startswith(prefix) and part.claims:
+            last = part.claims[-1]
+            if last.present and last.stack == stack:
+                adding.append(last)
+    lines: list[str] = []
+    for claim in sorted(adding, key=lambda claim: claim.order):
+        args = arguments(claim.arguments) or {}
+        lines += str(args.get("line") or args.get("block") or "").splitlines()
+    return lines
 
 
 def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: bool) -> str:
@@ -150,20 +176,29 @@ def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: b
     The cause is `drift` if the host has changed, `wanted` if the playbook has changed, or `both`. `same_arguments` says
     whether the call's arguments are the ones that were last applied.
     """
-    if entry is None or not entry.is_readable:
-        return "wanted" if entry is None and resource.before is not None else ""
+    if entry is None:
+        return "" if resource.before is None else "wanted"
+    if not entry.is_readable:
+        return ""
     reading = Reading.of(entry)
-    if (entry.override or reading.is_altered or reading.is_unmet) and not entry.accepted:  # it changes in every run
+    changes_in_every_run = entry.override or reading.is_altered or reading.is_unmet
+    if changes_in_every_run and not entry.accepted:
         return "" if same_arguments else "wanted"
-    before, after = resource.before or {}, resource.after or {}
-    changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
+    before = resource.before or {}
+    after = resource.after or {}
+    changing = {EXISTS, *resource.unknown}
+    changing.update(name for name in after if before.get(name) != after[name])
     if changing.intersection(changed_since_apply(entry, resource.before)):
         return "drift" if same_arguments else "both"
-    if same_arguments and changing.intersection(drifted_attributes(entry, resource.before)):
+    if not same_arguments:
+        return "wanted"
+    if changing.intersection(drifted_attributes(entry, resource.before)):
         return ""  # a later step of the last apply has left it so
-    if same_arguments and len({claim.present for claim in entry.claims}) > 1:
+    if len({claim.present for claim in entry.claims}) > 1:
         return ""  # one task removes it and another adds it, in every run
-    # If there are no attributes to compare and the same arguments now cause a change, the host must have changed.
-    is_opaque = len(entry.claims) == 1 and before.keys().isdisjoint(entry.claims[0].watched)
-    is_opaque = is_opaque or (resource.before == resource.after and not resource.unknown)  # such as under `recurse`
-    return "drift" if is_opaque and same_arguments and not (entry.accepted or resource.moving) else "wanted"
+    if entry.accepted or resource.moving:
+        return "wanted"
+    # If no attribute shows the change, and the same arguments now cause one, the host must have changed.
+    has_nothing_to_compare = len(entry.claims) == 1 and before.keys().isdisjoint(entry.claims[0].watched)
+    shows_no_difference = resource.before == resource.after and not resource.unknown  # such as under `recurse`
+    return "drift" if has_nothing_to_compare or shows_no_difference else "wanted"

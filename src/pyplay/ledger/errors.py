@@ -17,7 +17,7 @@ class LedgerError(AuthorError):
 
 
 class ConflictError(LedgerError):
-    """Another process changed a row after it was read, so the batch was not written."""
+    """Another process changed a row after it was read, so the transaction was not written."""
 
 
 class DroppedError(LedgerError):
@@ -36,4 +36,7 @@ class LockedError(LedgerError):
 
 def abridged(names: list[str]) -> str:
     """Return the first three of `names` for a message, and how many more there are."""
-    return ", ".join(sorted(names)[:3]) + (f" and {len(names) - 3} more" if len(names) > 3 else "")
+    shown = ", ".join(sorted(names)[:3])
+    if len(names) > 3:
+        return f"{shown} and {len(names) - 3} more"
+    return shown

@@ -1,7 +1,8 @@
 """Taint the resources whose `replace_triggered_by` has fired in a run that could not replace them.
 
-`apply --tags schema` changes the watched task, and never reaches the *watcher*. The next plan would find the watched
-task unchanged. So the watcher's claim records its `WATCHES`, and each run ends by comparing them with its changes.
+Say that the task "Cache" has `replace_triggered_by: [Schema]`. `apply --tags schema` changes "Schema", and never
+reaches "Cache". The next plan would find "Schema" unchanged, and keep the old cache. So the claim of "Cache" stores
+the rule (`WATCHES`), and each run ends by comparing the stored rules with its own changes.
 """
 
 from __future__ import annotations
@@ -27,13 +28,19 @@ def changed_elsewhere(entry: LedgerEntry | None, report: Report) -> set[str]:
 
     That is the trace of a run without the ledger. An attribute that another task manages, too, proves nothing.
     """
-    claim, before, after = report.claim, report.resource.before, report.resource.after
+    claim = report.claim
+    before = report.resource.before
+    after = report.resource.after
     if entry is None or before is None or after is None:
         return set()
-    own = {name for each in entry.claims if each.claimant == claim.claimant for name in each.watched}
-    others = (each for each in entry.claims if (each.address, each.item) != (claim.address, claim.item))
-    own.difference_update(name for each in others for name in each.watched)
-    names = own.intersection(claim.watched, drifted_attributes(entry, before))
+    own: set[str] = set()
+    of_other_tasks: set[str] = set()
+    for recorded in entry.claims:
+        if recorded.claimant == claim.claimant:
+            own.update(recorded.watched)
+        elif (recorded.address, recorded.item) != (claim.address, claim.item):
+            of_other_tasks.update(recorded.watched)
+    names = (own - of_other_tasks).intersection(claim.watched, drifted_attributes(entry, before))
     return {name for name in names if before[name] == after.get(name)}
 
 
@@ -51,20 +58,21 @@ class FiredTriggers:
 
     def __init__(self, ledger: Ledger) -> None:
         self._ledger = ledger
-        self._changes: defaultdict[tuple[str, str, str], set[_ItemChange]] = defaultdict(
-            set
-        )  # by stack, host and address
-        self._made: set[Key] = set()
+        # By stack, host and address.
+        self._changes: defaultdict[tuple[str, str, str], set[_ItemChange]] = defaultdict(set)
+        self._made: set[Key] = set()  # the resources that this run has created or replaced
 
     def note(self, previous: LedgerEntry | None, report: Report) -> None:
         """Note what `report` changes in the entry `previous`."""
-        claim, resource = report.claim, report.resource
+        claim = report.claim
+        resource = report.resource
         if claim.implied:
             return
         attributes = changed_elsewhere(previous, report)
         if not (attributes or resource.changes or report.replaces):
             return
-        before, after = resource.before or {}, resource.after or {}
+        before = resource.before or {}
+        after = resource.after or {}
         attributes.update(name for name in after or before if before.get(name) != after.get(name))
         creates = resource.change is Change.CREATE
         if creates or report.replaces:
@@ -74,21 +82,27 @@ class FiredTriggers:
         change = _ItemChange(claim.item, report.key.scope, frozenset(attributes), is_new)
         self._changes[claim.stack, claim.host, claim.address].add(change)
 
-    def tainting_batch(self, decided: Collection[Key]) -> Transaction:
-        """Return the write that taints the watchers of the changes, but for those that an apply has `decided` about."""
+    def tainting_transaction(self, decided: Collection[Key]) -> Transaction:
+        """Return the write that taints the resources whose rule has fired, except those `decided` by the apply."""
         transaction = Transaction()
-        for entry in self._ledger.watchers() if self._changes else ():
-            is_old = entry.attributes is not None and entry.key not in self._made
-            if is_old and not entry.tainted and entry.key not in decided and any(map(self._fires, entry.claims)):
+        if not self._changes:
+            return transaction
+        for entry in self._ledger.entries_with_triggers():
+            is_from_earlier_run = entry.attributes is not None and entry.key not in self._made
+            if not is_from_earlier_run or entry.tainted or entry.key in decided:
+                continue
+            if any(map(self._fires, entry.claims)):
                 transaction.put.append(replace(entry, tainted=True))
         return transaction
 
-    def _fires(self, watcher: Claim) -> bool:
-        if watcher.implied:
+    def _fires(self, claim: Claim) -> bool:
+        """Whether this run has made a change that the `replace_triggered_by` of `claim` names."""
+        if claim.implied:
             return False
-        for address, item, attribute in watcher.lifecycle.get(WATCHES) or ():
-            task = watcher.stack, watcher.host, address
+        for address, item, attribute in claim.lifecycle.get(WATCHES) or ():
+            task = claim.stack, claim.host, address
             for change in self._changes.get(task, ()):
+                # A rule that names no item or no attribute matches any.
                 matches = item in ("", change.item) and attribute in ("", *change.attributes)
                 if matches and (not change.is_new or self._had_resources((*task, change.item), change.scope)):
                     return True

@@ -1,17 +1,17 @@
 """Intents: a write-ahead record of the changes that an apply is about to make.
 
-They stay if a call gets no answer or the apply crashes. The next command then *settles* them: it looks at the hosts,
-records the changes that did happen, and drops the rest.
+They stay if a call gets no answer or the apply crashes. The next command then reads the hosts, and `resolve` records
+the changes that did happen, and drops the rest.
 
-The intents of one *scope* (a machine or remote service) are stored together, in one JSON *document*. A long loop
-would rewrite it for each item, so a full document is moved to a blob, which the next intent names as `earlier`.
+An intent is stored as a `ChangeRecord`, whose entry is what the change would lead to. That entry's one claim names the
+task. All intents of a scope are in one document. A long loop would rewrite it for each item, so a full document is
+moved to a blob, called a page. The next intent has the digest of that page as `earlier`.
 """
 
 from __future__ import annotations
 
 import hashlib
 import json
-from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
@@ -28,6 +28,7 @@ from pyplay.ledger.writer import Writer, store_undo_data
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+    from pyplay.ledger.resources.model import ResourceId
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -55,8 +56,8 @@ def intent_of(ledger: Ledger, report: Report, run: str, transaction: Transaction
 
 def read(ledger: Ledger, document: Document) -> list[ChangeRecord]:
     """Return the intents of a document."""
-    pages = [document.body or [], *_earlier_pages(ledger, document).values()]
-    return [ledger.codec.read_change(body) for page in reversed(pages) for body in page]
+    newest_first = [document.body or [], *_earlier_pages(ledger, document).values()]
+    return [ledger.codec.read_change(body) for page in reversed(newest_first) for body in page]
 
 
 def _earlier_pages(ledger: Ledger, document: Document) -> dict[str, list[Any]]:
@@ -64,7 +65,8 @@ def _earlier_pages(ledger: Ledger, document: Document) -> dict[str, list[Any]]:
     pages: dict[str, list[Any]] = {}
     page: list[Any] = document.body or []
     while page and (digest := page[0].get(_EARLIER)):
-        page = pages[digest] = json.loads(ledger.content(digest) or "[]")
+        page = json.loads(ledger.content(digest) or "[]")
+        pages[digest] = page
     return pages
 
 
@@ -81,7 +83,7 @@ def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
     """Write an intent for each change among `reports`, keeping any existing intents. Raises LedgerError."""
     changing = admitted(ledger, (report for report in reports if report.resource.changes))
 
-    def build_batch() -> Transaction:
+    def build_transaction() -> Transaction:
         transaction = Transaction(durable=True)
         for scope in {report.key.scope for report in changing}:
             document = ledger.document(INTENT, scope)
@@ -89,45 +91,54 @@ def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
             new = [ledger.codec.change(intent_of(ledger, report, run, transaction)) for report in own]
             older: list[Any] = document.body or []
             if len(older) >= _PAGE_SIZE:
-                digest, transaction.blobs[digest] = ledger.codec.content(dumps(older).encode())
-                older, new[0] = [], {**new[0], _EARLIER: digest}
+                digest, page = ledger.codec.content(dumps(older).encode())
+                transaction.blobs[digest] = page
+                new[0][_EARLIER] = digest
+                older = []
             transaction.put.append(replace(document, body=[*older, *new]))
         return transaction
 
-    update(ledger, build_batch)
+    update(ledger, build_transaction)
 
 
 def notifying_claims(
     ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], runs: Collection[str]
 ) -> Iterable[Claim]:
     """Return the claims of the open intents whose tasks notify handlers, and whose resources have changed since."""
-    return {
-        (claim := record.entry.claims[0]).claimant[:3] + claim.notify: claim
-        for record in read(ledger, ledger.document(INTENT, scope))
-        if record.entry.run in runs
-        and record.entry.claims[0].notify
-        and not record.entry.pending  # a task that leaves a job behind has had its result
-        and _differs(record.before, observed.get(record.entry.key, record.before))
-    }.values()
+    claims: dict[tuple[str, ...], Claim] = {}  # one for all items of a task that notify the same handlers
+    for intent in read(ledger, ledger.document(INTENT, scope)):
+        entry = intent.entry
+        claim = entry.claims[0]
+        if entry.run not in runs or not claim.notify:
+            continue
+        if entry.pending:  # a task that leaves a job behind has had its result
+            continue
+        if entry.key in observed and _differs(intent.before, observed[entry.key]):
+            claims[claim.stack, claim.host, claim.address, *claim.notify] = claim
+    return claims.values()
 
 
-def settle(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], runs: Iterable[str]) -> None:
+def resolve(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], runs: Iterable[str]) -> None:
     """Resolve the intents that `runs` left in `scope`. Record those that were carried out, and drop the others.
 
     `observed` holds the attributes that each resource has on the host now.
     """
     for run in sorted(runs):
-        update(ledger, lambda run=run: _settle_run(ledger, scope, observed, run))
+        update(ledger, lambda run=run: _resolve_run(ledger, scope, observed, run))
 
 
-def _settle_run(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], run: str) -> Transaction:
-    document, entries = ledger.document(INTENT, scope), ledger.entries(scope)
+def _resolve_run(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes | None], run: str) -> Transaction:
+    document = ledger.document(INTENT, scope)
+    entries = ledger.entries(scope)
     intents = read(ledger, document)
     run_intents = [record for record in intents if record.entry.run == run and record.entry.key in observed]
     reports = list(_completed_changes(ledger, run_intents, entries, observed))
-    transaction, done = Writer(ledger, run).batch(reports), {report.key for report in reports}
+    transaction = Writer(ledger, run).batch(reports)
+    done = {report.key for report in reports}
+    # The intent of a background job stays until its change is seen, since the job may still be running.
     closed = {id(record) for record in run_intents if record.entry.key in done or not record.entry.pending}
-    store(ledger, document, [record for record in intents if id(record) not in closed], transaction)
+    still_open = [record for record in intents if id(record) not in closed]
+    store(ledger, document, still_open, transaction)
     return transaction
 
 
@@ -141,31 +152,46 @@ def _completed_changes(
 
     That is the case if the resource has changed since the run last saw it, and its new state matches an intent.
     """
-    first = {key: position for position, key in enumerate(dict.fromkeys(record.entry.key for record in intents))}
-    edited = {need for record in intents if observed[record.entry.key] != record.before for need in record.entry.needs}
-    for key, group in groupby(
-        sorted(intents, key=lambda record: first[record.entry.key]), lambda record: record.entry.key
-    ):
-        planned, entry, after = list(group), entries.get(key), observed[key]
+    by_resource: dict[Key, list[ChangeRecord]] = {}
+    edited: set[ResourceId] = set()  # what the changed resources need, such as the file of a changed line
+    for record in intents:
+        by_resource.setdefault(record.entry.key, []).append(record)
+        if observed[record.entry.key] != record.before:
+            edited.update(record.entry.needs)
+    for key, planned in by_resource.items():
+        entry = entries.get(key)
+        after = observed[key]
         matching = [record for record in planned if _matches_intent(record.entry, after, edited=key.id in edited)]
-        if not matching or (entry is not None and entry.run > planned[0].entry.run):
+        was_changed_by_later_run = entry is not None and entry.run > planned[0].entry.run
+        if not matching or was_changed_by_later_run:
             continue
         claim = matching[0].entry.claims[0]
+        # The former state comes from the first intent whose user may be believed about it.
         intent = next(record for record in planned if record.entry.claims[0].may_speak_for(claim))
-        before = entry.attributes if entry is not None and entry.run == intent.entry.run else intent.before
-        if _differs(before, after):
-            change = Change.CREATE if before is None else Change.REMOVE if after is None else Change.UPDATE
-            resource = Resource(
-                id=key.id,
-                change=change,
-                before=before,
-                after=after,
-                needs=intent.entry.needs,
-                secret=tuple({name for record in planned for name in record.entry.secret}),
-                kept=_undo_data(ledger, intent, matching, after),
-            )
-            tainted = any(record.entry.tainted for record in planned)
-            yield Report(key=key, claim=claim, resource=resource, tainted=tainted)
+        before = intent.before
+        if entry is not None and entry.run == intent.entry.run:  # the run has recorded an earlier change
+            before = entry.attributes
+        if not _differs(before, after):
+            continue
+        resource = Resource(
+            id=key.id,
+            change=_change_between(before, after),
+            before=before,
+            after=after,
+            needs=intent.entry.needs,
+            secret=tuple({name for record in planned for name in record.entry.secret}),
+            kept=_undo_data(ledger, intent, matching, after),
+        )
+        tainted = any(record.entry.tainted for record in planned)
+        yield Report(key=key, claim=claim, resource=resource, tainted=tainted)
+
+
+def _change_between(before: Attributes | None, after: Attributes | None) -> Change:
+    if before is None:
+        return Change.CREATE
+    if after is None:
+        return Change.REMOVE
+    return Change.UPDATE
 
 
 def _undo_data(
@@ -176,10 +202,11 @@ def _undo_data(
     If only the `file` module created a file, pyplay wrote it empty. Any content in it therefore came from elsewhere.
     """
     kept = json.loads(ledger.content(first.kept) or "{}")
-    touched = all(short_name(record.entry.claims[0].module) == "file" for record in matching)
-    return (
-        {"written": _EMPTY_DIGEST, **kept} if touched and first.before is None and "content" in (after or ()) else kept
-    )
+    is_only_touched = all(short_name(record.entry.claims[0].module) == "file" for record in matching)
+    is_new_file = first.before is None and after is not None and "content" in after
+    if is_only_touched and is_new_file:
+        return {"written": _EMPTY_DIGEST, **kept}
+    return kept
 
 
 def _differs(before: Attributes | None, after: Attributes | None) -> bool:

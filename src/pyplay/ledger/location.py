@@ -1,4 +1,9 @@
-"""Find a project's ledger, its key and the name of a stack, from whichever directory a command is run."""
+"""Find a project's ledger, its key and the name of a stack, from whichever directory a command is run.
+
+`pyplay apply site.yml` in the project and `pyplay apply ../site.yml` in a subdirectory must use the same ledger and
+the same stack. Otherwise the second would know nothing of what the first has made. So a stack is named by its
+playbook's path relative to the project's directory, which `root_of` finds.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +61,7 @@ class Files:
 
 @contextmanager
 def recording_in(checkout: Path, planned_in: Path) -> Generator[None]:
-    """Within the block, `checkout` takes the place of the directory in which a plan was made."""
+    """Within the block, treat `checkout` as if it were `planned_in`, the directory in which a plan was made."""
     token = _other_checkout.set((planned_in, checkout))
     try:
         yield
@@ -65,20 +70,27 @@ def recording_in(checkout: Path, planned_in: Path) -> Generator[None]:
 
 
 def _here(path: str | Path = ".") -> Path:
-    """Return the absolute form of `path`, in the checkout that records."""
+    """Return the absolute form of `path`. Within `recording_in`, it is the same path in the other checkout."""
     planned_in, checkout = _other_checkout.get() or (Path.cwd(), Path.cwd())
     return Path(os.path.normpath(checkout / os.path.relpath(planned_in / path, planned_in)))
 
 
 def _with_ledger(start: Path) -> Path | None:
     """Return the nearest directory, from `start` upward, with a ledger that the user owns."""
-    return next((path for path in map(Path, directories_with_ledger(str(start))) if not _other_owner(path)), None)
+    for directory in map(Path, directories_with_ledger(str(start))):
+        if not _other_owner(directory):
+            return directory
+    return None
 
 
 def project_directory() -> Path:
     """Return the directory whose `.pyplay` holds the state of the project around the working directory."""
     cwd = _here()
-    return _with_ledger(cwd) or (cwd if (cwd / LEDGER_PATH).parent.is_dir() else project_root(cwd))
+    if existing := _with_ledger(cwd):
+        return existing
+    if (cwd / LEDGER_PATH).parent.is_dir():
+        return cwd
+    return project_root(cwd)
 
 
 def path_in_project(path: str) -> str:
@@ -104,10 +116,12 @@ def _project_of(named: Named) -> Path:
 def root_of(settings: Settings, named: Named) -> Path:
     """Return the directory of the project, to which the names of its stacks are relative. Raises LedgerError."""
     if settings.ledger_url:
-        root, former_root = _root_by_files(named), project_root(_here())
+        root = _root_by_files(named)
+        former_root = project_root(_here())
     else:
-        root, former_root = _root_of_local_ledger(named), _with_ledger(_here())
-    # A stack stays where it is recorded. Version 0.1 chose that place by the working directory alone.
+        root = _root_of_local_ledger(named)
+        former_root = _with_ledger(_here())
+    # A stack stays where it is recorded. Version 0.1 chose the root by the working directory alone.
     if former_root and former_root != root and _has_stack(settings, named, former_root):
         return former_root
     return root
@@ -118,7 +132,9 @@ def _root_by_files(named: Named) -> Path:
     directory = _project_of(named)
     root = project_root(directory)
     is_playbook_elsewhere = bool(named.playbooks) and not directory.is_relative_to(_here())
-    return root if is_project_root(root) or is_playbook_elsewhere else project_root(_here())
+    if is_project_root(root) or is_playbook_elsewhere:
+        return root
+    return project_root(_here())
 
 
 def _root_of_local_ledger(named: Named) -> Path:
@@ -144,7 +160,9 @@ def origin_of_run(settings: Settings, named: Named) -> dict[str, str]:
 
 
 def _own_project(named: Named, root: Path) -> Path:
-    return project_root(_here() if _here().is_relative_to(root) else _project_of(named))
+    if _here().is_relative_to(root):
+        return project_root(_here())
+    return project_root(_project_of(named))
 
 
 def is_other_project(settings: Settings, named: Named, project: str, directory: str | None) -> bool:
@@ -152,11 +170,14 @@ def is_other_project(settings: Settings, named: Named, project: str, directory: 
     root = root_of(settings, named)
     if settings.ledger_url:
         return project != project_name(root)
-    own, other = _own_project(named, root), Path(os.path.normpath(root / (directory or ".")))
-    # A directory without `ansible.cfg` or `.git` may be a part of the project around it.
-    return own != other and not any(
-        inner.is_relative_to(outer) and not is_project_root(inner) for inner, outer in ((own, other), (other, own))
-    )
+    own = _own_project(named, root)
+    other = Path(os.path.normpath(root / (directory or ".")))
+    return own != other and not _belongs_to(own, other) and not _belongs_to(other, own)
+
+
+def _belongs_to(inner: Path, outer: Path) -> bool:
+    """Whether `inner` is a mere subdirectory of the project `outer`: it has no `ansible.cfg` or `.git` of its own."""
+    return inner.is_relative_to(outer) and not is_project_root(inner)
 
 
 def default_stack(settings: Settings, playbooks: Sequence[str]) -> str:
@@ -187,8 +208,10 @@ def _location(settings: Settings, root: Path) -> str:
         return str(root / LEDGER_PATH)
     if "://" in settings.ledger_url:
         return settings.ledger_url
-    in_file = settings.config_file and "PYPLAY_LEDGER_URL" not in settings.origins.get("ledger_url", "")
-    base = _here(Path(settings.config_file or "").parent if in_file else ".")
+    # A relative path starts at the configuration file, if it is set there.
+    base = _here()
+    if settings.config_file and "PYPLAY_LEDGER_URL" not in settings.origins.get("ledger_url", ""):
+        base = _here(Path(settings.config_file).parent)
     return str(base / os.path.expanduser(settings.ledger_url))  # noqa: PTH111  # never raises
 
 
@@ -201,10 +224,13 @@ def _check_settings_in_effect(settings: Settings, named: Named, root: Path) -> N
     with suppress(ValueError, ConfigError):
         parser.read(config, encoding="utf-8")
     unread = [name for name in _SHARING_SETTINGS if name not in settings.origins and parser.has_option("pyplay", name)]
-    if unread and not (exists(root / LEDGER_PATH) and (not named.playbooks or _has_stack(settings, named, root))):
-        message = f"{config} sets `{unread[0]}`, but is not read from this directory"
-        hint = f"run this in {config.parent}, or set ANSIBLE_CONFIG to that file"
-        raise LedgerError.of("ledger-elsewhere", message, help=hint)
+    if not unread:
+        return
+    if exists(root / LEDGER_PATH) and (not named.playbooks or _has_stack(settings, named, root)):
+        return  # the local ledger is already in use for this
+    message = f"{config} sets `{unread[0]}`, but is not read from this directory"
+    hint = f"run this in {config.parent}, or set ANSIBLE_CONFIG to that file"
+    raise LedgerError.of("ledger-elsewhere", message, help=hint)
 
 
 def _other_owner(project: Path) -> str | None:

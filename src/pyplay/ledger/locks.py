@@ -31,7 +31,7 @@ _SUSPENDED_SECONDS = 1.0  # if the renewing thread misses its turns for this lon
 
 
 def scope_lock(scope: str) -> str:
-    """Return the name of the lock for a machine or remote service."""
+    """Return the name of the lock for `scope`."""
     return f"host {scope}"
 
 
@@ -56,7 +56,10 @@ class Locks:
         on_wait: Callable[[str], object] = str,
         lease: float = LEASE,
     ) -> None:
-        self._ledger, self._timeout, self._on_wait, self._lease = ledger, timeout, on_wait, lease
+        self._ledger = ledger
+        self._timeout = timeout
+        self._on_wait = on_wait
+        self._lease = lease
         self.holder = Holder(
             id=os.urandom(6).hex(),
             who=who_am_i(),
@@ -102,18 +105,22 @@ class Locks:
         if not self._held or not self._note_suspension():
             return False
         with self._mutex:
-            self._was_suspended = self.lost = False
+            self._was_suspended = False
+            self.lost = False
             self._ledger.renew(self.holder.id, self._lease)
             self._wait_for(self._held)
             self._awake_at = time.time()
         return True
 
     def _note_suspension(self) -> bool:
-        self._was_suspended |= time.time() - self._awake_at > _SUSPENDED_SECONDS
+        """Note whether the renewing thread has missed its turns, and return whether it has since the last retake."""
+        if time.time() - self._awake_at > _SUSPENDED_SECONDS:
+            self._was_suspended = True
         return self._was_suspended
 
     def _wait_for(self, wanted: Collection[str]) -> None:
-        deadline, announced = time.monotonic() + self._timeout, False
+        deadline = time.monotonic() + self._timeout
+        announced = False
         while others := self._try_lock(wanted):
             if time.monotonic() >= deadline:
                 holder = others[min(others)]
@@ -128,11 +135,14 @@ class Locks:
             time.sleep(_POLL_SECONDS)
 
     def _try_lock(self, names: Collection[str]) -> Mapping[str, Holder]:
+        """Take the locks `names`, even from a dead process. Return those that others still hold, if any."""
         others = self._ledger.lock(names, self.holder, self._lease)
         dead = [holder for holder in set(others.values()) if is_dead(holder)]
+        if not dead:
+            return others
         for holder in dead:
             self._ledger.unlock(holder.id)
-        return self._ledger.lock(names, self.holder, self._lease) if dead else others
+        return self._ledger.lock(names, self.holder, self._lease)
 
     def _renew(self) -> None:
         renewed_at = time.time()

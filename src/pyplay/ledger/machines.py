@@ -1,24 +1,27 @@
 """Track which machine each host name refers to, and bind the ledger's records to it.
 
-The rule: what a machine has reported is used only on that machine. A name proves nothing, and neither does what a
-machine says about itself. Its machine id and quoted host key, the *marks*, can only make pyplay trust it less.
+The rule: what a machine has reported is used only on that machine. If web1 is rebuilt, the new machine must not get
+the saved contents of the old one's files, nor lose files that pyplay made only on the old one.
 
-- An *anchor* is a fact about a connection that the machine cannot choose: the route that the controller dialled, or the
-  host key that the machine proved to own.
-- A *machine identity* describes the machine that answered one call (see `planning.calls.routes`).
-- A *binding* is a digest of a machine identity's best anchor and its machine id. Each claim stores the binding of its
-  report.
-- The *record* of a name holds the anchors and marks of its machine, and all bindings and routes that it has had.
+A name proves nothing. Neither do the machine id and the host key that a machine states itself, since it can forge
+them: they can only make pyplay trust it less. Proof comes from an *anchor*, such as the address that was dialled.
 
-`admitted` guards what is written, and `may_use` guards what is sent or carried out. When a name starts to refer to
-another machine, for example after a rebuild, its entries are set aside. In the ledger, a host name is called a *scope*.
+The functions here compare two mappings:
+
+    seen    the identity of the machine that has answered one call (see `planning.calls.routes`)
+    known   the ledger's record of a name: the anchors, machine id and host key, and each binding that it has had
+
+Both have the connection variables that lead to the machine, such as `ansible_host`, under the stored key "words".
+
+Each claim stores the *binding* of its report. `admitted` checks that before a report is written, and `may_use` before
+something recorded is sent or carried out. When a name starts to refer to another machine, its entries are set aside.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -41,7 +44,7 @@ LOCAL = "local"
 MIXED = "mixed"
 """The binding of a name that led to several machines in one run. No record has it."""
 
-_MARKS = ("id", "host_key")
+_SELF_REPORTED = ("id", "host_key")  # what a machine states about itself, the more telling one first
 _NO_HOST = "pyplay.builtin.data"  # the one module whose claims do not come from a host
 
 
@@ -51,7 +54,7 @@ def digest_of(kind: str, value: object) -> str:
 
 
 def route_anchor(address: str, way: str) -> str:
-    """Return the anchor of a route. `way` stands for all of the route but its address."""
+    """Return the anchor for a dialled `address`. `way` is a digest of the other options that lead there."""
     return f"{digest_of('address', str.__str__(address))}:{way}"
 
 
@@ -66,7 +69,7 @@ def known_machines(ledger: Ledger) -> dict[str, Any]:
 
 
 def is_reached(known: Machine, seen: Machine) -> bool:
-    """Whether the connection of `seen` leads to the machine `known`, by its host key or its route.
+    """Whether the connection of `seen` leads to the machine `known`, by its host key or its address.
 
     An older record has no anchors, so its address or its quoted host key must match. After `ledger rebind`, a record's
     anchors are empty, and any remote connection matches.
@@ -74,7 +77,9 @@ def is_reached(known: Machine, seen: Machine) -> bool:
     if "anchors" not in seen:
         return True
     if "anchors" in known:
-        return bool({*known["anchors"]} & {*seen["anchors"]}) if known["anchors"] else LOCAL not in seen["anchors"]
+        if not known["anchors"]:
+            return LOCAL not in seen["anchors"]
+        return not set(known["anchors"]).isdisjoint(seen["anchors"])
     variables = known.get("words", {})
     if "ansible_host" not in variables or "address" not in seen:  # only a machine identity has that key
         return True
@@ -84,32 +89,39 @@ def is_reached(known: Machine, seen: Machine) -> bool:
 
 
 def is_proven(known: Machine | None, seen: Machine) -> bool:
-    """Whether `seen` is the machine `known`: its connection leads there, and it has not changed or withheld a mark."""
+    """Whether `seen` is the machine `known`: its connection leads there, and it has not changed or withheld its id."""
     if not known:
         return True
-    return is_reached(known, seen) and _has_same_marks(known, seen) is not False and not _contradicts(known, seen)
+    return is_reached(known, seen) and _states_same_id(known, seen) is not False and not _states_other_id(known, seen)
 
 
 def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
     """Whether `seen` has replaced the machine `known`.
 
-    A machine may be neither proven nor another one: it withholds its marks, or has the right marks but not the right
+    A machine may be neither proven nor another one: it withholds its id, or has the right id but not the right
     connection. It then changes nothing in the ledger.
     """
     if not known or not seen:
         return False
     if is_reached(known, seen):
-        return _contradicts(known, seen)
-    return not _has_same_marks(known, seen) or LOCAL in (*known.get("anchors", ()), *seen["anchors"])
+        return _states_other_id(known, seen)
+    return not _states_same_id(known, seen) or LOCAL in (*known.get("anchors", ()), *seen["anchors"])
 
 
-def _has_same_marks(known: Machine, seen: Machine) -> bool | None:
-    """Whether `seen` repeats the best mark of `known`. None if `known` has no marks."""
-    return next((known[name] == seen.get(name) for name in _MARKS if known.get(name)), None)
+def _states_same_id(known: Machine, seen: Machine) -> bool | None:
+    """Whether `seen` states the recorded machine id, or the host key if no id is recorded. None if neither is."""
+    for name in _SELF_REPORTED:
+        if known.get(name):
+            return known[name] == seen.get(name)
+    return None
 
 
-def _contradicts(known: Machine, seen: Machine) -> bool:
-    return next((known[name] != seen[name] for name in _MARKS if known.get(name) and seen.get(name)), False)
+def _states_other_id(known: Machine, seen: Machine) -> bool:
+    """Whether the machine ids differ. If either side has none, the host keys decide, provided that both have one."""
+    for name in _SELF_REPORTED:
+        if known.get(name) and seen.get(name):
+            return known[name] != seen[name]
+    return False
 
 
 def bindings_of(known: Machine | None) -> Sequence[str]:
@@ -125,7 +137,7 @@ def belongs_to(known: Machine | None, claim: Claim) -> bool:
 def admitted(ledger: Ledger, reports: Iterable[Report]) -> list[Report]:
     """Return those of `reports` that come from the machine which the ledger has under their name.
 
-    Nothing is ever done for an action, so its machine need not be known.
+    The report of an action is only listed, and never acted on, so its machine need not be known.
     """
     all_reports = list(reports)
     known = {name: ledger.document(MACHINE, name).body for name in {report.claim.machine for report in all_reports}}
@@ -140,7 +152,9 @@ def may_use(known: Machine | None, seen: Machine, key: Key, claim: Claim) -> boo
     `known` is the record of the claim's machine. Resources at an endpoint are not set aside with that machine, so the
     machine that reported one may use it even if its name is now another machine's.
     """
-    binding = claim.binding or (LOCAL if claim.route.get("ansible_connection") == "local" else "")
+    binding = claim.binding
+    if not binding and claim.route.get("ansible_connection") == "local":  # a claim from an older ledger
+        binding = LOCAL
     if key.scope != claim.machine and binding == seen["binding"]:
         return True
     return is_proven(known, seen) and (binding == seen["binding"] or belongs_to(known, claim))
@@ -150,9 +164,12 @@ def renamed(known: Machine, old: str, new: str) -> Machine:
     """Return the record `known` after a move. If the host was dialled by its old name, the new name leads to it."""
     if "anchors" not in known and known.get("words", {}).get("ansible_host") == old:
         return {**known, "words": {**known["words"], "ansible_host": new}}
-    start, anchors = route_anchor(old, ""), known.get("anchors", ())
-    more = [route_anchor(new, anchor.removeprefix(start)) for anchor in anchors if anchor.startswith(start)]
-    return {**known, "anchors": _union(anchors, more)} if more else known
+    anchors = known.get("anchors", ())
+    prefix = route_anchor(old, "")  # of the anchors whose address is the old name
+    new_anchors = [route_anchor(new, anchor.removeprefix(prefix)) for anchor in anchors if anchor.startswith(prefix)]
+    if not new_anchors:
+        return known
+    return {**known, "anchors": _union(anchors, new_anchors)}
 
 
 def merged(known: Machine, other: Machine | None) -> Machine:
@@ -170,15 +187,20 @@ def updated(known: Machine | None, seen: Machine) -> dict[str, Any]:
     """Return the record `known` after a machine identity of the same machine, or a new record if `known` is None.
 
     A new address with the old key, or a new key at the old address, becomes an anchor only if SSH checks host keys.
-    Otherwise an impostor could take two such steps, by forwarding a connection to the real machine.
+    Otherwise an impostor could change first one and then the other, by forwarding a connection to the real machine.
     """
-    anchors, earlier = seen["anchors"], (known or {}).get("anchors")
+    record = known or {}
+    anchors = seen["anchors"]
+    earlier = record.get("anchors")
     if earlier and not seen["checked"]:
-        anchors = earlier if len(anchors) == 1 else [anchor for anchor in anchors if anchor in earlier]
-    marks = {name: seen[name] or (known or {}).get(name, "") for name in _MARKS}
-    bindings = [binding for binding in (seen["anchors"][0], seen["binding"]) if binding != MIXED]
+        shows_no_key = len(anchors) == 1
+        anchors = earlier if shows_no_key else [anchor for anchor in anchors if anchor in earlier]
+    self_reported = {name: seen[name] or record.get(name, "") for name in _SELF_REPORTED}
+    # The dialled address is listed too, so that an action's delegate can be recognized by an address that it once had.
+    dialled = seen["anchors"][0]
+    bindings = [binding for binding in (dialled, seen["binding"]) if binding != MIXED]
     return {
-        **marks,
+        **self_reported,
         "anchors": anchors,
         "bindings": _union(bindings_of(known) if known else (), bindings),
         "words": seen.get("words", {}),
@@ -211,7 +233,8 @@ def recording_batch(ledger: Ledger, machines: Mapping[str, Machine], *, replaces
         if is_proven(document.body, seen):
             body = updated(document.body, seen)
         elif replaces and is_other_machine(document.body, seen):
-            body = updated(_swap_entries(ledger, scope, document.body, seen, transaction), seen)
+            earlier_record = _swap_entries(ledger, scope, document.body, seen, transaction)
+            body = updated(earlier_record, seen)
         else:
             continue
         if body != document.body:
@@ -230,13 +253,16 @@ def _swap_entries(
         document = ledger.document(VOID, f"{scope} {digest_of('record', sorted(known.items()))}")
         transaction.put.append(replace(document, body={"machine": known, "entries": rows}))
     for document in ledger.documents(VOID, f"{scope} "):
-        name, _, mark = document.name.rpartition(" ")
-        # An older document holds only the entries, and is named after the machine's best mark.
-        older: dict[str, Any] = {"machine": {"id" if seen["id"] else "host_key": mark or "?"}, "entries": document.body}
-        body: Machine = older if isinstance(document.body, list) else document.body
+        name, _, suffix = document.name.rpartition(" ")
+        body: Machine = document.body
+        if isinstance(document.body, list):
+            # An older document holds only the entries, and is named after the machine id or the host key.
+            id_name = "id" if seen["id"] else "host_key"
+            body = {"machine": {id_name: suffix or "?"}, "entries": cast("list[Any]", document.body)}
         if name == scope and is_proven(body["machine"], seen):
             transaction.remove.append(document)
-            transaction.put.extend(ledger.codec.read_entry(Key(scope, *row[:2]), row[2]) for row in body["entries"])
+            for kind, stored_name, stored in body["entries"]:
+                transaction.put.append(ledger.codec.read_entry(Key(scope, kind, stored_name), stored))
             return body["machine"]
     return None
 
@@ -268,7 +294,7 @@ def review(
     rekeyed = [
         name
         for name in seen.keys() - {*replaced, *unproven}
-        if _contradicts({"host_key": known.get(name, {}).get("host_key")}, seen[name])
+        if _states_other_id({"host_key": known.get(name, {}).get("host_key")}, seen[name])
     ]
     if rekeyed:
         message = (
@@ -293,6 +319,7 @@ def review(
 
 
 def _names_by_machine(machines: Mapping[str, Machine]) -> Iterator[list[str]]:
+    """Yield each group of several names that have the same machine id and host key."""
     names: defaultdict[tuple[Any, Any], list[str]] = defaultdict(list)
     for name, machine in machines.items():
         names[machine.get("id"), machine.get("host_key")].append(name)

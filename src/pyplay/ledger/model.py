@@ -1,16 +1,12 @@
 """The data in the ledger.
 
-- An *entry* describes one resource, such as a file or a package.
-- A *claim* says that a task manages that resource. An entry can have several claims.
-- A *scope* is where the resource is: a machine, or an endpoint such as a database server.
-- A *stack* is the set of claims of one playbook.
-- A *workspace* is an independent namespace in the database.
-- An *intent* is written before a change is made, so that the change can be traced if the apply is interrupted.
-- A *document* is any other piece of JSON, such as the record of a run or a machine.
-- A resource is *tainted* if its last change failed, or its task failed after creating it. The next apply replaces it.
-- *Drift* is what has changed in a resource since the last apply ended.
+After `apt: {name: nginx}` has run on web1, the ledger has a `LedgerEntry` under the `Key` `web1:package:nginx`. The
+entry holds the package's attributes, and a `Claim` for each task that manages it. The run gets a `ChangeRecord`, from
+which it can be undone. Whatever is not about one resource, such as the record of the run, is a `Document`. All of these
+are written in a `Transaction`.
 
-Values are unencrypted here. `codec.py` encrypts the secret ones before they are stored.
+`LedgerEntry.secret` names the attributes that are secret. It may also hold the markers below, whose parentheses keep
+them apart from attributes. Values are unencrypted here. `codec.py` encrypts the secret ones before they are stored.
 """
 
 from __future__ import annotations
@@ -36,7 +32,7 @@ SECRET_TEXT, PLAIN_TEXT = "(secret text)", "(plain text)"
 """The markers in `LedgerEntry.secret` for whether a file with a secret digest got text that must not be shown."""
 
 LAYOUT = "(layout)"
-"""Starts the marker in `LedgerEntry.secret` that says where the secrets stand in a file. It is stored encrypted."""
+"""Starts the marker in `LedgerEntry.secret` whose rest says where the secrets are in a file. It is stored encrypted."""
 
 SELECTOR = "(selector)"
 """The marker in `LedgerEntry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
@@ -55,9 +51,9 @@ ON_DESTROY = "on_destroy"
 """The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions, always encrypted."""
 
 WATCHES = "replace_triggered_by"
-"""The key in `Claim.lifecycle` for the address, loop item and attribute of each task that the rule names.
+"""The key in `Claim.lifecycle` for the address, loop item and attribute of each task in `replace_triggered_by`.
 
-Only a plan can resolve them. Other runs report None, which keeps the recorded ones.
+Only a plan can resolve the rule to these. Other runs report None, which keeps the recorded ones.
 """
 
 ACTION = "action"
@@ -67,7 +63,7 @@ Its identity is the module, its `needs` are the paths that it names, and its att
 change, and whether it `restarts` something.
 """
 WORKSPACE = "*"
-"""The name of the lock on a whole workspace (a namespace in the ledger). It conflicts with every other lock."""
+"""The name of the lock on a whole workspace. It conflicts with every other lock."""
 
 
 class Key(NamedTuple):
@@ -108,7 +104,7 @@ class Claim:
     Attributes:
         stack: The stack that the task belongs to.
         host: The inventory host that the task ran for.
-        address: The task's address, which is a name that stays the same between runs.
+        address: The task's address.
         item: The `[key]` suffix of the loop item, if any.
         name: The task's name as written.
         title: The rendered name, if it differs. A `secret` claim has one whenever the name is not the secret.
@@ -181,16 +177,20 @@ class Claim:
         Such a user can forge the call's report.
         """
         user = self.route.get("ansible_become_user") or self.route.get("ansible_user") or "root"
-        name = "" if user == "root" else str(user)
-        return "(secret)" if name and self.secret else name
+        if user == "root":
+            return ""
+        return "(secret)" if self.secret else str(user)
 
     def may_speak_for(self, other: Claim) -> bool:
-        """Whether what this claim's user reports may be recorded as a report of `other`."""
+        """Whether this claim's user may be believed about the task of `other`: it is root, or the same user."""
         return self.limited_user in ("", other.limited_user)
 
     @property
     def claimant(self) -> tuple[str, str, str, str]:
-        """The identity of the claiming task and item. A resource has one claim per claimant."""
+        """Who makes the claim: one loop item of one task on one host. A resource has one claim from each.
+
+        For example: `("site.yml", "web1", "site.yml > Web > Add users", "[bob]")`.
+        """
         return self.stack, self.host, self.address, self.item
 
 
@@ -206,13 +206,13 @@ class LedgerEntry:
         kept: The digest under which `Ledger.content` finds the undo data, such as a file's original content.
         needs: The resources in the same scope that this one depends on.
         claims: The tasks that manage the resource.
-        ended: If a prune or destroy has *left* the resource on its host, its last claims. It then has no `claims`.
+        ended: If a prune or destroy has left the resource on its host, its last claims. It then has no `claims`.
         tainted: Whether a change to the resource failed or was interrupted, or a run has missed its trigger.
         pending: Whether a background (`async`) job may still be changing the resource.
         accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
         reading: How the last apply has left the resource (see `readings.py`). Empty if no apply has read it.
-        override: The digests of the differences that are no drift: those of a recursive call at the reading, those
-            that were accepted, or those that later tasks have made in an apply of release 0.7.
+        override: The digests of the differences that do not count as drift: those that a recursive call still found at
+            the end of the apply, those that were accepted, or those that later tasks have made under release 0.7.
         secret: The attributes that are encrypted and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, or 0 for a new entry. Each write adds one.
@@ -240,21 +240,28 @@ class LedgerEntry:
     @property
     def shown(self) -> Key:
         """The key for display, with a secret identity replaced by its alias."""
-        return self.key._replace(identity=self.alias or "(secret)") if self.is_hidden else self.key
+        if not self.is_hidden:
+            return self.key
+        return self.key._replace(identity=self.alias or "(secret)")
 
     @property
     def label(self) -> str:
-        """The identity for people. One that is secret gives way to the place of its task, if that is recorded.
+        """The identity for people. In place of a secret one, it shows the task's file and line, if those are recorded.
 
         The digest in the name of a line is encrypted as a precaution. It is no secret if the line itself may be shown.
         """
         place = next((claim.place for claim in self.last_claims if claim.place), "")
         if place and self.key.kind == ACTION:
             return f"{self.key.identity} at {place}"
-        if not self.is_hidden or (self.is_named and IDENTITY not in self.secret and self.may_show_text):
+        if not self.is_hidden:
             return self.key.identity
-        file = "" if IDENTITY in self.secret else f"{self.key.id.file}#"
-        return f"{file}(hidden; see {place})" if place else self.shown.identity
+        has_public_file = IDENTITY not in self.secret  # only what follows the `#` is encrypted
+        if has_public_file and self.is_named and self.may_show_text:
+            return self.key.identity
+        if not place:
+            return self.shown.identity
+        file = f"{self.key.id.file}#" if has_public_file else ""
+        return f"{file}(hidden; see {place})"
 
     @property
     def last_claims(self) -> tuple[Claim, ...]:
@@ -344,7 +351,7 @@ class Holder:
     Attributes:
         who: The user and machine, as `user@machine`.
         space: Identifies the pid namespace in which `pid` is valid.
-        operation: The command that the process runs.
+        operation: The command that the process runs, and its stack if it has one: `undo site.yml`, `ledger mv`.
         since: When the command began, in UTC.
     """
 
@@ -354,6 +361,18 @@ class Holder:
     pid: int
     operation: str
     since: str
+
+    @property
+    def stack(self) -> str:
+        """The stack for which the process holds its locks, or "" if its command is not about one stack.
+
+        It is derived from `operation`, and not stored. Older releases may share the ledger: their locks lack such a
+        field, and they would fail to read a lock that has one.
+        """
+        for command in ("apply ", "destroy ", "undo ", "ledger import ", "wait for "):
+            if self.operation.startswith(command):
+                return self.operation.removeprefix(command)
+        return ""
 
 
 @dataclass(slots=True, kw_only=True)

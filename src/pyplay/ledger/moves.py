@@ -31,14 +31,21 @@ class Move(NamedTuple):
 
 def move_of(old: object, new: object, origin: Origin | None = None) -> Move:
     """Parse a move from two names such as `host:web1` and `host:web2`. Raises PlaybookError."""
-    (kind, _, source), (other, _, target) = (str.__str__(str(item)).partition(":") for item in (old, new))
-    is_complete = all(name and "{{" not in name[:2] and (kind != "key" or ":" in name) for name in (source, target))
-    if kind != other or kind not in ("host", "stack", "address", "key") or not is_complete:
+    kind, _, source = str.__str__(str(old)).partition(":")
+    new_kind, _, target = str.__str__(str(new)).partition(":")
+    is_complete = _is_valid_name(source, kind) and _is_valid_name(target, kind)
+    if kind != new_kind or kind not in ("host", "stack", "address", "key") or not is_complete:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' to '{new}'", origin, help=_SYNTAX_HINT)
     move = Move(kind, source, target)
     if source == target or apply_moves(target, kind, [move]) != target:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' into itself", origin, help="move its contents instead")
     return move
+
+
+def _is_valid_name(name: str, kind: str) -> bool:
+    if not name or name.startswith("{{"):  # `moved` is not rendered
+        return False
+    return kind != "key" or ":" in name  # a key is written KIND:IDENTITY
 
 
 def moves_of(raw: object, origin: Origin | None) -> list[Move]:
@@ -68,7 +75,8 @@ def apply_moves(name: str, kind: str, moves: Iterable[Move]) -> str:
     for move in moves:
         if move.kind == kind and name.startswith(move.old):
             rest = name.removeprefix(move.old)
-            name = move.new + rest if not rest or rest.startswith(separators) else name
+            if not rest or rest.startswith(separators):
+                name = move.new + rest
     return name
 
 
@@ -89,6 +97,7 @@ def move_change(record: ChangeRecord, moves: Sequence[Move]) -> ChangeRecord:
 
 def merge_entries(older: LedgerEntry, newer: LedgerEntry) -> LedgerEntry:
     """Merge the two entries of a resource that was recorded under both its old and its new name."""
+    # The entry that has seen the first change knows the original state.
     first = newer if older.ownership is Ownership.OBSERVED else older
     return replace(
         newer,
@@ -102,7 +111,7 @@ def merge_entries(older: LedgerEntry, newer: LedgerEntry) -> LedgerEntry:
 
 
 def _move_id(resource: ResourceId, moves: Sequence[Move]) -> ResourceId:
-    if resource.kind == "part":
+    if resource.kind == "part":  # it moves with its file
         resource = ResourceId("part", _move_id(ResourceId("path", resource.identity), moves).identity)
     return ResourceId(*apply_moves(":".join(resource), "key", moves).split(":", 1))
 

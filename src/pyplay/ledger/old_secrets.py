@@ -1,8 +1,9 @@
 """Recognize the secrets of earlier applies, without storing them.
 
 A command may write a secret anywhere, and the vault may have dropped it by the time that a diff shows the file. So the
-ledger has a *mark* of each secret that a run has known: its length and a keyed digest. A mark starts with a
-few bits of the digest of the secret's first characters, which say where in a text it is worth trying.
+ledger has a fingerprint of each secret that a run has known, in the form `HINT LENGTH DIGEST`. DIGEST is a keyed digest
+of the whole secret. HINT is a very short one of its first characters. To search a text, the hint is computed at each
+position, and whole digests are compared only where it matches.
 """
 
 from __future__ import annotations
@@ -20,7 +21,10 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
 
-_START, _MIN_LENGTH, _MAX_LENGTH, _MAX_MARKS = 4, 6, 500, 10_000
+_HINT_CHARACTERS = 4
+_MIN_LENGTH = 6
+_MAX_LENGTH = 500
+_MAX_FINGERPRINTS = 10_000
 
 
 def _digest(codec: RowCodec, text: str) -> str:
@@ -28,27 +32,34 @@ def _digest(codec: RowCodec, text: str) -> str:
 
 
 def _hint(codec: RowCodec, text: str) -> str:
-    return _digest(codec, text[:_START])[:4]
+    return _digest(codec, text[:_HINT_CHARACTERS])[:4]
+
+
+def _fingerprint(codec: RowCodec, text: str) -> str:
+    return f"{_hint(codec, text)} {len(text)} {_digest(codec, text)}"
 
 
 def adding_secrets(ledger: Ledger, secrets: Iterable[str]) -> list[Document]:
-    """Return the document with marks for `secrets` added, unless it has them all."""
-    texts = [text for text in secrets if _MIN_LENGTH <= len(text) <= _MAX_LENGTH][-_MAX_MARKS:]
+    """Return the document with the fingerprints of `secrets` added, unless it has them all."""
+    texts = [text for text in secrets if _MIN_LENGTH <= len(text) <= _MAX_LENGTH][-_MAX_FINGERPRINTS:]
     if not texts:
         return []
     document = ledger.document(SECRETS, SECRETS)
     known: list[str] = document.body or []
-    marks = [*dict.fromkeys(f"{_hint(ledger.codec, text)} {len(text)} {_digest(ledger.codec, text)}" for text in texts)]
-    new = set(marks).difference(known)
-    return [replace(document, body=[*known, *filter(new.__contains__, marks)][-_MAX_MARKS:])] if new else []
+    known_set = set(known)
+    fingerprints = dict.fromkeys(_fingerprint(ledger.codec, text) for text in texts)
+    new = [fingerprint for fingerprint in fingerprints if fingerprint not in known_set]
+    if not new:
+        return []
+    return [replace(document, body=[*known, *new][-_MAX_FINGERPRINTS:])]
 
 
 class OldSecrets:
-    """The secrets of which `ledger` has marks."""
+    """The secrets of which `ledger` has fingerprints."""
 
     def __init__(self, ledger: Ledger) -> None:
         self._codec = ledger.codec
-        self._digests: dict[str, dict[int, set[str]]] = {}
+        self._digests: dict[str, dict[int, set[str]]] = {}  # by hint, then by length
         for hint, length, digest in map(str.split, ledger.document(SECRETS, SECRETS).body or ()):
             self._digests.setdefault(hint, {}).setdefault(int(length), set()).add(digest)
 
@@ -58,8 +69,12 @@ class OldSecrets:
 
     def found_in(self, text: str) -> Iterator[str]:
         """Yield those that `text` holds."""
+        if not self._digests:
+            return
         hint_of = cache(partial(_hint, self._codec))
-        for start in range(len(text) - _MIN_LENGTH + 1) if self._digests else ():
-            for length, digests in self._digests.get(hint_of(text[start : start + _START]), {}).items():
-                if _digest(self._codec, text[start : start + length]) in digests:
-                    yield text[start : start + length]
+        for start in range(len(text) - _MIN_LENGTH + 1):
+            hint = hint_of(text[start : start + _HINT_CHARACTERS])
+            for length, digests in self._digests.get(hint, {}).items():
+                candidate = text[start : start + length]
+                if _digest(self._codec, candidate) in digests:
+                    yield candidate

@@ -1,8 +1,8 @@
 """Keep two projects that share a ledger from using the same stack by accident.
 
-A *stack* is one playbook's share of the ledger. It is named after the playbook by default, and many projects have a
-`site.yml`. If two projects recorded into one stack, `--prune` in either would remove the resources of the other. The
-ledger therefore remembers which projects use each stack.
+A stack is named after its playbook by default, and many projects have a `site.yml`. If two projects recorded into one
+stack, `--prune` in either would remove the resources of the other. The ledger therefore remembers which projects use
+each stack.
 """
 
 from __future__ import annotations
@@ -44,7 +44,9 @@ def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
 
 def other_projects(ledger: Ledger, stack: str, project: str) -> Sequence[str]:
     """Return the projects that use `stack`. If `project` is one of them, return nothing instead."""
-    return () if project in (ledger.document(PROJECTS, stack).body or ()) else projects_using(ledger, stack)
+    if project in (ledger.document(PROJECTS, stack).body or ()):
+        return ()
+    return projects_using(ledger, stack)
 
 
 def check_project(ledger: Ledger, stack: str, project: str, hint: str) -> None:

@@ -1,9 +1,10 @@
 """The *reading* of a resource: how it was at the end of the last apply. Drift is what has changed since.
 
 An entry's `attributes` stay as its tasks have left them, since a prune or an undo may remove only that. A later step of
-the apply, such as a command, may have changed the resource again. The reading holds only those differences.
+the apply may have changed the resource again. Say that a task sets a file's mode to 0644, and a command then makes it
+0600. The entry keeps 0644. The reading holds only that difference, so 0600 is what a drift check expects.
 
-A tree also has a *manifest*, with the state of each of its *members*: the files that its tasks have written.
+An archive, a checkout or a copied tree also has a *manifest*, with the state of each file that its tasks have written.
 """
 
 from __future__ import annotations
@@ -20,11 +21,12 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Attributes
 
 ASPECTS = ("type", "content", "owner", "group", "mode")
-"""What the state of a member has, in this order. In a manifest, None stands for an aspect that is not compared."""
+"""The attributes that a manifest has for each file, in this order. None stands for one that is not compared."""
 
 MemberState: TypeAlias = "list[str | None]"
+"""The state of one file of a tree: its values for those attributes."""
 Manifest: TypeAlias = "dict[str, MemberState]"
-"""The state of each member, by its path."""
+"""The state of each file of a tree, by its path."""
 
 _NOTHING: Attributes = {}
 
@@ -36,7 +38,7 @@ class Reading(NamedTuple):
         recorded: The attributes that differed, as the entry had them. None if it had the resource as absent.
         found: The same attributes, as the host had them. None if the resource did not exist.
         manifest: The digest under which `Ledger.content` finds the manifest, if there is one.
-        is_altered: Whether a later step has changed a member.
+        is_altered: Whether a later step has changed a file of the manifest.
         is_unmet: Whether a repeated call would have changed something, or failed. That is then no sign of drift.
     """
 
@@ -56,8 +58,10 @@ class Reading(NamedTuple):
         """Return the reading of a resource that is `recorded` in one state, and was `found` in another."""
         if recorded is None and found is None:
             return cls()
-        if recorded is None or found is None:
-            return cls(None if recorded is None else {}, found)
+        if recorded is None:
+            return cls(None, found)
+        if found is None:
+            return cls({}, None)
         names = [name for name in found if found[name] != recorded.get(name)]
         return cls({name: recorded.get(name) for name in names}, {name: found[name] for name in names})
 
@@ -76,7 +80,7 @@ def expected_state(entry: LedgerEntry) -> Attributes | None:
     if entry.reading in ("", AS_RECORDED):
         return entry.attributes
     recorded, found, *_ = Reading.of(entry)
-    if recorded is None:
+    if recorded is None:  # the entry had the resource as absent. If it no longer does, it is newer than the reading.
         return found if entry.attributes is None else entry.attributes
     if found is None or entry.attributes is None:
         return None
@@ -87,7 +91,9 @@ def expected_state(entry: LedgerEntry) -> Attributes | None:
 def manifest_of(entry: LedgerEntry, content: Callable[[str], bytes | None]) -> Manifest | None:
     """Return the manifest of `entry`, or None if it has none. `content` is `Ledger.content`."""
     digest = Reading.of(entry).manifest
-    stored = content(digest) if digest else None
+    if not digest:
+        return None
+    stored = content(digest)
     return None if stored is None else json.loads(stored)
 
 
@@ -100,13 +106,17 @@ def unread_members(manifest: Manifest, states: Mapping[str, MemberState | None])
     """Return the paths of `manifest` that could not be read in full."""
 
     def is_unread(path: str) -> bool:
-        state = states.get(path)
-        return path not in states or (state is not None and state[1] is None and manifest[path][1] is not None)
+        if path not in states:
+            return True
+        state = states[path]
+        content = ASPECTS.index("content")
+        return state is not None and state[content] is None and manifest[path][content] is not None
 
     return sorted(filter(is_unread, manifest))
 
 
 def _differs(expected: MemberState, state: MemberState | None) -> bool:
     if state is None:
-        return expected[0] is not None  # a task that only sets owners and modes does not ask for the file to exist
+        # A task that only sets owners and modes does not ask for the file to exist.
+        return expected[ASPECTS.index("type")] is not None
     return any(old is not None and new is not None and old != new for old, new in zip(expected, state, strict=True))

@@ -28,13 +28,16 @@ class RunRecord:
         seen: By host, the number of tasks that have run.
         changed: The number of resources that it has changed. None until it ends.
         open_actions: The tasks without an undo that may have run, although the ledger has no result of them.
-        loaded: The digests of the tasks whose changes it has loaded, or was to load. None before schema 7.
-        records_as: For a prune or destroy that can be undone, the run that has its changes. For a prune, its apply.
+        loaded: The digests of the tasks on whose changes other tasks have acted, as by a reload, or were to act. None
+            before schema 7.
+        records_as: For a prune or destroy that can be undone, the run under whose name its changes are recorded. For a
+            prune, that is its apply.
         partly_undoes: For an undo, the run of which it has left something to do.
         undone: Whether an undo has taken back all that it can.
         trimmed: Whether its change records have been dropped (see `store/trimming.py`).
         replaced: Whether it has replaced a resource that cannot come back.
-        suspects: For an apply that has failed, the `Claim.order` of the approved orphans that its failed hosts keep.
+        suspects: For an apply that has failed, the `Claim.order` of the orphans whose removal was approved, but which
+            are still on the hosts that failed.
     """
 
     name: str

@@ -1,10 +1,11 @@
 """Remember where a run with a secret or `no_log` may have put lines into files that no apply has read since.
 
-Such a line may be made from a secret without holding it, so no mask finds it. Nothing tells it from an edit by hand
-either. Both stay hidden until an apply has checked the file's content again.
+Say that a command appends the hash of a password to `app.conf`. That line does not hold the secret, so masking does not
+find it, and it looks like any edit by hand. So a diff hides all added lines of the machine's files, until an apply has
+checked a file's content again.
 
-Each such machine has a document. By stack that has been applied there since, it has the digests of the files that those
-applies have left out.
+Each such machine has a document, which starts out as `{}`. A later apply adds its stack, with the digests of the
+paths of those files that it has not checked. So `{"site.yml": []}` means that all files of `site.yml` are checked.
 """
 
 from __future__ import annotations
@@ -29,14 +30,18 @@ def with_secret_run(ledger: Ledger, machines: Iterable[str]) -> list[Document]:
     return [replace(document, body={}) for document in documents if document.body != {}]
 
 
-def with_stack_read(ledger: Ledger, machine: str, stack: str, left_out: Iterable[LedgerEntry]) -> list[Document]:
+def with_stack_checked(ledger: Ledger, machine: str, stack: str, left_out: Iterable[LedgerEntry]) -> list[Document]:
     """Return the document to store, if any, after an apply has checked all files of `stack` but those `left_out`."""
     document = ledger.document(SECRET_RUNS, machine)
     if document.body is None:
         return []
-    digests = {_digest(ledger, entry) for entry in left_out}
-    body = {**document.body, stack: sorted(digests.intersection(document.body.get(stack, digests)))}
-    return [] if body == document.body else [replace(document, body=body)]
+    unchecked = {_digest(ledger, entry) for entry in left_out}
+    if stack in document.body:  # what an earlier apply has checked stays checked
+        unchecked.intersection_update(document.body[stack])
+    body = {**document.body, stack: sorted(unchecked)}
+    if body == document.body:
+        return []
+    return [replace(document, body=body)]
 
 
 def unread_files(ledger: Ledger, machine: str, entries: Iterable[LedgerEntry]) -> Iterator[LedgerEntry]:
@@ -44,16 +49,22 @@ def unread_files(ledger: Ledger, machine: str, entries: Iterable[LedgerEntry]) -
     body = ledger.document(SECRET_RUNS, machine).body
     if body is None:
         return
-    left_out = {stack: set(digests) for stack, digests in body.items()}
+    unchecked = {stack: set(digests) for stack, digests in body.items()}
+
+    def has_checked(stack: str, entry: LedgerEntry) -> bool:
+        return stack in unchecked and _digest(ledger, entry) not in unchecked[stack]
+
     for entry in entries:
         stacks = {claim.stack for claim in content_claims(entry)}
-        if stacks and all(stack not in left_out or _digest(ledger, entry) in left_out[stack] for stack in stacks):
+        if stacks and not any(has_checked(stack, entry) for stack in stacks):
             yield entry
 
 
 def content_claims(entry: LedgerEntry) -> list[Claim]:
     """Return the claims of the tasks that write `entry` as a whole file."""
-    return [claim for claim in entry.claims if "content" in claim.watched] if entry.key.kind == "path" else []
+    if entry.key.kind != "path":
+        return []
+    return [claim for claim in entry.claims if "content" in claim.watched]
 
 
 def _digest(ledger: Ledger, entry: LedgerEntry) -> str:

@@ -58,19 +58,21 @@ def details_of(ledger: Ledger, entry: LedgerEntry) -> dict[str, Any]:
 
 def _claim(ledger: Ledger, claim: Claim) -> dict[str, Any]:
     arguments, secret = ledger.codec.read_arguments(ledger.blob(claim.arguments) or b"[{},[]]")
+    wants = "present" if claim.present else "absent"
+    if claim.implied:
+        wants = "implied"
+    rules = {name: ENCRYPTED if name == ON_DESTROY else rule for name, rule in claim.lifecycle.items()}
     return {
         "address": claim.shown,
         "stack": claim.stack,
         "host": claim.host,
         "module": claim.action,
-        "wants": "implied" if claim.implied else "present" if claim.present else "absent",
+        "wants": wants,
         "watches": list(claim.watched),
         "arguments": {
             name: ENCRYPTED if name in secret else value for name, value in arguments.items() if name[:1] != "_"
         },
         "route": ENCRYPTED if claim.secret else dict(claim.route),
-        "lifecycle": ENCRYPTED
-        if claim.secret
-        else {name: ENCRYPTED if name == ON_DESTROY else rule for name, rule in claim.lifecycle.items()},
+        "lifecycle": ENCRYPTED if claim.secret else rules,
         "run": claim.run,
     }

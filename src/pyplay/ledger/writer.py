@@ -1,6 +1,12 @@
 """Record in the ledger what a run's tasks report about their resources.
 
-The controller writes the reports in batches. It needs no lock for that, because a batch is retried after a conflict.
+`claims.apply_report` updates the entry of the reported resource. This module adds what goes with that:
+
+- the change record and the undo data, from which `pyplay undo` and removals work;
+- the effects on other entries: a new line changes its file's digest, and a removed directory takes its files along;
+- taints, and a note of which users other than root have reported the resource.
+
+The controller writes many reports at once. It needs no lock for that, because the write is retried after a conflict.
 """
 
 from __future__ import annotations
@@ -32,7 +38,6 @@ from pyplay.ledger.model import (
     IDENTITY,
     SELECTOR,
     ChangeRecord,
-    Document,
     Key,
     LedgerEntry,
     Ownership,
@@ -53,11 +58,12 @@ if TYPE_CHECKING:
 class EditChain:
     """The edits of one file in one run. Each leads from one digest of the file to the next.
 
-    Hosts that share a delegate report their edits in any order, so an edit waits until the chain reaches it.
+    Hosts that share a delegate report their edits in any order. If B -> C arrives before A -> B, it waits. When A -> B
+    arrives, the recorded digest A becomes C.
     """
 
     def __init__(self) -> None:
-        self._waiting: dict[str, str] = {}
+        self._waiting: dict[str, str] = {}  # the new digest, by the old one
         self._passed: set[str] = set()
         self._end = ""
 
@@ -71,7 +77,8 @@ class EditChain:
             digest = self._end
         while digest in self._waiting:
             self._passed.add(digest)
-            digest = self._end = self._waiting.pop(digest)
+            digest = self._waiting.pop(digest)
+            self._end = digest
         return digest
 
 
@@ -80,9 +87,9 @@ def store_undo_data(codec: RowCodec, undo_data: JsonObject, secret: Sequence[str
     if not undo_data:
         return ""
     undo_data = with_references(codec, undo_data, transaction)
-    digest, transaction.blobs[digest] = codec.content(
-        dumps(undo_data).encode(), dumps(without_secrets(undo_data, secret)).encode()
-    )
+    in_clear = without_secrets(undo_data, secret)
+    digest, blob = codec.content(dumps(undo_data).encode(), dumps(in_clear).encode())
+    transaction.blobs[digest] = blob
     return digest
 
 
@@ -92,19 +99,23 @@ def file_of(report: Report) -> Key | None:
     A report about an endpoint affects no other entry, because that entry may be another host's.
     """
     resource = report.resource
-    is_part = resource.changes and resource.writes and resource.edit and not resource.endpoint
-    return Key(report.key.scope, "path", resource.writes[0]) if is_part else None
+    if resource.changes and resource.writes and resource.edit and not resource.endpoint:
+        return Key(report.key.scope, "path", resource.writes[0])
+    return None
 
 
 class Writer:
     """Records the reports of one run.
 
-    A resource is *tainted* if a change to it failed. If `untaints` is true, a taint from an earlier run is cleared when
-    a task finds the resource in its desired state. If the run `is_partial`, that must be the resource's first task.
+    If `untaints` is true, a taint from an earlier run is cleared when a task finds the resource in its desired state.
+    If the run `is_partial`, as under `--tags`, that must be the resource's first task.
     """
 
     def __init__(self, ledger: Ledger, run: str, *, untaints: bool = False, is_partial: bool = False) -> None:
-        self._ledger, self._run, self._untaints, self._is_partial = ledger, run, untaints, is_partial
+        self._ledger = ledger
+        self._run = run
+        self._untaints = untaints
+        self._is_partial = is_partial
         self.triggers = FiredTriggers(ledger)
         self._tainters: dict[Key, tuple[str, ...]] = {}  # the task that tainted each resource in this run
         # by scope: the keys with a secret identity, which `Ledger.find` cannot look up
@@ -116,77 +127,91 @@ class Writer:
     def write(self, reports: Sequence[Report], texts: Mapping[str, bytes] | None = None) -> None:
         """Record `reports`, and the blobs with the `texts` of their files, in one transaction. Raises LedgerError."""
 
-        def build_batch() -> Transaction:
+        def build_transaction() -> Transaction:
             transaction = self.batch(reports)
             transaction.blobs.update(texts or {})
             return transaction
 
         if reports:
-            update(self._ledger, build_batch)
+            update(self._ledger, build_transaction)
 
     def batch(self, reports: Sequence[Report]) -> Transaction:
-        """Return the batch that records `reports` in the current ledger, except those of an impostor."""
+        """Return the writes that record `reports`. Those of a machine that the ledger does not know are left out."""
         reports = admitted(self._ledger, reports)
-        stored, transaction = self._read(reports), Transaction()
-        entries, indexes = dict(stored), dict[Key, ClaimIndex]()
-        # If directories are removed: the entries that may exist, by the scope and identity.
-        paths = None
+        stored = self._read(reports)
+        entries = dict(stored)
+        transaction = Transaction()
+        indexes: dict[Key, ClaimIndex] = {}  # for the entries with many claims
+        paths = None  # if directories are removed: the entries that may still exist, by their locations
         if any(_removes_tree(report.resource) for report in reports):
-            paths = PathIndex((_place(key), key) for key in entries)
+            paths = PathIndex((_location(key), key) for key in entries)
         for report in reports:
-            if report.key.kind == ACTION:
+            key = report.key
+            if key.kind == ACTION:
                 transaction.changes.append(self._record_of_action(report))
                 continue
-            key, previous = report.key, entries.get(report.key)
+            previous = entries.get(key)
             if previous is not None and len(previous.claims) > MANY_CLAIMS:
                 indexes[key] = ClaimIndex(previous.claims)
             index = indexes.get(key)
             if previous is not None and index is not None:
                 previous = index.condense(previous, report.claim.claimant)
             entries[key] = self._apply_report(previous, report, transaction)
-            if _succeeds_what_existed(report, entries):  # that is an upgrade under another name
+            if _replaces_foreign_resource(report, entries):  # that is an upgrade under another name
                 entries[key] = replace(entries[key], ownership=Ownership.ADOPTED)
             if index is not None:
                 index.update(entries[key], report.claim.claimant)
             self._update_file_content(entries, report)
             if paths is not None:
-                paths.add(_place(key), key)
-                for inner in paths.take(_place(key) + "/") if _removes_tree(report.resource) else ():
-                    entries[inner] = replace(entries[inner], attributes=None)
-        entries |= {key: replace(entries[key], claims=index.claims) for key, index in indexes.items()}
-        changed: list[LedgerEntry | Document] = [entry for key, entry in entries.items() if entry != stored.get(key)]
-        transaction.put.extend(changed)
+                paths.add(_location(key), key)
+                if _removes_tree(report.resource):  # whatever was in the directory is gone, too
+                    for inner in paths.take(_location(key) + "/"):
+                        entries[inner] = replace(entries[inner], attributes=None)
+        for key, index in indexes.items():  # put the real claims back in place of the stand-ins
+            entries[key] = replace(entries[key], claims=index.claims)
+        transaction.put.extend(entry for key, entry in entries.items() if entry != stored.get(key))
         return transaction
 
     def _record_of_action(self, report: Report) -> ChangeRecord:
-        """Return the record of an action. Its words may be secret, so it keeps only paths that the ledger knows."""
+        """Return the record of an action. Its arguments may be secret, so it keeps only paths that the run has made."""
         needs = tuple(need for need in report.resource.needs if Key(report.key.scope, *need) in self._created)
-        attributes, claims = report.resource.after, (report.claim,)
-        entry = LedgerEntry(key=report.key, attributes=attributes, needs=needs, claims=claims, run=self._run)
+        attributes = report.resource.after
+        entry = LedgerEntry(key=report.key, attributes=attributes, needs=needs, claims=(report.claim,), run=self._run)
         return ChangeRecord(change=Change.NONE, entry=entry)
 
     def _read(self, reports: Sequence[Report]) -> dict[Key, LedgerEntry]:
         """Read the entries that `reports` may change. The result may include other entries, too."""
-        keys = {key for report in reports for key in (report.key, file_of(report), *_predecessors(report)) if key}
-        secret_keys = {
-            report.key for report in reports if IDENTITY in report.resource.secret or SELECTOR in report.resource.secret
-        }
+        keys: set[Key] = set()
+        secret_keys: set[Key] = set()
+        for report in reports:
+            keys.update((report.key, *_predecessors(report)))
+            if file := file_of(report):
+                keys.add(file)
+            if IDENTITY in report.resource.secret or SELECTOR in report.resource.secret:
+                secret_keys.add(report.key)
         # `Ledger.find` cannot look up secret identities, so their scopes are read in full. A scope is also read in
         # full the first time, to learn which of its keys are secret.
-        scopes_to_scan = {key.scope for key in keys if key in secret_keys or key in self._hidden.get(key.scope, keys)}
-        trees = {report.key.scope for report in reports if _removes_tree(report.resource)}
+        scopes_to_scan = {
+            key.scope
+            for key in keys
+            if key in secret_keys or key.scope not in self._hidden or key in self._hidden[key.scope]
+        }
+        # The removal of a directory may change any entry of its scope.
+        with_removed_tree = {report.key.scope for report in reports if _removes_tree(report.resource)}
         stored = self._ledger.find([key for key in keys if key.scope not in scopes_to_scan])
-        for scope in scopes_to_scan | trees:
+        for scope in scopes_to_scan | with_removed_tree:
             entries = self._ledger.entries(scope)
             self._hidden[scope] = {key for key, entry in entries.items() if entry.alias}
-            stored |= {key: entry for key, entry in entries.items() if key in keys or scope in trees}
+            stored |= {key: entry for key, entry in entries.items() if key in keys or scope in with_removed_tree}
         for key in secret_keys:
             self._hidden[key.scope].add(key)
         return stored
 
     def _apply_report(self, previous: LedgerEntry | None, report: Report, transaction: Transaction) -> LedgerEntry:
-        self._order = max(self._order + 1, time.time_ns() // 1000)
-        entry, resource = apply_report(previous, report, self._run, self._order), report.resource
+        """Return the entry after `report`. Add its blobs and change records to `transaction`."""
+        resource = report.resource
+        self._order = max(self._order + 1, time.time_ns() // 1000)  # the time in microseconds, but never twice the same
+        entry = apply_report(previous, report, self._run, self._order)
         self.triggers.note(previous, report)
         if previous is not None and previous.tainted and not report.tainted:
             entry = replace(entry, tainted=self._stays_tainted(entry, report))
@@ -196,34 +221,47 @@ class Writer:
             transaction.blobs[report.claim.arguments] = report.blob
         if previous is not None:
             self._record_former_claim(previous, entry, report, transaction)
-        user = report.claim.limited_user
         if resource.changes:
-            if resource.kept:
-                resource = replace(resource, kept=with_references(self._ledger.codec, resource.kept, transaction))
-            older = self._read_undo_data(entry.kept, transaction)
-            # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
-            is_revertible = entry.ownership is not Ownership.OBSERVED and (older or not entry.kept)
-            if resource.kept and is_revertible and not has_lost_original(older):
-                newer = resource.kept
-                if previous is not None and entry.ownership is Ownership.ADOPTED:
-                    newer = undo_data_without_drift(previous, resource, older)
-                merged = merge_undo_data(older, newer)
-                entry = replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, transaction))
-            users = _credit(user, previous, entry, is_first=previous is None or previous.run != self._run)
-            record = ChangeRecord(
-                change=resource.change,
-                entry=only_claimant(entry, report.claim),
-                previous=previous and displaced_by(replace(previous, secret=entry.secret), report.claim),
-                before=own_attributes(resource.before),
-                kept=store_undo_data(self._ledger.codec, {**resource.kept, **users}, entry.secret, transaction),
-            )
-            if previous is not None and previous.run == self._run:  # `undo` needs these only from the first change
-                record = replace(record, entry=replace(record.entry, original=None), previous=None)
-            transaction.changes.append(record)
+            entry = self._record_change(previous, entry, report, transaction)
         if resource.change is Change.CREATE and kind_of(entry.key.kind).is_container and not entry.is_hidden:
             path = PurePosixPath(entry.key.identity)
             self._created.update(Key(entry.key.scope, "path", str(each)) for each in (path, *path.parents[:-1]))
-        return self.credited(user, previous, entry, transaction, changes=resource.changes) if user else entry
+        return self.credited(report.claim.limited_user, previous, entry, transaction, changes=resource.changes)
+
+    def _record_change(
+        self, previous: LedgerEntry | None, entry: LedgerEntry, report: Report, transaction: Transaction
+    ) -> LedgerEntry:
+        """Add the record of the change in `report` to `transaction`. Return `entry` with its new undo data.
+
+        The record's undo data reverts this one change. The entry's is merged with that of all earlier changes.
+        """
+        codec = self._ledger.codec
+        resource = report.resource
+        if resource.kept:
+            resource = replace(resource, kept=with_references(codec, resource.kept, transaction))
+        older = self._read_undo_data(entry.kept, transaction)
+        # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
+        is_unreadable = (entry.kept and not older) or has_lost_original(older)
+        if resource.kept and entry.ownership is not Ownership.OBSERVED and not is_unreadable:
+            newer = resource.kept
+            if previous is not None and entry.ownership is Ownership.ADOPTED:
+                newer = undo_data_without_drift(previous, resource, older)
+            merged = merge_undo_data(older, newer)
+            entry = replace(entry, kept=store_undo_data(codec, merged, entry.secret, transaction))
+
+        is_first_of_run = previous is None or previous.run != self._run
+        users = _note_of_user(report.claim.limited_user, previous, entry, is_first=is_first_of_run)
+        record = ChangeRecord(
+            change=resource.change,
+            entry=only_claimant(entry, report.claim),
+            previous=previous and displaced_by(replace(previous, secret=entry.secret), report.claim),
+            before=own_attributes(resource.before),
+            kept=store_undo_data(codec, {**resource.kept, **users}, entry.secret, transaction),
+        )
+        if not is_first_of_run:  # `undo` needs these only from the first change
+            record = replace(record, entry=replace(record.entry, original=None), previous=None)
+        transaction.changes.append(record)
+        return entry
 
     def _record_former_claim(
         self, previous: LedgerEntry, entry: LedgerEntry, report: Report, transaction: Transaction
@@ -243,17 +281,20 @@ class Writer:
     def credited(
         self, user: str, previous: LedgerEntry | None, entry: LedgerEntry, transaction: Transaction, *, changes: bool
     ) -> LedgerEntry:
-        """Return `entry` with a note that it has become so through the word of `user`, a `Claim.limited_user`.
+        """Return `entry` with a note in its undo data that `user`, a `Claim.limited_user`, has reported its state.
 
-        `changes` is true if that user has reported a change. A removal does not trust such an entry with more rights.
+        Such a user can forge a report, so a removal must not act on the entry with more rights than that user has.
+        `changes` is true if the user has reported a change.
         """
         if not user or not (changes or _has_new_attributes(previous, entry)):
             return entry
         older = self._read_undo_data(entry.kept, transaction)
         if (entry.kept and not older) or "lost" in older:  # it cannot be decrypted, and must stay
             return entry
-        is_first = entry.ownership not in (Ownership.OBSERVED, previous and previous.ownership)
-        merged = merge_undo_data(older, _credit(user, previous, entry, is_first=is_first))
+        is_first = entry.ownership is not Ownership.OBSERVED and (
+            previous is None or previous.ownership is not entry.ownership
+        )
+        merged = merge_undo_data(older, _note_of_user(user, previous, entry, is_first=is_first))
         return replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, transaction))
 
     def _stays_tainted(self, entry: LedgerEntry, report: Report) -> bool:
@@ -267,35 +308,48 @@ class Writer:
             return tainter != report.claim.claimant or not report.resource.changes
         if not self._untaints or (entry.run == self._run and not report.resource.changes):
             return True
+        if not self._is_partial:
+            return False
         named = [claim for claim in entry.claims if not claim.implied] or entry.claims
-        return self._is_partial and min(named, key=lambda claim: claim.order).address != report.claim.address
+        first = min(named, key=lambda claim: claim.order)
+        return first.address != report.claim.address
 
     def _read_undo_data(self, digest: str, transaction: Transaction) -> dict[str, Any]:
+        """Return the undo data with this `digest`, which may still be unwritten. It is empty if it is unreadable."""
         if digest in transaction.blobs:
             return json.loads(self._ledger.codec.read_content(transaction.blobs[digest]) or "{}")
-        stored = digest and self._ledger.content(digest)
-        return with_references(self._ledger.codec, json.loads(stored), transaction) if stored else {}
+        stored = self._ledger.content(digest) if digest else None
+        if not stored:
+            return {}
+        return with_references(self._ledger.codec, json.loads(stored), transaction)
 
     def _update_file_content(self, entries: dict[Key, LedgerEntry], report: Report) -> None:
         """Keep a file's recorded digest up to date when parts of the file, such as lines, are edited."""
-        file, resource = file_of(report), report.resource
+        file = file_of(report)
+        resource = report.resource
         if file is None and report.key.kind == "path" and resource.changes and report.claim.watched:
-            self._edits.pop(report.key, None)
+            self._edits.pop(report.key, None)  # a task has changed the file as a whole, so the chain starts anew
         if file is not None and resource.edit:
             self._edits[file].add(resource.edit[0], resource.edit[-1])
         entry = entries.get(file or report.key)
         if entry is None or not entry.attributes or entry.key not in self._edits:
             return
         recorded = entry.attributes.get("content")
-        if isinstance(recorded, str) and (content := self._edits[entry.key].follow(recorded)) != recorded:
-            secret = tuple(sorted({*entry.secret, *({"content"} & set(resource.secret))}))
-            if entry.ownership is Ownership.OBSERVED:
-                entry = replace(entry, original=entry.original or entry.attributes)
-            attributes = {**(entry.attributes or {}), "content": content}
-            entries[entry.key] = replace(entry, attributes=attributes, secret=secret)
+        if not isinstance(recorded, str):
+            return
+        content = self._edits[entry.key].follow(recorded)
+        if content == recorded:
+            return
+        secret = set(entry.secret)
+        if "content" in resource.secret:
+            secret.add("content")
+        attributes = {**entry.attributes, "content": content}
+        if entry.ownership is Ownership.OBSERVED:
+            entry = replace(entry, original=entry.original or entry.attributes)
+        entries[entry.key] = replace(entry, attributes=attributes, secret=tuple(sorted(secret)))
 
 
-def _credit(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_first: bool) -> dict[str, Any]:
+def _note_of_user(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_first: bool) -> dict[str, Any]:
     """Return the undo data that says how the report of `user`, a `Claim.limited_user`, has shaped `entry`.
 
     `is_first` means that the report has supplied the state that a removal returns to.
@@ -304,30 +358,39 @@ def _credit(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_f
         return {}
     if is_first:
         return {"users": [user], "first_user": user}
-    old, new = (
-        [((each and each.attributes) or {}).get(name) for name in ("type", "owner", "group")]
-        for each in (previous, entry)
-    )
-    by_owner = entry.key.kind == "path" and old == new and new[:2] in (["file", user], ["directory", user])
-    return {"owners" if by_owner and entry.ownership is not Ownership.OBSERVED else "users": [user]}
+    if entry.ownership is not Ownership.OBSERVED and _is_edit_by_owner(user, previous, entry):
+        return {"owners": [user]}
+    return {"users": [user]}
+
+
+def _is_edit_by_owner(user: str, previous: LedgerEntry | None, entry: LedgerEntry) -> bool:
+    """Whether `entry` is a file or directory of `user`, which still has the same type, owner and group."""
+    if previous is None or entry.key.kind != "path":
+        return False
+    old = previous.attributes or {}
+    new = entry.attributes or {}
+    if any(old.get(name) != new.get(name) for name in ("type", "owner", "group")):
+        return False
+    return new.get("type") in ("file", "directory") and new.get("owner") == user
 
 
 def _has_new_attributes(previous: LedgerEntry | None, entry: LedgerEntry) -> bool:
     """Whether a report has altered what a removal would restore. A file's digest only lets pyplay recognize it."""
     if previous is None:
         return True
-    old, new = ({**(each.attributes or {}), "content": None} for each in (previous, entry))
+    old = {**(previous.attributes or {}), "content": None}
+    new = {**(entry.attributes or {}), "content": None}
     return old != new
 
 
 def _predecessors(report: Report) -> list[Key]:
-    """Return the keys of the resources whose place the resource of `report` has taken."""
+    """Return the keys of the resources that the resource of `report` has made obsolete, as a renamed package does."""
     identities = str(report.resource.kept.get("replaces", "")).splitlines()
     return [Key(report.key.scope, report.key.kind, identity) for identity in identities]
 
 
-def _succeeds_what_existed(report: Report, entries: Mapping[Key, LedgerEntry]) -> bool:
-    """Whether the resource of `report` has taken the place of one that pyplay did not create."""
+def _replaces_foreign_resource(report: Report, entries: Mapping[Key, LedgerEntry]) -> bool:
+    """Whether the resource of `report` has made one obsolete that pyplay did not create."""
     return any(key not in entries or entries[key].ownership is not Ownership.OWNED for key in _predecessors(report))
 
 
@@ -335,8 +398,8 @@ def _removes_tree(resource: Resource) -> bool:
     return resource.removes_tree and not resource.endpoint
 
 
-def _place(key: Key) -> str:
-    """Return where a resource is. An archive or a checkout is inside its directory."""
+def _location(key: Key) -> str:
+    """Return the scope and path of a resource, for a `PathIndex`. An archive or a checkout is inside its directory."""
     kind = kind_of(key.kind)
     if kind.is_tree:
         return f"{key.scope}\0{key.identity if kind.is_container else key.id.file}/"

@@ -49,7 +49,7 @@ TABLE = ById(
 
 def test_a_call_is_aimed_at_its_ids():
     args = {"name": "web", "region": "r"}
-    assert TABLE.reading(args, ["1", "2"]) == {"region": "r", "filters": {"id": ["1", "2"]}, "all": True}
+    assert TABLE.read_arguments(args, ["1", "2"]) == {"region": "r", "filters": {"id": ["1", "2"]}, "all": True}
     assert [TABLE.selecting(args, ids) for ids in ([], ["1"])] == [args, args | {"id": "1"}]
 
 

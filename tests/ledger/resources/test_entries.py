@@ -2,7 +2,7 @@
 
 import pytest
 
-from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
+from pyplay.ledger.resources.entries import BadEntryError, mapping_of, resources_of
 
 ENTRY = {"kind": "path", "id": "/a", "change": "update", "before": {"mode": "1"}, "after": {"mode": "2"}}
 
@@ -54,7 +54,7 @@ def test_a_report_is_a_list_of_mappings(entries):
 ], ids=str)  # fmt: skip
 def test_an_entry_goes_back_to_the_host_as_it_came(fields):
     (resource,) = resources_of([ENTRY | fields | {"moving": ["mode"]}])
-    assert entry_of(resource) == ENTRY | fields | {"moving": ("mode",)}
+    assert mapping_of(resource) == ENTRY | fields | {"moving": ("mode",)}
 
 
 def test_the_optional_fields_arrive():

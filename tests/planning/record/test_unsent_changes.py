@@ -176,7 +176,7 @@ def test_a_recovered_user_must_be_the_one_that_the_task_describes(tmp_path, foun
     key = Key("web1", "user", "app")
     with closing(ledger_at(tmp_path / "ledger.db")) as ledger:
         intents.add(ledger, [report("user", None, {"uid": 900}, key)], "run")
-        intents.settle(ledger, "web1", {key: found}, ["run"])
+        intents.resolve(ledger, "web1", {key: found}, ["run"])
         assert (key in ledger.entries("web1"), ledger.documents(INTENT)) == (owned, [])
 
 
@@ -190,7 +190,7 @@ def test_the_intents_of_a_long_loop_are_kept_in_order_and_not_rewritten(tmp_path
         assert len(document.body) < 20
         page = document.body[0]["earlier"]
         assert ledger.blob(page)
-        intents.settle(ledger, "web1", dict.fromkeys(keys), ["run"])
+        intents.resolve(ledger, "web1", dict.fromkeys(keys), ["run"])
         assert (ledger.documents(INTENT), ledger.blob(page)) == ([], None)
 
 

@@ -1,5 +1,13 @@
 """Resources: the things that modules manage, such as files, packages and users, and how they change.
 
-When a plan or apply runs a module, the host reports the resources that the call affects. This package defines their
-model and validates those reports. Plain runs do not load it.
+Suppose that an apply runs `postgresql_db: {name: shop}`:
+
+1. Built-in modules describe their resources themselves, but this one cannot. `declarations` finds it in
+   `resources.yml`, and works out from the arguments that it manages the database `shop`.
+2. The host answers with a JSON mapping for that database. `entries` validates it, and makes a `model.Resource` of it.
+3. `bounds` limits the size of the answer, and `answers` checks that it names no other database.
+4. `kept` describes the undo data that comes with a change, and `undo` how the module removes the database again.
+
+`kinds` says what is special about files, users and so on, and `cloud` how to find a resource by the id that a cloud has
+given it. Plain runs do not load this package.
 """

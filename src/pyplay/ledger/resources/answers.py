@@ -1,10 +1,7 @@
 """Cross-check the resources that a host reports against the module call that the worker sent.
 
-A compromised host could otherwise put resources that the task never named into a plan, or into the ledger (the
-database of applied resources).
-
-An *endpoint* is a remote service that holds resources, such as a database server. An *implied* resource is one that a
-task affects without naming it, such as a parent directory.
+A compromised host could otherwise put resources that the task never named into a plan, or into the ledger. It might
+answer a task that creates a user by saying that it has created a package, which a later prune would then remove.
 """
 
 from __future__ import annotations
@@ -62,7 +59,9 @@ def check_declared(resources: Sequence[Resource], desired: DesiredResources) -> 
 def check_unaltered(resources: Sequence[Resource], args: ModuleOptions) -> None:
     """Raise BadEntryError if an attribute's new value differs from the option of the same name."""
     for resource in resources:
-        for name, value in (resource.after or {}).items() if resource.changes and not resource.implied else ():
+        if not resource.changes or resource.implied:
+            continue
+        for name, value in (resource.after or {}).items():
             requested = args.get(name)
             comparable = type(requested) is type(value) or (isinstance(requested, str) and isinstance(value, str))
             if comparable and requested != value and name not in (*DIGESTS, *resource.moving):

@@ -1,8 +1,8 @@
-"""Size limits for a host's report of resources as a whole, and for what the ledger keeps of it.
+"""Size limits for the list of resources that a host sends for one call, and for what the ledger keeps of it.
 
-Plans and the ledger (the database of applied resources) need much more memory than the report itself. They track every
-directory above each path. They also link each *implied* resource, such as a package's dependency, to the resources
-that the task names. Without these limits, a report of one megabyte could take gigabytes on the controller.
+Plans and the ledger need much more memory than the list itself. They track every directory above each path. They also
+link each implied resource, such as a package's dependency, to the resources that the task names. Without these limits,
+a list of one megabyte could take gigabytes on the controller.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 _MAX_REPEATS = 16
 _MAX_REMOVED_TREES = 100
 _MAX_MISSING = 1_000
-_MAX_MEMBERS = 500_000
+_MAX_VALUES = 500_000  # attribute values and list items, in all resources together
 _MAX_PATH_BYTES = 1 << 28
 _MAX_MISSING_SOFTWARE = 16  # a plan searches all written paths for each
 _MAX_IMPLIED_BYTES = 1 << 20  # if one name alone exceeds _LINK_BYTES
@@ -45,25 +45,28 @@ def exceeded_bound(resources: Sequence[Resource]) -> str:
     if len(resources) < 2:
         return ""
     longest = max((len(resource.id.identity) for resource in resources if not resource.implied), default=0)
-    exceeded = {
-        "a very long name implies too many others": longest > _LINK_BYTES
-        and longest * sum(resource.implied for resource in resources) > _MAX_IMPLIED_BYTES,
-        "one of them is repeated too often": max(Counter(resource.id for resource in resources).values())
-        > _MAX_REPEATS,
-        "too many directories are removed": sum(each.removes_tree for each in resources) > _MAX_REMOVED_TREES,
-        "too many of their dependencies are missing": len(missing) > _MAX_MISSING,
-        "they have too many attributes and dependencies": sum(map(_count_members, resources)) > _MAX_MEMBERS,
-    }
-    return next((reason for reason, is_exceeded in exceeded.items() if is_exceeded), "")
+    implied = sum(resource.implied for resource in resources)
+    if longest > _LINK_BYTES and longest * implied > _MAX_IMPLIED_BYTES:
+        return "a very long name implies too many others"
+    if max(Counter(resource.id for resource in resources).values()) > _MAX_REPEATS:
+        return "one of them is repeated too often"
+    if sum(resource.removes_tree for resource in resources) > _MAX_REMOVED_TREES:
+        return "too many directories are removed"
+    if len(missing) > _MAX_MISSING:
+        return "too many of their dependencies are missing"
+    if sum(map(_count_values, resources)) > _MAX_VALUES:
+        return "they have too many attributes and dependencies"
+    return ""
 
 
 def cost_of_keeping(resources: Sequence[Resource]) -> int:
     """Estimate the bytes that plans and the ledger need for `resources`. They count towards `max_host_data`."""
-    deep = (size for size in map(_ancestor_bytes, _paths(resources)) if size > _RESOURCE_COST)
-    links = sum(len(source.identity) + _OVERHEAD for source in sources_of_implied(resources))
-    names = sum(len(resource.contents.get("names", "")) for resource in resources if resource.contents)
-    names += sum(len(resource.listing) for resource in resources)
-    return _RESOURCE_COST * len(resources) + sum(deep) + names + links * sum(resource.implied for resource in resources)
+    deep_paths = sum(size for size in map(_ancestor_bytes, _paths(resources)) if size > _RESOURCE_COST)
+    links_of_each = sum(len(source.identity) + _OVERHEAD for source in sources_of_implied(resources))
+    links = links_of_each * sum(resource.implied for resource in resources)
+    file_names = sum(len(resource.contents.get("names", "")) for resource in resources if resource.contents)
+    file_names += sum(len(resource.listing) for resource in resources)
+    return _RESOURCE_COST * len(resources) + deep_paths + file_names + links
 
 
 def sources_of_implied(resources: Sequence[Resource]) -> tuple[ResourceId, ...]:
@@ -72,11 +75,14 @@ def sources_of_implied(resources: Sequence[Resource]) -> tuple[ResourceId, ...]:
     If there are many of both, only an evenly spaced sample is returned, so that the links grow linearly.
     """
     implied = sum(resource.implied for resource in resources)
-    named = [each.id for each in resources if implied and not each.implied and each.change is not Change.READ]
+    if not implied:
+        return ()
+    named = [each.id for each in resources if not each.implied and each.change is not Change.READ]
     if not named:
         return ()
-    size = max(len(name.identity) for name in named) + _OVERHEAD
-    count = min(len(named), max(1, _LINK_BYTES * len(resources) // (implied * size)))
+    link_size = max(len(name.identity) for name in named) + _OVERHEAD
+    affordable = _LINK_BYTES * len(resources) // (implied * link_size)  # links for each implied resource
+    count = min(len(named), max(1, affordable))
     return tuple(named[number * len(named) // count] for number in range(count))
 
 
@@ -87,10 +93,16 @@ def merged_or_latest(merged: Attributes, latest: Attributes) -> Mapping[str, Any
 
 def merged_needs(older: Sequence[ResourceId], latest: Collection[ResourceId]) -> tuple[ResourceId, ...]:
     """Return the `latest` dependencies of a resource, after as many of the most recent `older` ones as may be kept."""
-    needs, room = dict.fromkeys((*older, *latest)), _MAX_CARRIED
-    repeated = set(latest) if older else needs
-    for need in (need for need in reversed(older) if need not in repeated):
-        if (room := room - len(need.identity) - _OVERHEAD) < 0:
+    if not older:
+        return tuple(dict.fromkeys(latest))
+    needs = dict.fromkeys((*older, *latest))
+    repeated = set(latest)
+    room = _MAX_CARRIED
+    for need in reversed(older):
+        if need in repeated:
+            continue
+        room -= len(need.identity) + _OVERHEAD
+        if room < 0:
             needs.pop(need, None)
     return tuple(needs)
 
@@ -114,7 +126,7 @@ def _ancestor_bytes(path: str) -> int:
     return (path.count("/") + path.count("#")) * (len(path) // 2 + _OVERHEAD)
 
 
-def _count_members(resource: Resource) -> int:
+def _count_values(resource: Resource) -> int:
     values = (*(resource.before or {}).values(), *(resource.after or {}).values())
     lists = resource.needs, resource.reads, resource.writes, resource.unknown, resource.moving, resource.derived
     return sum(map(len, lists)) + sum(len(value) if value.__class__ is list else 1 for value in values)

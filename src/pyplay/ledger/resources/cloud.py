@@ -1,7 +1,8 @@
 """The `by_id` table of a declaration, for resources that a cloud knows by an id. See `docs/reference/resources.md`.
 
-A *description* is what the table's `read` module returns for one resource. A *path* names a value in a description, in
-a result or in a call's arguments: `vpc.id`, or `name|tags.Name` for the first of two that is set.
+The table names a `read` module, such as `ec2_instance_info`, which returns a description of each resource. Most other
+values of the table are dotted paths into a description, a result or a call's arguments: `vpc.id`, or `name|tags.Name`
+for the first of two that is set.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ SHAPE = (
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ById:
-    """How to find, read and select the resources of one module by their ids."""
+    """How to find, read and select the resources of one module by their ids. The manual explains each field."""
 
     scope: str
     read: str
@@ -62,10 +63,13 @@ class ById:
 
     def can_become(self, description: Any, args: ModuleOptions) -> bool:
         """Whether the described resource has the values that `args` ask for and that no update can change."""
-        pairs = ((texts_at(args, option), texts_at(description, path)) for option, path in self.fixed.items())
-        return all(not wanted or set(actual) <= set(wanted) for wanted, actual in pairs)
+        for option, path in self.fixed.items():
+            wanted = texts_at(args, option)
+            if wanted and not set(texts_at(description, path)).issubset(wanted):
+                return False
+        return True
 
-    def reading(self, args: ModuleOptions, ids: Sequence[str]) -> dict[str, Any]:
+    def read_arguments(self, args: ModuleOptions, ids: Sequence[str]) -> dict[str, Any]:
         """Return the arguments with which the `read` module describes `ids`."""
         return self.connecting(args) | _filled(self.read_args, ids)
 
@@ -75,7 +79,9 @@ class ById:
 
     def selecting(self, args: ModuleOptions, ids: Sequence[str]) -> dict[str, Any]:
         """Return `args`, changed so that the module acts on `ids` instead of searching."""
-        return {**args, **(_filled(self.select, ids) if ids else {})}
+        if not ids:
+            return dict(args)
+        return {**args, **_filled(self.select, ids)}
 
     def is_predictable(self, args: ModuleOptions) -> bool:
         """Whether the fields show everything that a call with `args` can change."""
@@ -84,11 +90,12 @@ class ById:
 
     def wanted(self, args: ModuleOptions) -> dict[str, Any]:
         """Return the attributes that `args` ask for."""
-        return {
-            _attribute_name(option): self._shown(value, is_flag="=" in path)
-            for option, path in self.fields.items()
-            if (value := value_at(args, option)) is not None
-        }
+        attributes: dict[str, Any] = {}
+        for option, path in self.fields.items():
+            value = value_at(args, option)
+            if value is not None:
+                attributes[_attribute_name(option)] = self._shown(value, is_flag="=" in path)
+        return attributes
 
     def actual(self, description: Any, args: ModuleOptions) -> dict[str, Any]:
         """Return the values that the described resource has for the attributes that `args` ask for."""
@@ -97,12 +104,15 @@ class ById:
         for option, source in self.fields.items():
             if (wanted := value_at(args, option)) is None:
                 continue
-            path, is_flag, true_value = source.partition("=")
+            path, is_flag, true_value = source.partition("=")  # `PATH=VALUE` is a boolean
             value = value_at(description, path)
             if is_map(wanted):
-                members: Mapping[str, Any] = value if is_map(value) else {}
-                value = {key: member for key, member in members.items() if key in wanted or not keeps_others}
-            attributes[_attribute_name(option)] = value == true_value if is_flag else self._shown(value)
+                mapping: Mapping[str, Any] = value if is_map(value) else {}
+                value = {key: item for key, item in mapping.items() if key in wanted or not keeps_others}
+            if is_flag:
+                attributes[_attribute_name(option)] = value == true_value
+            else:
+                attributes[_attribute_name(option)] = self._shown(value)
         return attributes
 
     def _shown(self, value: Any, *, is_flag: bool = False) -> Any:
@@ -110,7 +120,9 @@ class ById:
         if is_map(value):
             keys = (key for key in value if not (self.ignore and re.match(self.ignore, str(key))))
             return sorted(f"{key}={value[key]}" for key in keys)
-        return read_boolean(value) if is_flag else None if value is None else str.__str__(str(value))
+        if is_flag:
+            return read_boolean(value)
+        return None if value is None else str.__str__(str(value))
 
 
 def value_at(data: Any, path: str) -> Any:
@@ -118,20 +130,29 @@ def value_at(data: Any, path: str) -> Any:
     for alternative in path.split("|"):
         value = data
         for key in alternative.split("."):
-            if is_list(value):
-                members: list[Any] = [member.get(key) for member in value if is_map(member)]
-                value = [each for member in members for each in (member if is_list(member) else [member])]
-            else:
-                value = value.get(key) if is_map(value) else None
+            value = _child(value, key)
         if value is not None:
             return value
     return None
 
 
+def _child(value: Any, key: str) -> Any:
+    """Return `value[key]`, or None. For a list of mappings, return that of each, as one flat list."""
+    if not is_list(value):
+        return value.get(key) if is_map(value) else None
+    children: list[Any] = []
+    for item in value:
+        if is_map(item):
+            child = item.get(key)
+            children += child if is_list(child) else [child]
+    return children
+
+
 def texts_at(data: object, path: str) -> list[str]:
     """Return the non-empty values at `path` as strings."""
     value = value_at(data, path)
-    return [str.__str__(str(member)) for member in (value if is_list(value) else [value]) if member]
+    values = value if is_list(value) else [value]
+    return [str.__str__(str(item)) for item in values if item]
 
 
 def _attribute_name(option: str) -> str:
@@ -139,9 +160,14 @@ def _attribute_name(option: str) -> str:
 
 
 def _filled(value: Any, ids: Sequence[str]) -> Any:
+    """Return `value` with `ids` in place of `{ids}`, and the first of them in place of `{id}`."""
     if is_map(value):
-        return {str(key): _filled(member, ids) for key, member in value.items()}
-    return list(ids) if value == "{ids}" else ids[0] if value == "{id}" else value
+        return {str(key): _filled(item, ids) for key, item in value.items()}
+    if value == "{ids}":
+        return list(ids)
+    if value == "{id}":
+        return ids[0]
+    return value
 
 
 def _is_text(value: Any) -> bool:

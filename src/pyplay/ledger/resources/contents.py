@@ -16,7 +16,7 @@ _UNITS = ("kB", "MB", "GB", "TB", "PB")
 
 
 def validate_contents(reported: object) -> dict[str, Any] | None:
-    """Return the inventory from a host, or the list of what was `added` to it. Return None for anything else."""
+    """Return a host's summary of a directory, or its list of what was `added`. Return None for anything else."""
     if not is_map(reported):
         return None
     if is_list(added := reported.get("added")):
@@ -24,11 +24,16 @@ def validate_contents(reported: object) -> dict[str, Any] | None:
     if not all(type(reported.get(name)) is int and 0 <= reported[name] < 1 << 64 for name in COUNTS):
         return None
     counts = {**{name: reported[name] for name in COUNTS}, "complete": reported.get("complete") is True}
-    if isinstance(names := reported.get("names"), str) and _NAMES.fullmatch(names):
-        has_versions = isinstance(versions := reported.get("versions"), str) and _NAMES.fullmatch(versions)
-        return {**counts, "names": names, **({"versions": versions} if has_versions else {})}
+    names = reported.get("names")
+    if isinstance(names, str) and _NAMES.fullmatch(names):
+        versions = reported.get("versions")
+        if isinstance(versions, str) and _NAMES.fullmatch(versions):
+            return {**counts, "names": names, "versions": versions}
+        return {**counts, "names": names}
     since = reported.get("since")
-    return {**counts, "since": since} if isinstance(since, float) and math.isfinite(since) else None
+    if isinstance(since, float) and math.isfinite(since):
+        return {**counts, "since": since}
+    return None
 
 
 def describe_contents(contents: JsonObject) -> str:
@@ -36,8 +41,16 @@ def describe_contents(contents: JsonObject) -> str:
     files, directories, size = (contents[name] for name in COUNTS)
     if contents["complete"] and not (files or directories):
         return "an empty directory"
-    power = min((len(str(size)) - 1) // 3, len(_UNITS))
-    amount = f"{size:,} byte{'s' * (size != 1)}" + (f", {size / 1000**power:.1f} {_UNITS[power - 1]}" if power else "")
-    below = f" and {directories:,} subdirector{'y' if directories == 1 else 'ies'}" if directories else ""
+    amount = _counted(size, "byte", "bytes")
+    power = min((len(str(size)) - 1) // 3, len(_UNITS))  # of 1000
+    if power:
+        amount += f", {size / 1000**power:.1f} {_UNITS[power - 1]}"
     bound = "" if contents["complete"] else "at least "
-    return f"a directory with {bound}{files:,} file{'s' * (files != 1)} ({amount}){below}"
+    phrase = f"a directory with {bound}{_counted(files, 'file', 'files')} ({amount})"
+    if directories:
+        phrase += f" and {_counted(directories, 'subdirectory', 'subdirectories')}"
+    return phrase
+
+
+def _counted(count: int, singular: str, plural: str) -> str:
+    return f"{count:,} {singular if count == 1 else plural}"

@@ -1,7 +1,8 @@
 """Declarations, which tell pyplay what resources a third-party module manages.
 
 Built-in modules report their resources themselves. For other modules, a declaration derives the resources from the
-call's arguments. They go in a `resources.yml` file or in the module's OPTIONS. See `docs/reference/resources.md`.
+call's arguments. With `{kind: queue, identity: [name]}`, a call with `name: mail` manages the resource `queue:mail`.
+Declarations go in a `resources.yml` file or in the module's OPTIONS. See `docs/reference/resources.md`.
 """
 
 from __future__ import annotations
@@ -100,18 +101,19 @@ class Declaration:
 
     def desired_resources(self, args: ModuleOptions) -> DesiredResources | None:
         """Return the resources that a call with `args` manages, or None if it only performs an action."""
-        file, (endpoint, instance) = _option_text(args, self.file), self._scope(args)
+        if self.by_id or has_any_value(args, self.actions):
+            return None
+        endpoint, instance = self._scope(args)
+        file = _option_text(args, self.file)
         if self.link:
             file = posixpath.join(*(_option_text(args, option) for option in self.link))
-        needs = ((kind, name) for kind, option in self.needs.items() for name in _option_text(args, option).split(","))
-        common = [_option_text(args, option) for option in self.identity]
-        members: list[list[str]] = (
-            [[member.strip()] for member in _option_text(args, self.each).split(",") if member] if self.each else [[]]
-        )
-        unnamed = not members or (self.file and not file) or (self.identity and not self.each and not any(common))
-        if unnamed or self.by_id or has_any_value(args, self.actions):
+        names = [name + instance for name in self._names(args)]
+        if not names or (self.file and not file):
             return None
-        names = [(":".join((*common, *member)).strip(":") or "system") + instance for member in members]
+        needs: list[tuple[str, str]] = []
+        for kind, option in self.needs.items():
+            needed = map(str.strip, _option_text(args, option).split(","))
+            needs += [(str(kind), name + instance) for name in needed if name]
         attributes = {_spellings(option)[0]: _option_text(args, option) for option in self.attributes}
         return DesiredResources(
             kind=self.kind,
@@ -123,8 +125,23 @@ class Declaration:
             file=file,
             paths=[value for name, value in args.items() if name.endswith(("path", "src", "file")) and _is_path(value)],
             link=bool(self.link),
-            needs=[(str(kind), name.strip() + instance) for kind, name in needs if name.strip()],
+            needs=needs,
         )
+
+    def _names(self, args: ModuleOptions) -> list[str]:
+        """Return the names of a call's resources: the values of `identity`, and one of `each`, joined by colons.
+
+        A module that declares neither has the one resource "system".
+        """
+        common = [_option_text(args, option) for option in self.identity]
+        if self.each:
+            values = [value.strip() for value in _option_text(args, self.each).split(",") if value]
+            names = [":".join((*common, value)) for value in values]
+        elif self.identity and not any(common):
+            names = []
+        else:
+            names = [":".join(common)]
+        return [name.strip(":") or "system" for name in names]
 
     def can_undo(self, args: ModuleOptions, changes: Collection[Resource]) -> bool:
         """Whether `pyplay undo` can revert a call with `args` that makes `changes`, as far as those are known."""
@@ -143,7 +160,9 @@ class Declaration:
             altered = {name for name, value in (change.after or {}).items() if before.get(name) != value}
             return bool(altered) and bool(undo.get("roll_back") or altered.issubset(undo.get("restore", ())))
 
-        return all(map(can_revert, changes)) if changes else bool(undo.get("remove"))
+        if not changes:
+            return bool(undo.get("remove"))
+        return all(map(can_revert, changes))
 
     def _scope(self, args: ModuleOptions) -> tuple[str, str]:
         """Return the endpoint (the remote server that holds the resource), and a suffix for the resource's name.
@@ -225,7 +244,9 @@ def _spellings(option: str) -> list[str]:
 
 
 def _option_text(args: ModuleOptions, option: str) -> str:
-    value = next((args[name] for name in _spellings(option) if args.get(name) is not None), option.partition("=")[2])
+    """Return the value in `args` of an `option` of the form `NAME|ALIAS=DEFAULT`. A list is joined by commas."""
+    default = option.partition("=")[2]
+    value = next((args[name] for name in _spellings(option) if args.get(name) is not None), default)
     return ",".join(map(_normalize, value)) if is_list(value) else _normalize(value)
 
 

@@ -1,6 +1,10 @@
-"""Convert resources to and from *entries*, the JSON mappings that hosts send and receive.
+"""Convert a `Resource` to and from the JSON mapping in which a host sends or receives it.
 
-A host may be compromised, so every field that it sends is validated.
+For example:
+
+    {"kind": "package", "id": "nginx", "change": "create", "before": null, "after": {"version": "1.24"}}
+
+These mappings are not the ledger's entries. A host may be compromised, so every field that it sends is validated.
 """
 
 from __future__ import annotations
@@ -18,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 _MAX_RESOURCES = 25_000
-_MAX_MEMBERS = 1_000
+_MAX_ITEMS = 1_000
 _MAX_ATTRIBUTES = 256
 _MAX_TEXT = 8_192
 _MAX_NAME = 64
@@ -37,11 +41,11 @@ _CHANGES = {change.value: change for change in Change}
 
 
 class BadEntryError(ValueError):
-    """A host's report of resources is invalid. The message never quotes data from the host."""
+    """A host's list of resources is invalid. The message never quotes data from the host."""
 
 
-def entry_of(resource: Resource) -> dict[str, Any]:
-    """Return a planned resource as an entry. During an apply, the host compares the entry with the current state."""
+def mapping_of(resource: Resource) -> dict[str, Any]:
+    """Return a planned resource as JSON for its host, which compares it with the current state during an apply."""
     return {
         "kind": resource.id.kind,
         "id": resource.id.identity,
@@ -53,11 +57,11 @@ def entry_of(resource: Resource) -> dict[str, Any]:
     }
 
 
-def resources_of(entries: object) -> tuple[Resource, ...]:
-    """Return the resources that a host reported. Raises BadEntryError."""
-    if not is_list(entries) or len(entries) > _MAX_RESOURCES:
+def resources_of(mappings: object) -> tuple[Resource, ...]:
+    """Return the resources that a host has sent. Raises BadEntryError."""
+    if not is_list(mappings) or len(mappings) > _MAX_RESOURCES:
         raise BadEntryError(f"they must be a list of at most {_MAX_RESOURCES}")
-    resources = tuple(map(_resource, entries))
+    resources = tuple(map(_resource, mappings))
     if reason := exceeded_bound(resources):
         raise BadEntryError(reason)
     return resources
@@ -68,35 +72,36 @@ def is_name(value: object) -> bool:
     return isinstance(value, str) and len(value) <= _MAX_NAME and value.isascii() and value.isidentifier()
 
 
-def _resource(entry: Any) -> Resource:
-    if not is_map(entry):
+def _resource(fields: Any) -> Resource:
+    if not is_map(fields):
         raise BadEntryError("each must be a mapping")
-    change, before = entry.get("change"), _attributes(entry.get("before"))
-    after = before if entry.get("after") == before else _attributes(entry.get("after"))
+    change = fields.get("change")
+    before = _attributes(fields.get("before"))
+    after = before if fields.get("after") == before else _attributes(fields.get("after"))
     if not isinstance(change, str) or change not in _VALID_EXISTENCE:
         raise BadEntryError(f"'change' must be one of {', '.join(_VALID_EXISTENCE)}")
     if (before is not None, after is not None) not in _VALID_EXISTENCE[change]:
         raise BadEntryError(f"'before' and 'after' do not match the change '{change}'")
-    lists: dict[str, Any] = {name: _list(entry[name], member) for name, member in _LISTS.items() if name in entry}
+    lists: dict[str, Any] = {name: _list(fields[name], validate) for name, validate in _LISTS.items() if name in fields}
     return Resource(
-        id=_resource_id(entry.get("kind"), entry.get("id")),
+        id=_resource_id(fields.get("kind"), fields.get("id")),
         change=_CHANGES[change],
-        endpoint=_text(entry["endpoint"]) if entry.get("endpoint") else "",
+        endpoint=_text(fields["endpoint"]) if fields.get("endpoint") else "",
         before=before,
         after=after,
-        opaque=bool(entry.get("opaque")),
-        exact=bool(entry.get("exact")),
-        implied=bool(entry.get("implied")),
-        kept=validate_undo_data(entry.get("kept")) | altered_attributes(before, after),
-        contents=validate_contents(entry["contents"]) if "contents" in entry else None,
-        members=_members(entry["members"]) if "members" in entry else "",
-        discards=str(entry.get("discards", ""))[:40],
-        listing=_listing(entry["listing"]) if "listing" in entry else "",
+        opaque=bool(fields.get("opaque")),
+        exact=bool(fields.get("exact")),
+        implied=bool(fields.get("implied")),
+        kept=validate_undo_data(fields.get("kept")) | altered_attributes(before, after),
+        contents=validate_contents(fields["contents"]) if "contents" in fields else None,
+        members=_path_digests(fields["members"]) if "members" in fields else "",
+        discards=str(fields.get("discards", ""))[:40],
+        listing=_listing(fields["listing"]) if "listing" in fields else "",
         **lists,
     )
 
 
-def _members(value: Any) -> str:
+def _path_digests(value: Any) -> str:
     if not isinstance(value, str) or len(value) > _MAX_RESOURCES * 20:
         raise BadEntryError("'members' must be a string of digests")
     return value
@@ -108,10 +113,10 @@ def _listing(value: Any) -> str:
     return value
 
 
-def _list(value: Any, member: Callable[[Any], Any]) -> tuple[Any, ...]:
-    if not is_list(value) or len(value) > _MAX_MEMBERS:
-        raise BadEntryError(f"expected a list of at most {_MAX_MEMBERS} items")
-    return tuple(map(member, value))
+def _list(value: Any, validate_item: Callable[[Any], Any]) -> tuple[Any, ...]:
+    if not is_list(value) or len(value) > _MAX_ITEMS:
+        raise BadEntryError(f"expected a list of at most {_MAX_ITEMS} items")
+    return tuple(map(validate_item, value))
 
 
 def _attributes(value: Any) -> dict[str, Any] | None:

@@ -1,8 +1,7 @@
 """The undo data of a change (`Resource.kept`), which lets pyplay restore the previous state.
 
-The host produces this mapping, and the ledger (the database of applied resources) stores it. *Packed* values are opaque
-to the controller: only the host that packed them unpacks them.
-The keys are:
+The host produces this mapping, and the ledger stores it. Where a value is said to be packed, the host has encoded it,
+and only the host decodes it again. The keys are:
 
 - `altered`: the attributes that pyplay has changed, with their new values. Any other attribute that differs from its
   original value may have been changed by hand.
@@ -86,11 +85,11 @@ def validate_undo_data(reported: object) -> dict[str, Any]:
     """Return the undo data from a host, dropping items with an unexpected name, type or size."""
     if not is_map(reported):
         return {}
-    kept: dict[str, Any] = {
-        name: value
-        for name, max_length in _MAX_LENGTHS.items()
-        if isinstance(value := reported.get(name), bool) or (_is_text(value) and len(value) <= max_length)
-    }
+    kept: dict[str, Any] = {}
+    for name, max_length in _MAX_LENGTHS.items():  # a length of 0 is for a key that is only a flag
+        value = reported.get(name)
+        if isinstance(value, bool) or (_is_text(value) and len(value) <= max_length):
+            kept[name] = value
     edits = reported.get("edits")
     if is_list(edits) and all(map(_is_text, edits)) and sum(map(len, edits)) <= _MAX_EDITS_LENGTH:
         kept["edits"] = list(edits[:_MAX_EDITS])
@@ -114,7 +113,11 @@ def without_secrets(kept: JsonObject, secret: Collection[str]) -> dict[str, Any]
 
     `secret` names the resource's secret attributes. File contents are always treated as secret.
     """
-    hidden = {*_ALWAYS_SECRET, *(["written"] if "content" in secret else []), *(["live"] if secret else [])}
+    hidden = set(_ALWAYS_SECRET)
+    if "content" in secret:
+        hidden.add("written")
+    if secret:
+        hidden.add("live")
     rest = {name: value for name, value in kept.items() if name not in hidden}
     if "altered" in rest:
         rest["altered"] = {name: value for name, value in rest["altered"].items() if name not in (*secret, *DIGESTS)}
@@ -154,7 +157,8 @@ def with_references(codec: RowCodec, undo_data: JsonObject, transaction: Transac
     def refer_to(text: str) -> str:
         if len(text) <= _MAX_INLINE:
             return text
-        digest, transaction.blobs[digest] = codec.content(text.encode("utf-8", "surrogatepass"))
+        digest, blob = codec.content(text.encode("utf-8", "surrogatepass"))
+        transaction.blobs[digest] = blob
         return REFERENCE + digest
 
     return _map_texts(undo_data, refer_to)

@@ -54,8 +54,8 @@ class Kind:
         in_kernel: The attributes of a part that its file does not hold.
         is_container: Whether its identity is a path, below which other resources may be.
         is_tree: Whether it brings a tree of files.
-        saves_nothing: Whether an update of it overwrites files without saving them.
-        is_software: Whether it comes into being when files are written.
+        saves_nothing: Whether an update of it overwrites files without saving them, as an archive does.
+        is_software: Whether it may come into being when files are written, as a program or a unit does.
         needs_its_reads: Whether it relies on all of its `reads`. Those of other kinds include optional files.
         affects_one_path: Whether its removal affects only the path with which its identity starts.
         returns_with: The options that bring it back after a removal, together with its former attributes. None
@@ -146,7 +146,8 @@ class _Lines(Kind, names="authorized_key known_host yum_repository"):
 
 
 class _Cron(Kind, names="cron"):
-    stage, is_part = Stage.JOBS, True
+    stage = Stage.JOBS
+    is_part = True
 
 
 class _Sysctl(Kind, names="sysctl"):
@@ -155,7 +156,8 @@ class _Sysctl(Kind, names="sysctl"):
 
 
 class _Mount(Kind, names="mount"):
-    stage, is_part = Stage.MOUNTS, True
+    stage = Stage.MOUNTS
+    is_part = True
     facts = ("mounts",)
     in_kernel = ("mounted",)
 
@@ -166,13 +168,15 @@ class _Mount(Kind, names="mount"):
 
 
 class _Service(Kind, names="service"):
-    stage, return_stage = Stage.SERVICES_STOP, Stage.SERVICES_START
+    stage = Stage.SERVICES_STOP
+    return_stage = Stage.SERVICES_START
     returns_with: ClassVar[ModuleOptions | None] = {}
     on_request = ("state", "enabled", "masked")
 
 
 class _Package(Kind, names="package"):
-    stage, is_software = Stage.PACKAGES, True
+    stage = Stage.PACKAGES
+    is_software = True
     # These decide which packages dnf protects, and which it offers.
     removal_options = ("conf_file", "releasever", "disable_excludes", "use_backend", "enablerepo")
 
@@ -185,9 +189,12 @@ class _Program(Kind, names="program unit"):
 
 
 class _User(Kind, names="user"):
-    stage, return_stage, number_option = Stage.USERS, Stage.USERS_RETURN, "uid"
+    stage = Stage.USERS
+    return_stage = Stage.USERS_RETURN
+    number_option = "uid"
     secret = saved = ("password",)
-    returns_with: ClassVar[ModuleOptions | None] = {"create_home": False, "createhome": None}  # a resource of its own
+    # The home directory is a resource of its own.
+    returns_with: ClassVar[ModuleOptions | None] = {"create_home": False, "createhome": None}
     facts = ("user_shell", "user_gecos")
     on_request = (
         "uid", "group", "groups", "home", "shell", "comment", "password", "password_lock", "expires",
@@ -197,21 +204,29 @@ class _User(Kind, names="user"):
     def managed(self, names: set[str], resource: Resource, module: str, args: ModuleOptions) -> set[str]:
         names = super().managed(names, resource, module, args)
         appended = _appended_groups(resource, args)
-        return names - {"groups"} | {MEMBERSHIP + group for group in appended} if appended else names
+        if not appended:
+            return names
+        return (names - {"groups"}) | {MEMBERSHIP + group for group in appended}
 
     def restoring(self, options: dict[str, object], former: Attributes, undo_data: JsonObject) -> dict[str, object]:
         if "password" in options and "password_lock" in former:  # an empty hash must not come back unlocked
             options = options | {"password_lock": former["password_lock"]}
-        return options | {"move_home": True} if "home" in options and undo_data.get("moved") else options
+        if "home" in options and undo_data.get("moved"):
+            options = options | {"move_home": True}
+        return options
 
     def returning(self, options: dict[str, object], lost: Collection[str], undo_data: JsonObject) -> dict[str, object]:
         if "password" in lost:  # it stays locked
             options = {name: value for name, value in options.items() if name != "password_lock"}
-        return options | {"system": True} if "subordinate_ids" in undo_data else options  # others would get new ones
+        if "subordinate_ids" in undo_data:  # a user that is no system user would get new ones
+            options = options | {"system": True}
+        return options
 
 
 class _Group(Kind, names="group"):
-    stage, return_stage, number_option = Stage.GROUPS, Stage.GROUPS_RETURN, "gid"
+    stage = Stage.GROUPS
+    return_stage = Stage.GROUPS_RETURN
+    number_option = "gid"
     on_request = ("gid",)
     returns_with: ClassVar[ModuleOptions | None] = {"name": "{name}"}
 
@@ -233,5 +248,8 @@ def _appended_groups(user: Resource, args: ModuleOptions) -> set[str]:
     groups = args.get("groups")
     if not groups or not read_boolean(args.get("append")) or "groups" in user.secret:
         return set()
-    names = {name.strip() for item in (groups if is_list(groups) else [groups]) for name in str(item).split(",")} - {""}
+    names: set[str] = set()
+    for item in groups if is_list(groups) else [groups]:
+        names.update(name.strip() for name in str(item).split(","))
+    names.discard("")
     return set() if any(name.isdigit() for name in names) else names

@@ -1,7 +1,7 @@
 """A resource and its change, as a module call reports it.
 
-A *resource* is something that a module manages, such as a file or a package. The *ledger* is the database of the
-resources that have been applied.
+`file: {path: /etc/motd, mode: "0600"}` may give a `Resource` with the id `("path", "/etc/motd")` and the change UPDATE,
+whose `before` and `after` differ in `mode`.
 """
 
 from __future__ import annotations
@@ -20,13 +20,13 @@ if TYPE_CHECKING:
 FILE_CONTENT = "file_content"
 """The attribute that holds the digest of the whole file, in a resource that is part of a file (such as a line).
 
-The file's path is the first entry of the resource's `writes`.
+The file's path is the first item of the resource's `writes`.
 """
 DIGESTS = frozenset({"content", FILE_CONTENT, "password"})
 """The attributes that hold SHA-1 digests. They are never shown, since a short secret can be guessed from one."""
 
 Attributes: TypeAlias = Mapping[str, Any]
-"""The state of a resource, such as its `mode` and `owner`. Where a resource does not exist, None takes its place."""
+"""The state of a resource, such as its `mode` and `owner`. None stands for a resource that does not exist."""
 
 
 def text_digest(text: str) -> str:
@@ -80,7 +80,7 @@ class Resource:
         exact: In a plan, if it changes: whether its attributes show all that the call does to it.
         needs: The resources that this one depends on, such as its parent directory, its owner, or the file that it
             is a part of.
-        missing: The members of `needs` that did not exist when a plan ran the call in check mode.
+        missing: Those of `needs` that did not exist when a plan ran the call in check mode.
         reads: The paths, with symlinks resolved, whose state determines the change. A trailing `/` means the whole
             tree.
         writes: The paths that the change modifies, in the same form as `reads`.
@@ -132,7 +132,8 @@ class Resource:
     @property
     def rewrites(self) -> bool:
         """Whether the resource is a path that may get other content, or other files."""
-        before, after = self.before or {}, self.after or {}
+        before = self.before or {}
+        after = self.after or {}
         has_new_content = "content" in after and after["content"] != before.get("content")
         return has_new_content or "content" in self.unknown or "files" in self.unknown
 

@@ -32,6 +32,7 @@ class PathIndex(Generic[T]):
 
     def take(self, prefix: str) -> list[T]:
         """Remove and return the values whose paths start with `prefix`."""
-        start, values = bisect_left(self._pairs, prefix, key=_path), list(self.starting_with(prefix))
+        start = bisect_left(self._pairs, prefix, key=_path)
+        values = list(self.starting_with(prefix))
         del self._pairs[start : start + len(values)]
         return values

@@ -77,7 +77,8 @@ class Database(ABC):
     def transaction(self, *, durable: bool = False) -> Generator[None]:
         """Run the block as one transaction, excluding other writers."""
         with self._connected() as connection:
-            was_busy, self._is_busy = self._is_busy, True
+            was_busy = self._is_busy
+            self._is_busy = True
             try:
                 for statement in self._begin(durable=durable):
                     connection.execute(statement)
@@ -92,15 +93,18 @@ class Database(ABC):
 
     def write(self, work: Callable[[], T], *, durable: bool = False) -> T:
         """Run `work` as one transaction, and return its result. It takes effect once, even if the connection drops."""
-        committing: list[tuple[int | None, T]] = []
+        last_attempt: tuple[int | None, T] | None = None  # the transaction id and result, if it got as far as COMMIT
 
         def attempt() -> T:
+            nonlocal last_attempt
             with self.transaction(durable=durable):
                 # The answer to COMMIT may have been lost. This waited for the writers' lock, so that outcome is final.
-                if committing and self._has_committed(committing[0][0]):
-                    return committing[0][1]
+                if last_attempt is not None:
+                    transaction_id, result = last_attempt
+                    if self._has_committed(transaction_id):
+                        return result
                 result = work()
-                committing[:] = [(self._transaction_id(), result)]
+                last_attempt = self._transaction_id(), result
                 return result
 
         return self._repeating(attempt)
@@ -110,7 +114,8 @@ class Database(ABC):
         with self._mutex:
             if self._is_busy:
                 return work()
-            self._is_busy, deadline = True, None
+            self._is_busy = True
+            deadline = None  # it is set when the connection first drops
             try:
                 while True:
                     try:
@@ -118,10 +123,11 @@ class Database(ABC):
                     except LedgerError as error:
                         if isinstance(error, DroppedError) and deadline is None:
                             deadline = time.monotonic() + PATIENCE
-                        elif deadline is None or self._connection is not None or time.monotonic() > deadline:
+                            continue
+                        is_reconnecting = self._connection is None
+                        if deadline is None or not is_reconnecting or time.monotonic() > deadline:
                             raise
-                        else:
-                            time.sleep(0.2)
+                        time.sleep(0.2)
             finally:
                 self._is_busy = False
 
@@ -148,7 +154,8 @@ class Database(ABC):
             except self.ERRORS as error:
                 kind = LedgerError
                 if getattr(self._connection, "closed", False):
-                    kind, self._connection = DroppedError, None
+                    kind = DroppedError
+                    self._connection = None
                 reason = str(error).strip().partition("\n")[0]
                 raise kind.of(
                     "ledger", f"cannot use the ledger {self.shown}: {reason}", help=self._hint(error)

@@ -1,7 +1,8 @@
-"""Export and import a whole workspace (a namespace in the ledger), for `pyplay ledger pull` and `push`.
+"""Export and import a whole workspace, for `pyplay ledger pull` and `push`.
 
 A dump is in JSON Lines format: a header, one line for each row, and the number of rows. Secrets stay encrypted. The
-header holds the workspace's *lineage*, a random id, and its *serial*, the number of writes so far.
+header holds the workspace's random id (`lineage`) and its count of writes (`serial`). By those, `push` notices a dump
+from another ledger, or an outdated one.
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
@@ -48,17 +49,27 @@ def pull(ledger: Ledger, file: IO[str]) -> None:
 
 
 def _rows(ledger: Ledger, table: str) -> Iterator[tuple[Any, ...]]:
-    columns, query, source = _TABLES[table], ledger.database.query, f"FROM pyplay_{table} WHERE workspace = ?"
+    columns = _TABLES[table]
+    query = ledger.database.query
+    source = f"FROM pyplay_{table} WHERE workspace = ?"
     for (value,) in sorted(query(f"SELECT DISTINCT {columns[0]} {source}", ledger.workspace)):
         yield from sorted(query(f"SELECT {', '.join(columns)} {source} AND {columns[0]} = ?", ledger.workspace, value))
 
 
 def _to_json(column: str, value: Any) -> Any:
-    return json.loads(value) if column == "body" else base64.b64encode(value).decode() if column == "data" else value
+    if column == "body":
+        return json.loads(value)
+    if column == "data":
+        return base64.b64encode(value).decode()
+    return value
 
 
 def _from_json(column: str, value: Any) -> Any:
-    return dumps(value) if column == "body" else base64.b64decode(value) if column == "data" else value
+    if column == "body":
+        return dumps(value)
+    if column == "data":
+        return base64.b64decode(value)
+    return value
 
 
 def push(ledger: Ledger, lines: Iterable[bytes | str], *, force: bool = False) -> None:
@@ -69,7 +80,8 @@ def push(ledger: Ledger, lines: Iterable[bytes | str], *, force: bool = False) -
     - The dump comes from a ledger with another lineage.
     - The ledger has been written to since the dump was made.
     """
-    database, rows = ledger.database, map(json.loads, lines)
+    database = ledger.database
+    rows = map(json.loads, lines)
     try:
         header = next(rows)
         with database.transaction(durable=True):

@@ -1,6 +1,7 @@
 """A view of the ledger with pending moves (renames) applied.
 
-A plan can thus show the effect of `moved` without writing anything. The moves are stored just before the first write.
+With `moved: [{from: "host:old", to: "host:new"}]`, the view has the entries of `old` under `new`. A plan can thus show
+the effect without writing anything. The moves are stored just before the first write.
 """
 
 from __future__ import annotations
@@ -33,10 +34,13 @@ class MovedLedger(Ledger):
 
     def __init__(self, stored: Ledger, moves: Sequence[Move]) -> None:
         super().__init__(stored.database, stored.workspace, stored.codec)
-        self._stored, self._moves, self._moves_stored = stored, moves, False
+        self._stored = stored
+        self._moves = moves
+        self._moves_stored = False
         for old in (move.old for move in moves if move.kind == "host"):
             new = apply_moves(old, "host", moves)
-            known, other = (stored.document(MACHINE, name).body for name in (old, new))
+            known = stored.document(MACHINE, old).body
+            other = stored.document(MACHINE, new).body
             if known and other and not is_proven(renamed(known, old, new), other) and stored.entries(new):
                 message = f"cannot move host:{old} to host:{new}, because the ledger knows {new} as another machine"
                 forget = shlex.join(["pyplay", "ledger", "forget", f"{new}:*"])
@@ -51,6 +55,10 @@ class MovedLedger(Ledger):
         names = dict.fromkeys((*(move.old for move in self._moves if move.kind == kind), name))
         return [item for item in names if apply_moves(item, kind, self._moves) == name]
 
+    def _former_names(self, host: str) -> list[str]:
+        """Return the other names in the database that the moves turn into `host`."""
+        return self._stored_names(host, "host")[:-1]
+
     def scopes(self, stack: str | None = None) -> list[str]:
         """Return the scopes under their new names."""
         scopes = (scope for name in self._stored_names(stack or "", "stack") for scope in self._stored.scopes(name))
@@ -58,21 +66,27 @@ class MovedLedger(Ledger):
 
     def entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope, including those that move into it."""
-        return self._stored.entries(scope) if self._moves_stored else self._before_and_after(scope)[1]
+        if self._moves_stored:
+            return self._stored.entries(scope)
+        _before, after = self._before_and_after(scope)
+        return after
 
     def _before_and_after(self, scope: str) -> tuple[dict[Key, LedgerEntry], dict[Key, LedgerEntry]]:
         """Return the entries of a scope before and after the moves."""
-        stored = {
-            key: item for name in self._stored_names(scope, "host") for key, item in self._stored.entries(name).items()
-        }
-        pairs = [(key, move_entry(entry, self._moves)) for key, entry in stored.items()]
+        stored: dict[Key, LedgerEntry] = {}
+        for name in self._stored_names(scope, "host"):
+            stored |= self._stored.entries(name)
+        moved = {key: move_entry(entry, self._moves) for key, entry in stored.items()}
+        with_new_key = [entry for key, entry in moved.items() if entry.key != key]
+        with_same_key = [entry for key, entry in moved.items() if entry.key == key]
         entries: dict[Key, LedgerEntry] = {}
         # Renamed entries go first. If an entry already exists under the new name, it is then merged in as the newer.
-        for _, entry in sorted(pairs, key=lambda pair: pair[0] == pair[1].key):
+        for entry in with_new_key + with_same_key:
             entries[entry.key] = merge_entries(entries[entry.key], entry) if entry.key in entries else entry
         for key, entry in entries.items():
             if entry != stored.get(key):
-                entries[key] = replace(entry, version=stored[key].version + 1 if key in stored else 1)
+                stored_version = stored[key].version if key in stored else 0
+                entries[key] = replace(entry, version=stored_version + 1)
         return stored, entries
 
     def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
@@ -87,15 +101,20 @@ class MovedLedger(Ledger):
         """Return the entries of these keys."""
         if self._moves_stored:
             return self._stored.find(keys)
-        wanted, scopes = set(keys), {key.scope for key in keys}
+        wanted = set(keys)
+        scopes = {key.scope for key in keys}
         return {key: entry for scope in scopes for key, entry in self.entries(scope).items() if key in wanted}
 
     def document(self, kind: str, name: str) -> Document:
         """Return a document. A machine's document moves with its host name, so no other machine inherits it."""
         own = self._stored.document(kind, name)
-        for old in self._stored_names(name, "host")[:-1] if kind == MACHINE else ():
-            if (former := self._stored.document(kind, old)).version:
-                return replace(own, body=merged(renamed(former.body, old, name), own.body), version=own.version + 1)
+        if kind != MACHINE:
+            return own
+        for old in self._former_names(name):
+            former = self._stored.document(kind, old)
+            if former.version:
+                body = merged(renamed(former.body, old, name), own.body)
+                return replace(own, body=body, version=own.version + 1)
         return own
 
     def documents(self, kind: str, prefix: str = "") -> list[Document]:
@@ -119,14 +138,14 @@ class MovedLedger(Ledger):
             move_projects(self._stored, old, apply_moves(old, "stack", self._moves))
         hosts = (apply_moves(move.old, "host", self._moves) for move in self._moves if move.kind == "host")
         for scope in {*self.scopes(), *hosts}:
-            update(self._stored, lambda scope=scope: self._batch(scope))
+            update(self._stored, lambda scope=scope: self._transaction_for(scope))
         self._moves_stored = True
         if self.serial() == serial:
             return False
         self._stored.write(Transaction(put=[Document(MOVES, timed_name(), [list(move) for move in self._moves])]))
         return True
 
-    def _batch(self, scope: str) -> Transaction:
+    def _transaction_for(self, scope: str) -> Transaction:
         """Return the writes that store the moves of one scope.
 
         This view shows each row with the version that it will have after the write. A write must carry the version
@@ -137,7 +156,7 @@ class MovedLedger(Ledger):
         transaction.put.extend(
             replace(item, version=item.version - 1) for item in entries.values() if item != stored.get(item.key)
         )
-        former = [self._stored.document(MACHINE, name) for name in self._stored_names(scope, "host")[:-1]]
+        former = [self._stored.document(MACHINE, name) for name in self._former_names(scope)]
         if any(item.version for item in former):
             machine = self.document(MACHINE, scope)
             transaction.put.append(replace(machine, version=machine.version - 1))

@@ -84,13 +84,14 @@ class Postgres(Database):
         schemas = self.query(SCHEMAS, "pyplay_schema")
         if len(schemas) > 1:  # reading creates the tables, so some may never have been written to
             schemas = [row for row in schemas if self._may_be_used(row[0])] or schemas[:1]
-        if len(schemas) > 1 and schemas[0][1] is None:
+        if len(schemas) > 1 and schemas[0][1] is None:  # none of them is on the search path
             message = f"{self.shown} has a ledger in each of the schemas {', '.join(name for name, _ in schemas)}"
             raise LedgerError.of("ledger", message, help=_OWN_SCHEMA)
         self._prefix = _prefix_of(schemas[0][0]) if schemas else ""
         return bool(schemas)
 
     def _may_be_used(self, schema: str) -> bool:
+        """Whether the ledger in `schema` has been written to, or this role is not allowed to find that out."""
         self._prefix = _prefix_of(schema)
         if not self.query("SELECT has_schema_privilege(?, 'USAGE')", schema)[0][0]:
             return True

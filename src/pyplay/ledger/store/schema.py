@@ -1,4 +1,4 @@
-"""The ledger's tables, and the steps that bring an older database up to date."""
+"""The ledger's tables, and the migrations that bring an older database up to date."""
 
 from __future__ import annotations
 
@@ -48,8 +48,9 @@ def prepare(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> 
         return
     with database.transaction():
         version = _version(database, migrations) if database.has_schema() else 0
-        for statement in (statement for step in migrations[version:] for statement in step):
-            database.execute(statement.format(bytes=database.BYTES, clustered=database.CLUSTERED))
+        for migration in migrations[version:]:
+            for statement in migration:
+                database.execute(statement.format(bytes=database.BYTES, clustered=database.CLUSTERED))
         database.execute("UPDATE pyplay_schema SET version = ?", max(version, readable))
 
 

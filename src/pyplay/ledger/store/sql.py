@@ -1,4 +1,8 @@
-"""The ledger, in SQL that works on both SQLite and PostgreSQL. `ledger/model.py` explains its terms."""
+"""The ledger, in SQL that works on both SQLite and PostgreSQL. `ledger/model.py` describes what it holds.
+
+Each entry or document is a row with its JSON and a version. A write must name the version that it has read, and fails
+if another process has been faster. So writers need no lock, and just try again (see `documents.update`).
+"""
 
 # ruff: noqa: S608  # only constants are formatted into statements
 from __future__ import annotations
@@ -45,13 +49,15 @@ _DOCUMENTS = _Table(
 
 
 class Ledger:
-    """One workspace, which is an independent namespace within `database`.
+    """One workspace of `database`.
 
     The object can be pickled, and can be used after a fork. Any method may raise LedgerError.
     """
 
     def __init__(self, database: Database, workspace: str, codec: RowCodec) -> None:
-        self.database, self.workspace, self.codec = database, workspace, codec
+        self.database = database
+        self.workspace = workspace
+        self.codec = codec
 
     def _select(self, columns: str, table: str, rest: str = "", *parameters: Any) -> list[tuple[Any, ...]]:
         statement = f"SELECT {columns} FROM pyplay_{table} WHERE workspace = ? {rest}"
@@ -81,10 +87,13 @@ class Ledger:
     def named_entries(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope that a task names, and perhaps some others.
 
-        This leaves out those whose only claim is implied, such as an archive's thousands of files, undecoded.
+        This does not decode those whose only claim is implied, such as an archive's thousands of files.
         """
-        condition, patterns = "AND scope = ? AND (body NOT LIKE ? OR body LIKE ?)", ('%"implied":true%', "%},{%")
-        return dict(_decode_latest(self.codec, tuple(self._select(_COLUMNS, "entries", condition, scope, *patterns))))
+        has_implied_claim = '%"implied":true%'
+        has_several_claims = "%},{%"
+        condition = "AND scope = ? AND (body NOT LIKE ? OR body LIKE ?)"
+        rows = self._select(_COLUMNS, "entries", condition, scope, has_implied_claim, has_several_claims)
+        return dict(_decode_latest(self.codec, tuple(rows)))
 
     def tainted_or_protected(self, scope: str) -> dict[Key, LedgerEntry]:
         """Return the entries of a scope that have `prevent_destroy` or are tainted, and perhaps some others.
@@ -95,7 +104,7 @@ class Ledger:
         condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"
         return _decode(self.codec, self._select(_COLUMNS, "entries", condition, scope, *patterns))
 
-    def watchers(self) -> list[LedgerEntry]:
+    def entries_with_triggers(self) -> list[LedgerEntry]:
         """Return the entries of all scopes whose tasks have `replace_triggered_by`, and perhaps some others."""
         rows = self._select(_COLUMNS, "entries", "AND body LIKE ?", f'%"{WATCHES}":[%')
         return list(_decode(self.codec, rows).values())
@@ -159,10 +168,12 @@ class Ledger:
 
     def execute(self, transaction: Transaction) -> None:
         """Like `write`, within a transaction of the database that the caller has begun."""
-        database, workspace = self.database, self.workspace
+        database = self.database
+        workspace = self.workspace
         raise_version(database)
         if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
             database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
+        # A changed row is deleted and inserted again, and either statement may find a conflict.
         for table, kind in ((_ENTRIES, LedgerEntry), (_DOCUMENTS, Document)):
             old = [row for row in (*transaction.remove, *transaction.put) if type(row) is kind and row.version]
             self._alter_each(table.delete, [self._stored_key(row) for row in old])
@@ -286,7 +297,7 @@ def _indexable(name: str) -> str:
 
 
 def connect(location: str, workspace: str, key: LedgerKey) -> Ledger:
-    """Return a workspace (a namespace) of the ledger at `location`, which is a path or a PostgreSQL URL.
+    """Return a workspace of the ledger at `location`, which is a path or a PostgreSQL URL.
 
     The database is not opened until it is first used.
     """

@@ -42,7 +42,8 @@ class Sqlite(Database):
         return bool(self.query("SELECT 1 FROM sqlite_master WHERE name = 'pyplay_schema'"))
 
     def _connect(self) -> sqlite3.Connection:
-        path, mounts = Path(self.location).resolve(), Path("/proc/self/mounts")
+        path = Path(self.location).resolve()
+        mounts = Path("/proc/self/mounts")
         if mounts.exists():
             check_local(path, mounts.read_text(errors="replace"))
         if not path.exists():
@@ -82,7 +83,7 @@ def check_local(path: Path, mounts: str) -> None:
     The write-ahead log needs shared memory. Source: https://sqlite.org/wal.html
     """
     types = {fields[1].replace("\\040", " "): fields[2] for fields in map(str.split, mounts.splitlines())}
-    kind = next((types[str(place)] for place in (path, *path.parents) if str(place) in types), "")
+    kind = next((types[str(ancestor)] for ancestor in (path, *path.parents) if str(ancestor) in types), "")
     if kind in _NETWORK_FILE_SYSTEMS:
         message = f"the ledger {path} is on a network file system ({kind}), where SQLite's locks are unreliable"
         raise LedgerError.of("ledger-network", message, help="set `ledger_url` to a local file or to postgresql://…")

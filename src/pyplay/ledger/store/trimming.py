@@ -1,7 +1,15 @@
 """Drop the change records of old runs, and delete the blobs that nothing refers to any more.
 
-A *reference* is any digest that occurs in a row, in an encrypted value of a row, or in a blob that has a reference. So
-a new field needs no change here. Deleting excludes other writers, who store a blob in one transaction with its row.
+Each apply that rewrites `app.conf` saves the former content as a blob, so that it can be undone. Without trimming, the
+ledger would grow for ever. With the setting `undo_runs = 2`, the third such apply drops the change records of the
+first. The content that the first has saved goes too, unless something else needs it, such as the file's entry.
+
+The unused blobs are found as a garbage collector would find them. A blob is in use if its digest occurs in a row, in an
+encrypted value of a row, or in another blob that is in use. The search goes through the stored text, and knows no
+field names, so a new field needs no change here.
+
+The search is slow, so it runs before the transaction that deletes. If anybody has written in between, it is repeated
+within that transaction. That is safe, because each writer stores a blob together with the row that refers to it.
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
@@ -19,118 +27,158 @@ from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.runs import RunRecord, amended, read_runs
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
+    from collections.abc import Collection, Iterable, Iterator
 
+    from pyplay.ledger.model import Document
     from pyplay.ledger.store.sql import Ledger
 
-_NAME_LENGTH, _SHA1_LENGTH = 32, 40
+_NAME_LENGTH = 32  # the hex digits of the digest that names a blob
+_SHA1_LENGTH = 40  # those of the digest of a file's content
 _HEX = re.compile(r"[0-9a-f]{32,}")
-_MAY_BE_ENCRYPTED = re.compile(r'"([A-Za-z0-9+/]{64,}+={0,2})"')  # a shorter one has no room for a digest
-_GROUPS = {"entries": "scope", "documents": "kind", "changes": "run"}  # rows are read by these, to limit memory use
+_MAY_BE_ENCRYPTED = re.compile(r'"([A-Za-z0-9+/]{64,}+={0,2})"')  # base64; a shorter text has no room for a digest
+# To limit memory use, each table is read in groups of rows that have the same value in this column.
+_GROUPING_COLUMNS = {"entries": "scope", "documents": "kind", "changes": "run"}
 
 
 def trim(ledger: Ledger, stack: str, keep: int) -> None:
-    """Keep the change records of only the newest `keep` runs of `stack` that have any, or of all if it is 0.
+    """Drop the change records of all but the newest `keep` runs of `stack`. If `keep` is 0, drop nothing.
 
-    While another command holds locks for the stack, nothing is trimmed: an undo may be about to restore old references.
-    Raises LedgerError.
+    While another command holds locks for the stack, nothing is trimmed: an undo may be about to restore an old entry,
+    and with it the references to old blobs. Raises LedgerError.
     """
-    if keep <= 0 or not (expected := _runs_to_trim(ledger, stack, keep)):
+    if keep <= 0:
         return
-    search, serial = _Search(ledger), ledger.serial()
-    unused = search.unused_blobs({run.name for run in expected})  # the slow part, for which no writer has to wait
+    searched_runs = _runs_to_trim(ledger, stack, keep)
+    if not searched_runs:
+        return
+    search = _BlobSearch(ledger)
+    searched_serial = ledger.serial()
+    unused_at_first = search.unused_blobs({run.name for run in searched_runs})
 
-    def work() -> None:
-        if not (runs := _runs_to_trim(ledger, stack, keep)):
+    def delete() -> None:
+        runs = _runs_to_trim(ledger, stack, keep)
+        if not runs:
             return
-        is_current = ledger.serial() == serial and runs == expected
-        blobs = unused if is_current else search.unused_blobs({run.name for run in runs})
+        if ledger.serial() == searched_serial and runs == searched_runs:
+            unused = unused_at_first
+        else:  # another command has come in between
+            unused = search.unused_blobs({run.name for run in runs})
         rows = [(ledger.workspace, run.name) for run in runs]
         ledger.database.execute_many("DELETE FROM pyplay_changes WHERE workspace = ? AND run = ?", rows)
-        marked = (amended(ledger, run.name, trimmed=True) for run in runs)
-        ledger.execute(Transaction(put=[*marked], removed_blobs=blobs))
+        transaction = Transaction(removed_blobs=unused)
+        for run in runs:
+            transaction.put.append(amended(ledger, run.name, trimmed=True))
+        ledger.execute(transaction)
 
-    ledger.database.write(work)
+    ledger.database.write(delete)
 
 
 def _runs_to_trim(ledger: Ledger, stack: str, keep: int) -> list[RunRecord]:
-    with_changes = _distinct(ledger, "changes", "run")
-    if len(with_changes) <= keep or _is_in_use(ledger, stack):
+    """Return the runs of `stack` that still have change records, except the newest `keep`."""
+    with_records = _distinct_values(ledger, "changes", "run")
+    if len(with_records) <= keep or _is_locked_by_others(ledger, stack):
         return []
     renamings = ledger.documents(MOVES)
-
-    def stack_of(run: RunRecord) -> str:
-        moves = (Move(*move) for later in renamings if later.name > run.name for move in later.body)
-        return apply_moves(run.stack, "stack", moves)
-
-    own = [run for run in read_runs(ledger) if run.name in with_changes and stack_of(run) == stack]
+    runs = [run for run in read_runs(ledger) if run.name in with_records and _present_stack(run, renamings) == stack]
     # Runs that have only actions are counted apart, or a nightly command would displace all that can be undone.
-    changing = [run for run in own if run.may_have_changed]
-    return changing[:-keep] + [run for run in own if not run.may_have_changed][:-keep]
+    with_changes = [run for run in runs if run.may_have_changed]
+    with_only_actions = [run for run in runs if not run.may_have_changed]
+    return with_changes[:-keep] + with_only_actions[:-keep]
 
 
-def _is_in_use(ledger: Ledger, stack: str) -> bool:
-    holders = {holder for holder in ledger.locks().values() if holder.operation.endswith(f" {stack}")}
-    return not all(is_this_process(holder) or is_dead(holder) for holder in holders)
+def _present_stack(run: RunRecord, renamings: Iterable[Document]) -> str:
+    """Return the name that the stack of `run` has now."""
+    moves: list[Move] = []
+    for renaming in renamings:
+        if renaming.name > run.name:  # both names sort by time
+            moves += [Move(*fields) for fields in renaming.body]
+    return apply_moves(run.stack, "stack", moves)
 
 
-def _distinct(ledger: Ledger, table: str, column: str) -> set[str]:
+def _is_locked_by_others(ledger: Ledger, stack: str) -> bool:
+    """Whether another process, which may still be running, holds a lock for `stack`."""
+    holders = {holder for holder in ledger.locks().values() if holder.stack == stack}
+    return any(not is_this_process(holder) and not is_dead(holder) for holder in holders)
+
+
+def _distinct_values(ledger: Ledger, table: str, column: str) -> set[str]:
     statement = f"SELECT DISTINCT {column} FROM pyplay_{table} WHERE workspace = ?"
     return {value for (value,) in ledger.database.query(statement, ledger.workspace)}
 
 
-class _Search:
-    """Finds the unused blobs of `ledger`. Blobs never change, so a second search reads only the new ones."""
+class _BlobSearch:
+    """Finds the unused blobs of `ledger`. Blobs never change, so a second search reads only the new ones.
+
+    A blob is known by its name, which is its digest.
+    """
 
     def __init__(self, ledger: Ledger) -> None:
         self._ledger = ledger
-        self._references: dict[str, set[str]] = {}  # by blob
-        self._arguments: set[str] = set()  # the blobs with the arguments of a call
-        self._foreign: set[str] = set()  # the other blobs, if they are encrypted with another key
+        self._references: dict[str, set[str]] = {}  # for each blob that has been read, the names that occur in it
+        self._argument_blobs: set[str] = set()  # those with the arguments of a module call
+        self._unreadable_blobs: set[str] = set()  # those that are encrypted with another key
 
-    def unused_blobs(self, without_runs: Collection[str]) -> list[str]:
-        """Return the blobs that have no reference, other than from the change records of `without_runs`."""
-        stored = _distinct(self._ledger, "blobs", "digest")
-        for name in stored - self._references.keys():
-            self._read(name)
-        pending: set[str] = set()
-        # A blob of another key may refer to others of that key and to arguments. A page of intents may refer to any.
-        if self._foreign:
+    def unused_blobs(self, dropped_runs: Collection[str]) -> list[str]:
+        """Return the blobs that nothing will refer to once the change records of `dropped_runs` are gone."""
+        unused = _distinct_values(self._ledger, "blobs", "digest")  # those that are in use are taken out below
+        for name in unused - self._references.keys():
+            self._read_blob(name)
+
+        in_use: set[str] = set()  # the blobs that are found to be in use, and whose own references are still to follow
+        if self._unreadable_blobs:
+            # Their references are unknown. If one is a page of intents (see `intents`), it may refer to any blob.
             if self._ledger.documents(INTENT):
                 return []
-            pending = self._foreign | self._arguments
-        for body in self._bodies(without_runs):
-            pending |= stored & self._names_in(body)
-        while pending:
-            stored.discard(name := pending.pop())
-            pending |= stored.intersection(self._references.get(name, ()))
-        return sorted(stored)
+            # Otherwise they can refer only to one another and to arguments.
+            in_use = self._unreadable_blobs | self._argument_blobs
+        for text in self._texts_of_rows(dropped_runs):
+            in_use |= unused & self._names_in(text)
+        while in_use:
+            name = in_use.pop()
+            unused.discard(name)
+            in_use |= unused.intersection(self._references.get(name, ()))
+        return sorted(unused)
 
-    def _bodies(self, without_runs: Collection[str]) -> Iterator[str]:
+    def _texts_of_rows(self, dropped_runs: Collection[str]) -> Iterator[str]:
+        """Yield the JSON of all entries, documents and change records, except the records of `dropped_runs`."""
         ledger = self._ledger
-        for table, column in _GROUPS.items():
+        for table, column in _GROUPING_COLUMNS.items():
+            groups = _distinct_values(ledger, table, column)
+            if table == "changes":
+                groups.difference_update(dropped_runs)
             statement = f"SELECT body FROM pyplay_{table} WHERE workspace = ? AND {column} = ?"
-            for value in _distinct(ledger, table, column).difference(without_runs if table == "changes" else ()):
-                yield from (body for (body,) in ledger.database.query(statement, ledger.workspace, value))
+            for group in groups:
+                for (body,) in ledger.database.query(statement, ledger.workspace, group):
+                    yield body
 
-    def _read(self, name: str) -> None:
-        codec, blob = self._ledger.codec, self._ledger.blob(name)
+    def _read_blob(self, name: str) -> None:
+        """Note which names occur in the blob `name`, and whether it can be read."""
+        codec = self._ledger.codec
+        blob = self._ledger.blob(name)
         if blob is None:  # deleted since it was listed, so the search will be repeated
             return
         if codec.can_decrypt(blob):
-            blob += b"\n" + (codec.read_content(blob) or b"")
+            blob += b"\n" + (codec.read_content(blob) or b"")  # the blob itself may start with an unencrypted line
+        elif blob.startswith(b"[{") and blob.isascii():  # the plain JSON of `RowCodec.arguments`
+            self._argument_blobs.add(name)
         else:
-            (self._arguments if blob.startswith(b"[{") and blob.isascii() else self._foreign).add(name)
-        self._references[name] = self._names_in(blob.decode("latin-1"))
+            self._unreadable_blobs.add(name)
+        self._references[name] = self._names_in(blob.decode("latin-1"))  # this encoding accepts any bytes
 
     def _names_in(self, text: str) -> set[str]:
-        """Return all names of blobs that `text` may stand for."""
-        codec, names = self._ledger.codec, set[str]()
+        """Return every name of a blob to which `text` may refer. A false match at worst keeps a blob."""
+        codec = self._ledger.codec
+        names: set[str] = set()
         for digits in set(_HEX.findall(text)):
-            names.update((digits[:_NAME_LENGTH], digits[-_NAME_LENGTH:]))  # a prefix or suffix may look like hex, too
-            if len(digits) == _SHA1_LENGTH:
+            # The characters before or after a name may look like hex digits, too.
+            names.add(digits[:_NAME_LENGTH])
+            names.add(digits[-_NAME_LENGTH:])
+            if len(digits) == _SHA1_LENGTH:  # a file's digest, from which the name of its saved text is derived
                 names.add(text_blob(codec, digits))
-        for sealed in (each for each in _MAY_BE_ENCRYPTED.findall(text) if len(each) % 4 == 0):
-            if not isinstance(value := codec.decrypt(sealed), Unreadable):
+        for encrypted in _MAY_BE_ENCRYPTED.findall(text):
+            if len(encrypted) % 4 != 0:  # it is no base64 after all
+                continue
+            value = codec.decrypt(encrypted)
+            if not isinstance(value, Unreadable):
                 names |= self._names_in(dumps(value))
         return names

@@ -10,9 +10,10 @@ one. It is therefore told the ids that the ledger has recorded. One call of the 
 
 A resource counts as created only if the search has found nothing, so pyplay never owns what was there before.
 
-How to do all this for a module is in its `by_id` *table* (see `docs/reference/resources.md`). Most of its values are
-paths, such as `vpc.id`, which `texts_at` looks up in the arguments or in a result. A *description* is what the
-companion returns for one resource. An *entry* reports one resource, in the form in which modules report their own.
+How to do all this for a module is in its `by_id` table (see `docs/reference/resources.md`). Most of its values are
+dotted paths, such as `vpc.id`, which `texts_at` looks up in the arguments, in a result, or in the description that the
+companion returns for one resource. Resources are built here as the JSON mappings that a host would send, and are
+validated like those.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ if TYPE_CHECKING:
     from pyplay.planning.calls.protocol import Finding
     from pyplay.planning.model.steps import Call
 
-    _Entry = dict[str, Any]
+    _ResourceJson = dict[str, Any]
 
 _MAX_COUNT = 1000  # the most new resources that a plan lists for one call
 
@@ -67,7 +68,9 @@ class CloudCall:
     """
 
     def __init__(self, send: Send, module: str, declaration: Declaration, args: ModuleOptions) -> None:
-        self._send, self._module, self._kind = send, module, declaration.kind
+        self._send = send
+        self._module = module
+        self._kind = declaration.kind
         self._table = ById(**declaration.by_id)
         self._args = {name: value for name, value in args.items() if name not in (IDS, CANDIDATES)}
         self._exact_ids: list[str] = list(args.get(IDS) or ())
@@ -102,25 +105,25 @@ class CloudCall:
                 return replace(predicted, result={"failed": True, "changed": False}, contradicted=True)
             if not self._name_is_id and not predicted.result.get("changed"):
                 return predicted  # the module's own check mode has found nothing to do
-        finding = await self._with_place(await self._carry_out(predicted))
+        finding = await self._with_account(await self._carry_out(predicted))
         return replace(finding, machine=finding.machine or predicted.machine)
 
     def _are_exact_ids_gone(self) -> bool:
         """Whether a repeated call has lost all its resources. It must not make others in their place."""
         return bool(self._exact_ids) and not self._before
 
-    async def _with_place(self, finding: Finding) -> Finding:
+    async def _with_account(self, finding: Finding) -> Finding:
         """Return `finding` with the account and region noted in its resources, if it has created or updated one.
 
         With the credentials of another account, a resource would later seem to be gone. The note exposes that.
         """
         has_written = any(resource.changes and resource.after is not None for resource in finding.resources)
-        if has_written and self._table.place and (place := await self.place()):
-            resources = (replace(resource, kept={**resource.kept, PLACE: place}) for resource in finding.resources)
+        if has_written and self._table.place and (account := await self.account_digest()):
+            resources = (replace(resource, kept={**resource.kept, PLACE: account}) for resource in finding.resources)
             return replace(finding, resources=tuple(resources))
         return finding
 
-    async def place(self) -> str:
+    async def account_digest(self) -> str:
         """Return a digest of the account and region to which the call leads, or "" if the cloud does not tell."""
         answers: list[list[str]] = []
         for module, path in self._table.place.items():
@@ -149,8 +152,7 @@ class CloudCall:
         if not ids:
             return {}
         table = self._table
-        info_module, info_args = table.read, table.reading(self._args, ids)
-        self._last_read = await self._probe(info_module, info_args)
+        self._last_read = await self._probe(table.read, table.read_arguments(self._args, ids))
         descriptions = value_at(self._last_read.result, table.found)
         if not is_list(descriptions):
             return {}
@@ -163,10 +165,10 @@ class CloudCall:
         """Find the resources, and return what the call would do to them."""
         named_ids = texts_at(self._args, self._table.name) if self._name_is_id else []
         await self._select(self._exact_ids or named_ids or (self._candidates or {}).get("ids", ()))
-        gone = [self._entry(cloud_id, None, None) for cloud_id in self._exact_ids if cloud_id not in self._before]
+        gone = [self._mapping(cloud_id, None, None) for cloud_id in self._exact_ids if cloud_id not in self._before]
         if self._last_read is not None:
             if self._are_exact_ids_gone():
-                return self._with_entries(replace(self._last_read, result={"changed": False}), gone)
+                return self._with_resources(replace(self._last_read, result={"changed": False}), gone)
             if named_ids:
                 return self._predict_from_fields(self._last_read, named_ids[0], needs_result=needs_result)
         return await self._predict_in_check_mode(gone)
@@ -183,8 +185,8 @@ class CloudCall:
             self._before = {cloud_id: self._before[cloud_id] for cloud_id in usable}
         self._selected = list(self._before)
 
-    async def _predict_in_check_mode(self, gone: Sequence[_Entry]) -> Finding:
-        """Let the module predict its call. `gone` has the entries of the recorded ids that no longer exist."""
+    async def _predict_in_check_mode(self, gone: Sequence[_ResourceJson]) -> Finding:
+        """Let the module predict its call. `gone` has the recorded resources that no longer exist."""
         table = self._table
         args_with_ids = table.selecting(self._args, self._selected)
         dry_run = await self._probe(self._module, args_with_ids)
@@ -194,25 +196,28 @@ class CloudCall:
             self._before = await self._read([cloud_id for cloud_id in matched_ids if cloud_id not in taken_ids])
 
         new_names = self._new_names() if dry_run.result.get("changed") or matched_ids else []
-        changed = dry_run.result["changed"] = bool(dry_run.result.get("changed") or new_names)
+        changed = bool(dry_run.result.get("changed") or new_names)
+        dry_run.result["changed"] = changed
         if self._present:
             removed_ids = texts_at(dry_run.result, table.removed)  # as when `exact_count` is lowered
         else:
             removed_ids = list(self._before) if changed else []
         only_updates = changed and not (new_names or removed_ids)
 
-        entries = [*gone, *(self._entry(name, None, self._wanted) for name in new_names)]
-        entries += self._predict_existing(removed_ids, changed=changed, only_updates=only_updates)
+        mappings = [*gone, *(self._mapping(name, None, self._wanted) for name in new_names)]
+        mappings += self._predict_existing(removed_ids, changed=changed, only_updates=only_updates)
         if self._candidates is None and not self._exact_ids and not new_names:
             # This tells the recovery of an interrupted apply that nothing exists under the provisional name.
-            entries.append(self._entry(self._provisional_name(1), None, None) | {"change": "read"})
+            mappings.append(self._mapping(self._provisional_name(1), None, None) | {"change": "read"})
         if self._candidates is not None and only_updates:
             # An update keeps the ids, so the plan can give them to the tasks that read this result.
             dry_run.result[CERTAIN] = table.result.partition("|")[0]  # `a|b` names alternative paths
-        return self._with_entries(dry_run, entries)
+        return self._with_resources(dry_run, mappings)
 
-    def _predict_existing(self, removed_ids: Sequence[str], *, changed: bool, only_updates: bool) -> Iterator[_Entry]:
-        """Yield the predicted entries of the resources that exist already."""
+    def _predict_existing(
+        self, removed_ids: Sequence[str], *, changed: bool, only_updates: bool
+    ) -> Iterator[_ResourceJson]:
+        """Yield the predictions for the resources that exist already."""
         # The module does not say which resources it updates. If no attribute shows that either, all of them count.
         updates_all = only_updates and all(self._state(each) == self._wanted for each in self._before.values())
         for cloud_id, description in self._before.items():
@@ -222,17 +227,17 @@ class CloudCall:
                 after = self._wanted
             else:
                 after = self._state(description)
-            yield self._entry(cloud_id, description, after, changes=updates_all)
+            yield self._mapping(cloud_id, description, after, changes=updates_all)
 
     def _predict_from_fields(self, read: Finding, name: str, *, needs_result: bool) -> Finding:
         """Predict the call of a module without check mode, by comparing its arguments with the description.
 
         The call also counts as changed if it has options that no description shows, or if its result is needed.
         """
-        entry = self._entry(name, self._before.get(name), self._wanted if self._present else None)
+        mapping = self._mapping(name, self._before.get(name), self._wanted if self._present else None)
         must_run = self._present and (needs_result or not self._table.is_predictable(self._args))
-        changed = entry["change"] != "none" or must_run
-        return self._with_entries(replace(read, result={"changed": changed}), [entry])
+        changed = mapping["change"] != "none" or must_run
+        return self._with_resources(replace(read, result={"changed": changed}), [mapping])
 
     def _count(self) -> int:
         """Return how many resources the task asks for, and at least 1."""
@@ -253,7 +258,8 @@ class CloudCall:
 
     async def _carry_out(self, predicted: Finding) -> Finding:
         """Make the real call, and return it with what it has done to each resource."""
-        table, args = self._table, self._table.selecting(self._args, self._selected)
+        table = self._table
+        args = table.selecting(self._args, self._selected)
         if self._present and 0 < len(self._selected) < self._count():
             # A call that both updates and creates may return only the ids that it was told.
             await self._send(self._module, {**args, table.count: len(self._selected)}, real=True)
@@ -261,13 +267,15 @@ class CloudCall:
         if "ansible_job_id" in finding.result:  # an async job, whose outcome is not known yet
             return finding
         may_create = any(resource.change is Change.CREATE for resource in predicted.resources)
-        entries = await self._entries_after(finding.result, may_create=may_create)
-        remaining_ids = [entry["id"] for entry in entries if entry["after"] is not None]
-        return replace(self._with_entries(finding, entries), ids=tuple(remaining_ids or self._before))
+        mappings = await self._resources_after(finding.result, may_create=may_create)
+        remaining_ids = [mapping["id"] for mapping in mappings if mapping["after"] is not None]
+        return replace(self._with_resources(finding, mappings), ids=tuple(remaining_ids or self._before))
 
-    async def _entries_after(self, result: Result, *, may_create: bool) -> list[_Entry]:
-        """Return the entries for the real call's `result`. A new id counts as created only if `may_create` is set."""
-        table, changed, failed = self._table, result.get("changed"), result.get("failed")
+    async def _resources_after(self, result: Result, *, may_create: bool) -> list[_ResourceJson]:
+        """Return the resources after the real call's `result`. A new id counts as created only with `may_create`."""
+        table = self._table
+        changed = result.get("changed")
+        failed = result.get("failed")
         returned_ids = texts_at(self._args, table.name) if self._name_is_id else texts_at(result, table.result)
         ids = list(dict.fromkeys((*self._before, *returned_ids)))
         try:
@@ -279,14 +287,14 @@ class CloudCall:
             after = self._states_after_change([cloud_id for cloud_id in ids if cloud_id not in removed_ids], now)
         else:
             after = {cloud_id: self._state(now.get(cloud_id, old)) for cloud_id, old in self._before.items()}
-        entries = [
-            self._entry(cloud_id, self._before.get(cloud_id), after.get(cloud_id), now=now.get(cloud_id))
+        mappings = [
+            self._mapping(cloud_id, self._before.get(cloud_id), after.get(cloud_id), now=now.get(cloud_id))
             for cloud_id in ids
             if cloud_id in self._before or (may_create and cloud_id in after)
         ]
-        if changed and all(entry["change"] == "none" for entry in entries):  # no attribute shows what has changed
-            return [entry | {"change": "update"} for entry in entries]
-        return entries
+        if changed and all(mapping["change"] == "none" for mapping in mappings):  # no attribute shows what has changed
+            return [mapping | {"change": "update"} for mapping in mappings]
+        return mappings
 
     def _states_after_change(self, ids: Sequence[str], descriptions: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
         """Return the attributes of the resources `ids` after a successful change.
@@ -308,10 +316,10 @@ class CloudCall:
         """Return the described resource's values for the attributes that the task sets."""
         return self._table.actual(description, self._args)
 
-    def _entry(
+    def _mapping(
         self, name: str, description: Any, after: Attributes | None, *, changes: bool = False, now: Any = None
-    ) -> _Entry:
-        """Return the entry of a resource. `description` is from before the call, and `now` from after it.
+    ) -> _ResourceJson:
+        """Return the mapping for a resource. `description` is from before the call, and `now` from after it.
 
         `changes` makes it an update even if its attributes stay the same.
         """
@@ -336,10 +344,10 @@ class CloudCall:
             "opaque": change in ("create", "remove"),  # it may have further effects, which are unknown
         }
 
-    def _with_entries(self, finding: Finding, entries: list[_Entry]) -> Finding:
-        """Return `finding` with `entries` as its resources. An invalid entry fails the call."""
+    def _with_resources(self, finding: Finding, mappings: list[_ResourceJson]) -> Finding:
+        """Return `finding` with `mappings` as its resources. An invalid one fails the call."""
         try:
-            resources = resources_of(entries)
+            resources = resources_of(mappings)
         except BadEntryError as error:
             finding.result.update(failed=True, msg=f"the module reported invalid resources: {error}")
             return finding

@@ -1,6 +1,6 @@
 """Call modules on hosts without a playbook, for drift detection, crash recovery and removals.
 
-A *direct call* is an object whose code runs in a worker and makes the module calls for one host. To reuse the workers
+A `DirectCall` is an object whose code runs in a worker and makes the module calls for one host. To reuse the workers
 and connections of an ordinary run, `call_hosts` runs a generated play with one dummy task. Instead of that task, the
 workers run each host's direct call.
 """
@@ -17,7 +17,7 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.documents import MACHINE
-from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options, on_held_machines
+from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options, on_locked_out_machines
 from pyplay.planning.calls.routes import EXECUTOR
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
@@ -38,7 +38,8 @@ if TYPE_CHECKING:
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import TaskResult
 
-_GROUP, _ZONE = "visited_by_pyplay", "pyplay_zone"
+_GROUP = "visited_by_pyplay"
+_ZONE = "pyplay_zone"
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,27 +70,27 @@ def call_hosts(
     Raises AuthorError as a run does, and KeyboardInterrupt.
     """
     if guard is not None and guard.held:
-        return _call_held(guard, direct_calls, on_answer)
+        return _call_locked_out(guard, direct_calls, on_answer)
     by_executor: dict[str, dict[str, DirectCall]] = {}
     for name, call in direct_calls.items():
         by_executor.setdefault(_executor_for(project, ledger, name), {})[name] = call
     answers: dict[str, Any] = {}
+    run = partial(guard.run_playbooks if guard else run_playbooks, zygote=zygote if len(by_executor) == 1 else None)
     for calls in by_executor.values():
-        run = partial(guard.run_playbooks if guard else run_playbooks, zygote=zygote if len(by_executor) == 1 else None)
         answers |= _call_on_one_executor(project, ledger, calls, on_answer, run)
     return {name: answers[name] for name in direct_calls}
 
 
-def _call_held(
+def _call_locked_out(
     guard: LoginGuard, direct_calls: Mapping[str, DirectCall], on_answer: Callable[[str, Any], None] | None
 ) -> dict[str, Any]:
-    """Make the calls in the workers that hold their machines."""
+    """Make the calls on machines that refuse new logins, in the workers whose connections to them are still open."""
 
     def mode_for(host: str, machines: Sequence[str]) -> DirectMode:
-        return DirectMode({host: partial(on_held_machines, {name: direct_calls[name] for name in machines})})
+        return DirectMode({host: partial(on_locked_out_machines, {name: direct_calls[name] for name in machines})})
 
     answers: dict[str, Any] = {}
-    for machines, result in guard.ask_held(direct_calls, mode_for):
+    for machines, result in guard.ask_locked_out(direct_calls, mode_for):
         answers |= result.get(ANSWER) or dict.fromkeys(machines, DirectCallFailure(str(result.get("msg"))))
         if on_answer is not None:
             for name in machines:
@@ -111,7 +112,8 @@ def follow_recorded_way(
     if project.settings.executor == "local":
         message = f"using the cluster of the last run, {shown_address(clusters[0])}; --executor chooses another way"
         (copy_of or project).warn(Diagnostic("recorded-executor", message, severity=Severity.WARNING))
-    project.settings, variables = project.settings.changed(executor=clusters[0]), project.new_variables([])
+    project.settings = project.settings.changed(executor=clusters[0])
+    variables = project.new_variables([])
     basedir = project.directories[0] if project.directories else project.directory
     for name in filter(project.inventory.hosts.__contains__, machines):
         zone = _recorded_variables(ledger, name).get(_ZONE)
@@ -120,6 +122,7 @@ def follow_recorded_way(
 
 
 def _executor_for(project: Project, ledger: Ledger, name: str) -> str:
+    """Return the executor that the user has chosen, or else the one through which `name` was last reached."""
     if project.request.executor or project.settings.executor != "local":
         return project.settings.executor
     return _recorded_variables(ledger, name).get(EXECUTOR, "local")
@@ -191,7 +194,8 @@ def _add_host(project: Project, ledger: Ledger, name: str) -> str:
 
 class _AnswerCollector(Observer):
     def __init__(self, names: Mapping[str, str], on_answer: Callable[[str, Any], None] | None) -> None:
-        self._names, self._on_answer = names, on_answer
+        self._names = names
+        self._on_answer = on_answer
         self.answers: dict[str, Any] = {}
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:

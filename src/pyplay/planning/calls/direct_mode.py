@@ -1,6 +1,6 @@
 """The mode in which workers call modules without a playbook, to check for drift or to remove resources.
 
-A coroutine function makes these *direct calls* for one host. The controller runs a play with a single placeholder task,
+A coroutine function makes these direct calls for one host. The controller runs a play with a single placeholder task,
 and the worker runs the host's function instead of that task.
 
 The calls repeat what the ledger has recorded, perhaps months ago, and their arguments may be secret. A host's name may
@@ -67,7 +67,7 @@ def as_options(variables: Variables) -> dict[str, Any]:
 
 def _as_option(value: Any) -> Any:
     if is_list(value):
-        return [_as_option(member) for member in value]
+        return [_as_option(item) for item in value]
     return Computed(value) if isinstance(value, str) else value
 
 
@@ -82,13 +82,13 @@ class DirectMode(RunMode):
         return _DirectTask(TaskRun(context, task, host, gate), self._direct_calls[host])
 
 
-async def on_held_machines(calls: Mapping[str, DirectCall], connect: DirectAccess) -> dict[str, Any]:
+async def on_locked_out_machines(calls: Mapping[str, DirectCall], connect: DirectAccess) -> dict[str, Any]:
     """The direct call that makes `calls` on machines which refuse new logins. It returns their answers by machine."""
-    return {machine: await call(connect.held(machine)) for machine, call in calls.items()}
+    return {machine: await call(connect.locked_out(machine)) for machine, call in calls.items()}
 
 
 async def on_open_machines(calls: Mapping[str, tuple[str, DirectCall]], connect: DirectAccess) -> dict[str, Any]:
-    """Like `on_held_machines`, for machines that a run has just worked on. Each call comes with its target host."""
+    """The same for machines that a run has just worked on. Each call comes with the host name that leads there."""
     return {machine: await call(connect.still_open(target)) for machine, (target, call) in calls.items()}
 
 
@@ -96,7 +96,8 @@ class _DirectTask(TaskHooks):
     """The placeholder task on one host. It runs as usual, but `calls` takes the place of its module."""
 
     def __init__(self, run: TaskRun, calls: DirectCall) -> None:
-        self._run, self._calls = run, calls
+        self._run = run
+        self._calls = calls
         self._answer: dict[str, Any] = {}  # kept out of the item's result, which must be plain data
 
     def skipped(self) -> None:
@@ -130,7 +131,10 @@ class _DirectGate(Gate):
     def __init__(
         self, host: str, seconds: float | None, host_keys: dict[str, HostKey | None], *, keeps_login: bool
     ) -> None:
-        self._host, self._seconds, self._host_keys, self._keeps_login = host, seconds, host_keys, keeps_login
+        self._host = host
+        self._seconds = seconds
+        self._host_keys = host_keys
+        self._keeps_login = keeps_login
 
     def check_connection(self, destination: Destination, connection: object) -> None:
         key = host_key_of(connection)
@@ -161,13 +165,15 @@ class DirectAccess:
     """
 
     def __init__(self, context: TaskContext, task: Task, host: str, machine: str) -> None:
-        self._context, self._host, self._machine = context, host, machine
+        self._context = context
+        self._host = host
+        self._machine = machine
         self._identified: dict[str, Mapping[str, Any]] = {}  # by route
         self._host_keys: dict[str, HostKey | None] = {}  # see `_DirectGate`
         self.keeps_login = False  # set once a new login or sudo may be refused
-        self.is_held = False
-        self._login: dict[str, str] = {}  # for what a route leaves open
-        self._is_root_closed = False
+        self.is_held = False  # whether the machine refuses new logins, so that only the open Runners reach it
+        self._login: dict[str, str] = {}  # the connection variables to use unless a route sets them
+        self._refuses_root = False  # see `identify_to_read`
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -183,12 +189,18 @@ class DirectAccess:
             search_dirs=task.search_dirs,
         )
 
-    def held(self, machine: str) -> DirectAccess:
-        """Return the access to `machine`, which refuses new logins. The playbook may have moved on to another login."""
+    def locked_out(self, machine: str) -> DirectAccess:
+        """Return the access to `machine`, which refuses new logins.
+
+        It uses the login with which the worker first reached the machine. The playbook may have moved on to another.
+        """
         access = DirectAccess(self._context, self._task, self._host, machine)
-        first = next(iter(self.probing({}).access.visits.of(machine))).connection
+        destinations = self.probing({}).access.visits.of(machine)
+        first = next(iter(destinations)).connection
         access.is_held = True
-        access._login = {"ansible_connection": first.kind} | ({"ansible_user": first.user} if first.user else {})
+        access._login = {"ansible_connection": first.kind}
+        if first.user:
+            access._login["ansible_user"] = first.user
         return access
 
     def still_open(self, target: str) -> DirectAccess:
@@ -209,21 +221,23 @@ class DirectAccess:
     async def identify_to_read(self, route: JsonObject) -> Mapping[str, Any]:
         """Like `identify`. If the route logs in as root and that is refused, the inventory's user becomes root.
 
-        A bootstrap closes the login that it has used. Its removals take no such detour, since they would cut it off.
+        A bootstrap playbook often logs in as root, and then forbids that login. Its resources can still be read this
+        way. Removals must not do the same, since they would remove what the inventory's user needs to log in.
         """
         try:
             return await self.identify(route)
         except HostUnreachable as error:
-            if isinstance(error, NoAnswer) or self._is_root_closed or route.get("ansible_user") != "root":
+            if isinstance(error, NoAnswer) or self._refuses_root or route.get("ansible_user") != "root":
                 raise
             connection, _become = await self.probing({}).route()
             if connection.user in (None, "", "root"):
                 raise
-        self._is_root_closed = True
+        self._refuses_root = True
         return await self.identify(route)
 
-    def _as_taken(self, route: JsonObject) -> JsonObject:
-        if not self._is_root_closed or route.get("ansible_user") != "root":
+    def _variables_for(self, route: JsonObject) -> JsonObject:
+        """Return the variables with which to connect. If root may not log in, the inventory's user becomes root."""
+        if not self._refuses_root or route.get("ansible_user") != "root":
             return {**self._login, **route}
         kept = {name: value for name, value in route.items() if name not in ("ansible_user", "ansible_ssh_user")}
         return {"ansible_become_user": "root", **kept, "ansible_become": True}
@@ -262,7 +276,7 @@ class DirectAccess:
             task=task,
             play=play,
             templar=self._context.variables.templar(self._host, play, self._task),
-            overlay=as_options(self._as_taken(route)),
+            overlay=as_options(self._variables_for(route)),
             check_mode=check_mode,
             diff=False,
             private=True,  # recorded arguments may be secret, and must not reach the host's syslog
@@ -274,16 +288,14 @@ class DirectAccess:
         """Whether the name of the action's delegate still leads where it did when the action was recorded."""
         remote = self._remote(self._task, action["route"], check_mode=True, target=action["delegate"])
         connection, _become = await remote.route()
-        recorded_route = action["dialled"]  # a digest of the address and the way to it
-        current_route = anchor_of(connection)
-        if current_route == recorded_route:
+        recorded_anchor = action["dialled"]  # a digest of the address and the way to it
+        if anchor_of(connection) == recorded_anchor:
             return True
         # The address has changed. That is fine if the ledger knows the old one and the new one as the same machine.
         record = ledger.document(MACHINE, action["delegate"]).body
-        known_routes = bindings_of(record)  # among them, a digest of every route by which it has answered
-        if recorded_route not in known_routes:
+        if recorded_anchor not in bindings_of(record):  # those include each address at which it has answered
             return False
-        # The old address was this machine's. The new one must lead to it too, as its host key or route shows.
+        # The old address was this machine's. The new one must lead to it too, as its anchors show.
         return is_reached(record, machine_identity_of(await remote.reach(), {}))
 
     async def _is_same_owner(self, key: Key, claim: Claim, ledger: Ledger) -> bool:
@@ -297,12 +309,14 @@ class DirectAccess:
         The playbook may no longer have that task, so `action` is what `triggers` has rendered for the ledger. Its
         strings are not rendered again. It may run on another machine than the removal, which is then identified too:
 
-        - on its "delegate", whose name led to the place in "dialled" when it was recorded;
+        - on its "delegate", whose name led to the anchor in "dialled" when it was recorded;
         - on the machine that has reported the resource, whose key and claim are under `OWNER`.
         """
         owner: tuple[Key, Claim] | None = action.get(OWNER)
-        _key, owner_claim = owner or (None, None)
-        target = action["delegate"] or (owner_claim.machine if owner_claim else self._machine)
+        target = action["delegate"] or self._machine
+        if owner and not action["delegate"]:
+            _key, claim = owner
+            target = claim.machine
         try:
             if owner and not await self._is_same_owner(*owner, ledger):
                 return f"the action '{action['name']}' was not run: {target} may now be another machine"

@@ -1,14 +1,13 @@
 """Call a module so that it also reports its resources, and makes only the changes that a plan approved.
 
 `examine` adds the reporting code from `remote.module_utils.examining` to the module, and sends `Terms` as instructions
-for that code. It then validates the host's report and returns it as a `Finding`. Plans, applies and runs with a ledger
+for that code. It then validates the host's answer and returns it as a `Finding`. Plans, applies and runs with a ledger
 all call modules this way.
 
 The host compares its state with the plan within the same call that makes the change. That saves a round trip, and
 leaves little time for anything to come between the two.
 
-The host's report is a list of *entries*, one for each resource. The *parts* of a module are the source files that are
-sent with it.
+The host answers with a JSON mapping for each resource (see `ledger.resources.entries`).
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import SENT_FILES
 from pyplay.ledger.resources import answers
-from pyplay.ledger.resources.entries import BadEntryError, entry_of, resources_of
+from pyplay.ledger.resources.entries import BadEntryError, mapping_of, resources_of
 from pyplay.planning.calls.protocol import (
     AS_APPROVED,
     CONTRADICTED,
@@ -35,7 +34,7 @@ from pyplay.planning.calls.protocol import (
     Check,
     Finding,
     surveys_of,
-    take_marks,
+    take_machine_id,
 )
 from pyplay.planning.calls.routes import machine_identity_of
 from pyplay.planning.model.values import to_stored
@@ -94,30 +93,32 @@ class Terms:
 class _Unchanged(NamedTuple):
     """A call with `args` that `find_unchanged` has found to change nothing, and that so need not be sent.
 
-    `entries` are the host's report for it. `batch` is the finding of the one call that has checked it with the others.
+    `mappings` are its resources, as the host has sent them. `shared` is the finding of the one call that has checked it
+    together with the others.
     """
 
     args: ModuleOptions
-    entries: list[Any]
-    batch: Finding
+    mappings: list[Any]
+    shared: Finding
 
     def finding(self, terms: Terms) -> Finding | None:
         """Return the call's finding under `terms`, or None if the host must be asked for it."""
-        approved, result = terms.approved, {"changed": False}
-        if approved is not None and not _repeats(self.entries, approved):
+        approved = terms.approved
+        result = {"changed": False}
+        if approved is not None and not _repeats(self.mappings, approved):
             return None
         is_as_approved = approved is not None and terms.brief
         if approved and is_as_approved:
             resources = approved.resources
         else:
-            validate = cast("Check", self.batch.check)
+            validate = cast("Check", self.shared.check)
             try:
-                resources = validate(resources_of(self.entries), result)
+                resources = validate(resources_of(self.mappings), result)
             except BadEntryError:
                 return None
         if terms.predicted and not _keeps_paths(terms.predicted.values(), resources):
             return None
-        return replace(self.batch, result=result, resources=resources, is_as_approved=is_as_approved)
+        return replace(self.shared, result=result, resources=resources, is_as_approved=is_as_approved)
 
 
 def _keeps_paths(predicted: Iterable[Mapping[str, Any] | None], resources: Sequence[Resource]) -> bool:
@@ -129,9 +130,9 @@ def _keeps_paths(predicted: Iterable[Mapping[str, Any] | None], resources: Seque
     return stay_directories and all(resource.reads == resource.writes for resource in resources)
 
 
-def _repeats(entries: Sequence[Any], approved: Call) -> bool:
-    """Whether a host's `entries` are the approved resources, and those are to stay as they are."""
-    reported = [(each.get("kind"), each.get("id"), each.get("before")) for each in entries if is_map(each)]
+def _repeats(mappings: Sequence[Any], approved: Call) -> bool:
+    """Whether a host's `mappings` are the approved resources, and those are to stay as they are."""
+    reported = [(each.get("kind"), each.get("id"), each.get("before")) for each in mappings if is_map(each)]
     return not approved.changed and reported == [(*each.id, each.before) for each in approved.resources]
 
 
@@ -143,14 +144,14 @@ async def find_unchanged(remote: TaskRemote, name: str, calls: Sequence[ModuleOp
     # The host gets the first call in full, and for each call only the arguments that they differ in.
     common = {option for option, value in calls[0].items() if all(args.get(option) is value for args in calls)}
     differences = [{option: value for option, value in args.items() if option not in common} for args in calls]
-    batch = await _examine(remote, name, calls[0], Terms(identify=True, each=differences), check_mode=True)
-    reports = batch.result.pop(EACH, None)
-    if not is_list(reports):
+    shared = await _examine(remote, name, calls[0], Terms(identify=True, each=differences), check_mode=True)
+    answers_by_call = shared.result.pop(EACH, None)
+    if not is_list(answers_by_call):
         return {}
     return {
-        id(args): _Unchanged(args, entries, batch)
-        for args, entries in zip(calls, reports, strict=False)
-        if entries and is_list(entries)
+        id(args): _Unchanged(args, mappings, shared)
+        for args, mappings in zip(calls, answers_by_call, strict=False)
+        if mappings and is_list(mappings)
     }
 
 
@@ -169,14 +170,15 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
     if declaration is None or not declaration.tracks_ids(args):
         return await _examine(remote, name, args, terms, **call_options)
 
-    # The module's entry in `resources.yml` says that a cloud gives its resources their ids. That takes several calls.
+    # The module's declaration says that a cloud gives its resources their ids. That takes several calls.
     from pyplay.planning.calls.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
 
     def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         options: dict[str, Any] = call_options if real else {"check_mode": True}
         return _examine(remote, name, args, Terms(identify=terms.identify), **options)
 
-    request, check = task_remote.request, call_options.get("check_mode")
+    request = task_remote.request
+    check = call_options.get("check_mode")
     return await CloudCall(send, name, declaration, args).run(
         check=request.check_mode if check is None else check,
         approved=terms.approved if terms.settled else None,
@@ -194,7 +196,7 @@ async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None
     def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         return _examine(remote, name, args, Terms(), check_mode=not real)
 
-    return await CloudCall(send, name, declaration, args).place()
+    return await CloudCall(send, name, declaration, args).account_digest()
 
 
 async def _examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
@@ -229,7 +231,8 @@ class _Examiner:
     """Prepares the module and the terms for one call, and validates the answer. Implements `remote.Examiner`."""
 
     def __init__(self, args: ModuleOptions, terms: Terms) -> None:
-        self._args, self._terms = args, terms
+        self._args = args
+        self._terms = terms
         self._table: dict[str, Any] = {}  # the module's `OPTIONS`
         self._builtin = ""  # the name of the module, if it is built in
         self._secret_options: tuple[str, ...] = ()
@@ -244,7 +247,6 @@ class _Examiner:
         if self._builtin == JOB_STATUS and self._terms.identify:
             return builder.with_parts(module, EXAMINERS + "examination"), {"identify": True}
         only_observes = OBSERVE in self._args  # the call reads resources by name; see `observing_call`
-        # "survey" is the host's name for the class that reads the state of a module's resources.
         survey_class = "observation.Observation" if only_observes else self._table.get("resource", {}).get("survey")
         if survey_class is None:  # the module has no resources
             return module, None
@@ -253,13 +255,13 @@ class _Examiner:
             "observe": self._args.get(OBSERVE),
         }
         survey_module = survey_class.partition(".")[0]
-        parts = EXAMINERS + "examination", SURVEY_PACKAGE + survey_module
+        extra_code = EXAMINERS + "examination", SURVEY_PACKAGE + survey_module
         if only_observes:
             kinds = (kind for kind, *_ in self._args[OBSERVE])
-            return builder.with_parts(module, *parts, late=surveys_of(kinds)), instructions
+            return builder.with_parts(module, *extra_code, late=surveys_of(kinds)), instructions
         only_checks = self._terms.is_probe or self._terms.each
-        parts_for_changes = () if only_checks else FOR_CHANGES
-        return builder.with_parts(module, *parts, *parts_for_changes), instructions
+        code_for_changes = () if only_checks else FOR_CHANGES
+        return builder.with_parts(module, *extra_code, *code_for_changes), instructions
 
     def _expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
@@ -291,13 +293,13 @@ class _Examiner:
         if terms.each:
             instructions["each"] = to_stored(terms.each)
         if terms.approved is not None:
-            entries = list(map(entry_of, terms.approved.resources))
+            mappings = list(map(mapping_of, terms.approved.resources))
             if terms.inventories:
-                for entry, resource in zip(entries, terms.approved.resources, strict=True):
-                    entry["inventory"] = terms.inventories.get(resource.id)
+                for mapping, resource in zip(mappings, terms.approved.resources, strict=True):
+                    mapping["inventory"] = terms.inventories.get(resource.id)
             instructions["approved"] = {
                 "changed": terms.approved.changed,
-                "resources": entries,
+                "resources": mappings,
                 "settled": terms.settled,
                 "allow_newer": terms.allow_newer,
                 # Hosts share equal steps of a plan, but each has its own files in a tree.
@@ -306,22 +308,22 @@ class _Examiner:
         return instructions
 
     def finding(self, result: Result, remote: Remote) -> Finding:
-        """Extract the report from `result`, which `remote` has just returned. An invalid report fails the call."""
+        """Take the resources out of `result`, which `remote` has just returned. Invalid ones fail the call."""
         contradicted = bool(result.pop(CONTRADICTED, False))
-        report = result.pop(RESOURCES, [])
+        reported = result.pop(RESOURCES, [])
         is_unchanged = not (result.get("changed") or result.get("failed"))
-        is_as_approved = report == AS_APPROVED and self._terms.brief and is_unchanged
+        is_as_approved = reported == AS_APPROVED and self._terms.brief and is_unchanged
         approved = self._terms.approved if is_as_approved else None  # the plan has validated its resources
         try:
-            resources = approved.resources if approved else self._validate(resources_of(report), result)
+            resources = approved.resources if approved else self._validate(resources_of(reported), result)
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure = bool(result.pop(UNSURE, False))
-        marks = take_marks(result)  # the machine id and host key
+        self_reported = take_machine_id(result)  # and the host key
         machine: Mapping[str, Any] = {}
-        if self._terms.identify and (marks or resources):
-            machine = machine_identity_of(cast("TaskRemote", remote).peer, marks)
+        if self._terms.identify and (self_reported or resources):
+            machine = machine_identity_of(cast("TaskRemote", remote).peer, self_reported)
         return Finding(
             result=result,
             resources=resources,

@@ -1,4 +1,9 @@
-"""Keep the workers of a run after its end, so that more can be done over their open connections."""
+"""Keep the workers of a run after its end, so that more can be done over their open connections.
+
+An ordinary run closes its workers after the last play. But an apply still has to test a new login (`login_guard`), and
+to read its resources once more (`record.last_reading`). If it has broken the login, the open connections are the only
+way left to undo that.
+"""
 
 from __future__ import annotations
 
@@ -29,15 +34,18 @@ if TYPE_CHECKING:
     from pyplay.tasks.run_mode import RunMode
 
 
-class _HeldPool:
-    """A pool that outlasts the scheduler's run, unless that is interrupted.
+class _LastingPool:
+    """A pool of workers that ignores the scheduler's `close`, unless the run was interrupted.
 
-    While machines are `held`, it runs tasks in `mode` and closes no connection.
+    Attributes:
+        kept_open: The machines that are reached only through their open Runners. If any, no connection is closed.
+        mode: If it is set, all rounds run in this mode instead of the one that the workers were started with.
     """
 
     def __init__(self, pool: Executor) -> None:
-        self._pool, self.is_cancelled = pool, False
-        self.held: frozenset[str] = frozenset()
+        self._pool = pool
+        self.is_cancelled = False
+        self.kept_open: frozenset[str] = frozenset()
         self.mode: RunMode | None = None
 
     def __getattr__(self, name: str) -> Any:
@@ -45,15 +53,15 @@ class _HeldPool:
 
     def dispatch(self, work: Round) -> None:
         if self.mode is not None and not isinstance(work, HeldRound):
-            work = HeldRound(work.task_id, work.hosts, work.position, self.mode, self.held)
+            work = HeldRound(work.task_id, work.hosts, work.position, self.mode, self.kept_open)
         self._pool.dispatch(work)
 
     def release(self, hosts: Iterable[str]) -> None:
-        if not self.held:
+        if not self.kept_open:
             self._pool.release(hosts)
 
     def reset_connection(self, host: str) -> None:
-        if not self.held:
+        if not self.kept_open:
             self._pool.reset_connection(host)
 
     def cancel(self) -> Sequence[StoppedTask]:
@@ -65,12 +73,13 @@ class _HeldPool:
             self._pool.close()
 
 
-class HeldRun:
-    """The `workers` that were started for `project`. The caller closes them."""
+class LastingRun:
+    """A run whose `workers` stay after its plays, and can take further rounds. The caller closes them."""
 
     def __init__(self, project: Project, workers: Workers) -> None:
-        self.project, self.workers = project, workers
-        self._pool: Any = _HeldPool(workers.pool)
+        self.project = project
+        self.workers = workers
+        self._pool: Any = _LastingPool(workers.pool)
         self._context: RunContext
         self._placeholders: dict[int, Task] = {}  # by play
 
@@ -79,9 +88,10 @@ class HeldRun:
         """Whether the workers still take tasks."""
         return not self._pool.is_cancelled
 
-    def hold(self, machines: Collection[str], mode: RunMode) -> None:
+    def keep_open(self, machines: Collection[str], mode: RunMode) -> None:
         """From now on, reach `machines` through the Runners that are open, and run tasks in `mode`."""
-        self._pool.held, self._pool.mode = frozenset(machines), mode
+        self._pool.kept_open = frozenset(machines)
+        self._pool.mode = mode
 
     def run(
         self,
@@ -94,23 +104,23 @@ class HeldRun:
         """Run `playbooks` as `run_plays` does."""
 
         @contextmanager
-        def holding(context: RunContext) -> Generator[RunContext]:
+        def with_lasting_pool(context: RunContext) -> Generator[RunContext]:
             self._context = replace(context, pool=self._pool)
             with tracking(self._context) as tracked:
                 yield tracked
 
-        return run_plays(project, console, playbooks, self.workers, tracking=holding, **options)
+        return run_plays(project, console, playbooks, self.workers, tracking=with_lasting_pool, **options)
 
     def log_in(self, hosts: Mapping[Play, Iterable[str]], kept: Collection[str], mode: RunMode) -> None:
         """Open the connections of `hosts` as their plays would, by a ping in `mode`. The `kept` are never renewed."""
-        self._pool.held = frozenset(kept)
+        self._pool.kept_open = frozenset(kept)
         for play, names in hosts.items():
             list(self.answers(self.round_for(host, play, mode) for host in names))
 
     def round_for(self, host: str, play: Play | None, mode: RunMode) -> HeldRound:
-        """Return the round in which `mode` takes the place of a task of `play` on `host`. None is the first play."""
+        """Return a round that runs `mode` on `host`, and connects as `play` does. None stands for the first play."""
         task = self._placeholder(play or next(iter(self._context.loader.plays.values())))
-        return HeldRound(task.id, (host,), self._context.recorder.position, mode, self._pool.held)
+        return HeldRound(task.id, (host,), self._context.recorder.position, mode, self._pool.kept_open)
 
     def answers(self, rounds: Iterable[HeldRound]) -> Iterator[tuple[str, ResultView]]:
         """Run `rounds`, of which each host has one at most, and yield their hosts and results."""
@@ -118,18 +128,25 @@ class HeldRun:
 
     def later_task(self, host: str, play: Play | None) -> Task | None:
         """Return a task of the last play of `host`, if that comes after `play`."""
-        last = play and self._last_plays.get(host)
-        return self._placeholder(last) if play and last and last.id > play.id else None
+        if play is None:
+            return None
+        last = self._last_plays.get(host)
+        if last is None or last.id <= play.id:
+            return None
+        return self._placeholder(last)
 
     @cached_property
     def _last_plays(self) -> dict[str, Play]:
+        """The last play of each host. The first play is left out, since it comes after no other."""
         context = self._context
-        later = {play: Renderer(context.variables, play) for play in list(context.loader.plays.values())[1:]}
-        hosts = {play: each.known_hosts(context.inventory, context.options.limit) for play, each in later.items()}
-        return {host: play for play, names in hosts.items() for host in names}
+        last_plays: dict[str, Play] = {}
+        for play in list(context.loader.plays.values())[1:]:
+            hosts = Renderer(context.variables, play).known_hosts(context.inventory, context.options.limit)
+            last_plays.update(dict.fromkeys(hosts, play))
+        return last_plays
 
     def _placeholder(self, play: Play) -> Task:
-        """Return a task that goes where the tasks of `play` go by default."""
+        """Return a dummy task with the destination that the tasks of `play` have by default."""
         if play.id not in self._placeholders:
             inherited = inherited_fields(play)
             fields = {row.field: inherited[row.field] for row in DESTINATION if row.field in inherited}

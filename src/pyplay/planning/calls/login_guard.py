@@ -1,8 +1,13 @@
 """Notice that a command has locked pyplay out of a machine, while the connection to that is still open.
 
-The runs that change machines go through a `LoginGuard`. It keeps their workers until it has had each changed machine
-logged in to afresh (see `tasks.login_check`). If one refuses, the command may take its changes back through those
-workers: the machine is then *held*.
+Say that a task breaks `sshd_config`. The open connection still works, but the next run could not log in. So the runs
+that change machines go through a `LoginGuard`:
+
+1. It notes each machine that a task changes (`changed`).
+2. Before the run closes the connection to such a machine, it tries a new login (`check`; see `tasks.login_check`).
+3. If that is refused, it warns or asks the user. If the change is to be undone, the machine goes into `locked_out`, and
+   the workers stay.
+4. The command then calls `hold`, which moves those machines to `held`, and undoes the run over the open connections.
 """
 
 from __future__ import annotations
@@ -31,7 +36,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ResultView
     from pyplay.executor.zygote import Zygote
     from pyplay.language.playbook.model import Play, Task
-    from pyplay.planning.calls.held_runs import HeldRun
+    from pyplay.planning.calls.held_runs import LastingRun
     from pyplay.planning.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -39,7 +44,7 @@ if TYPE_CHECKING:
     from pyplay.scheduler.context import Observer, RunContext
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.contract.messages import TaskResult
+    from pyplay.tasks.contract.messages import HeldRound, TaskResult
     from pyplay.tasks.login_check import LoginOutcome, Verdict
     from pyplay.tasks.run_mode import RunMode
 
@@ -53,7 +58,7 @@ _IF_GONE = "if the playbook has not shut it down or removed it, use the machine'
 class _Change(NamedTuple):
     """The tasks of `host` in `run` have changed a machine. `last` names the latest change, and `play` has made it."""
 
-    run: HeldRun
+    run: LastingRun
     host: str
     last: str
     play: Play | None
@@ -65,7 +70,8 @@ class LoginGuard(ExitStack):
     Attributes:
         can_undo: Whether the ledger has what is needed to take the operation back.
         plan: The plan of an apply, which says which tasks an undo can take back.
-        locked_out: The machines whose changes the command is to take back, unless they are `held` for that already.
+        locked_out: The machines that refuse a new login, and whose changes the command is to take back.
+        held: Those machines, once that undo has begun. They are reached only over the connections that are open.
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
         lost: The machines that were unreachable, no longer answer, or were shut down.
@@ -74,9 +80,13 @@ class LoginGuard(ExitStack):
 
     def __init__(self, project: Project, console: Console, operation: str, *, auto_approve: bool) -> None:
         super().__init__()
-        self._project, self._console, self._operation = project, console, operation
+        self._project = project
+        self._console = console
+        self._operation = operation
         choice = project.request.on_lockout or project.settings.on_lockout or (WARN if auto_approve else ASK)
-        self.choice = WARN if choice == ASK and not console.terminal.interactive else choice
+        if choice == ASK and not console.terminal.interactive:
+            choice = WARN
+        self.choice = choice
         self.can_undo = operation != "undo"
         self.plan: Plan | None = None
         self.locked_out: dict[str, _Change] = {}
@@ -85,8 +95,8 @@ class LoginGuard(ExitStack):
         self.failed: set[str] = set()
         self.lost: set[str] = set()
         self.restarts: dict[tuple[str, str], str] = {}
-        self._runs: list[HeldRun] = []
-        self._ahead: list[HeldRun] = []  # started, but still without plays
+        self._runs: list[LastingRun] = []
+        self._ahead: list[LastingRun] = []  # started, but still without plays
         self._unchecked: dict[str, _Change] = {}  # by machine
         self._with_undo: set[str] = set()  # the machines that have a change which an undo takes back
         self._without_undo: dict[str, str] = {}  # by machine, the latest change for which no undo is known
@@ -105,15 +115,17 @@ class LoginGuard(ExitStack):
         keeps_workers: bool = False,
         **options: Any,
     ) -> int:
-        """Like the function `run_playbooks`, but check the login of each changed machine that the run lets go of.
+        """Like the function `run_playbooks`, but check the login of a changed machine before its host leaves the run.
 
-        The others are left to `check`. While machines are held, plays run in the workers that have them open.
-        With `keeps_workers`, those stay until `check` even if no login is to be checked.
+        The others are left to `check`. During the undo of a lockout, plays run in the workers that are still connected.
+        With `keeps_workers`, the workers stay until `check` even if no login is to be checked.
         """
         if self.choice == IGNORE and not keeps_workers:
             return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
-        ready = (run for run in (self._runs if self.held else self._ahead) if run.project.loader is project.loader)
-        run = next(ready, None) or self._start(project, console, playbooks, zygote, mode)
+        started = self._runs if self.held else self._ahead
+        run = next((run for run in started if run.project.loader is project.loader), None)
+        if run is None:
+            run = self._start(project, console, playbooks, zygote, mode)
         if run not in self._runs:
             self._runs.append(run)
 
@@ -132,11 +144,11 @@ class LoginGuard(ExitStack):
         playbooks: Sequence[LoadedPlaybook],
         zygote: Zygote | None,
         mode: RunMode | Callable[[], RunMode],
-    ) -> HeldRun:
-        from pyplay.planning.calls.held_runs import HeldRun  # noqa: PLC0415  # after the zygote has been forked
+    ) -> LastingRun:
+        from pyplay.planning.calls.held_runs import LastingRun  # noqa: PLC0415  # after the zygote has been forked
 
         workers = self.enter_context(closing(start_workers(project, console, playbooks, zygote, mode=mode)))
-        return HeldRun(project, workers)
+        return LastingRun(project, workers)
 
     @property
     def opens_connections(self) -> bool:
@@ -150,7 +162,7 @@ class LoginGuard(ExitStack):
 
     def start_ahead(
         self, project: Project, console: Console, mode: Callable[[], RunMode], tracking: Tracking
-    ) -> HeldRun:
+    ) -> LastingRun:
         """Start the workers that will run the plays of `project` until the next `check`. Raises AuthorError."""
         run = self._start(project, console, [("", list(project.loader.plays.values()))], None, mode)
         if run.run(project, console, (), tracking) == INTERRUPTED:
@@ -159,7 +171,7 @@ class LoginGuard(ExitStack):
         return run
 
     def refusing(self, machines: Collection[str]) -> Collection[str]:
-        """Check those of `machines` that are due, and return those that refuse. Only the next `check` reports them."""
+        """Check those of `machines` that have changed, and return those that refuse. Only `check` reports them."""
         from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
 
         by_verdict = self._outcomes({name: change for name, change in self._unchecked.items() if name in machines})
@@ -171,10 +183,12 @@ class LoginGuard(ExitStack):
         """Note that the latest run has made the change `name` on `machine` for a task of `host`, or may have."""
         if not self._runs or self.held or self.choice == IGNORE:
             return
-        first = self._unchecked.get(machine)
-        name = name if is_sure or first is None else first.last
-        if first is not None and first.run is not self._runs[-1]:  # removals have opened more Runners than handlers
-            self._unchecked[machine] = first._replace(last=name)
+        earlier = self._unchecked.get(machine)
+        if earlier is not None and not is_sure:  # the last change that is certain keeps the blame
+            name = earlier.last
+        if earlier is not None and earlier.run is not self._runs[-1]:
+            # The earlier run stays in use: removals have opened more Runners than the handlers after them.
+            self._unchecked[machine] = earlier._replace(last=name)
         else:
             self._unchecked[machine] = _Change(self._runs[-1], host, name, play)
 
@@ -196,12 +210,13 @@ class LoginGuard(ExitStack):
         self.lost.add(machine)
 
     def _may_leave(self, hosts: Collection[str]) -> bool:
+        """Check the machines that `hosts` have changed, before those leave the run. Return whether to go on."""
         leaving = set(hosts)
         self._check([machine for machine, change in self._unchecked.items() if change.host in leaving])
         return not self.has_stopped
 
-    def check(self, last_use: Callable[[HeldRun], None] | None = None) -> bool:
-        """Check all machines that are due, and let go of them unless one is `locked_out`. Return whether to go on.
+    def check(self, last_use: Callable[[LastingRun], None] | None = None) -> bool:
+        """Check all changed machines, and close the workers unless one is `locked_out`. Return whether to go on.
 
         In between, `last_use` gets the workers of the latest run.
         """
@@ -218,32 +233,46 @@ class LoginGuard(ExitStack):
     def hold(self, mode: RunMode) -> None:
         """Begin to take back the changes of the machines that are `locked_out`. The next `check` is about those.
 
-        The workers that hold those machines go on in `mode`.
+        The workers that are still connected to them go on in `mode`.
         """
-        self.held, self._unchecked, self.locked_out = self.locked_out, dict(self.locked_out), {}
-        self.can_undo = self.has_stopped = False
+        self.held = self.locked_out
+        self._unchecked = dict(self.locked_out)
+        self.locked_out = {}
+        self.can_undo = False
+        self.has_stopped = False
         for run in self._runs:
-            run.hold(self.held, mode)
+            run.keep_open(self.held, mode)
 
-    def ask_held(
+    def ask_locked_out(
         self, machines: Iterable[str], mode_for: Callable[[str, Sequence[str]], RunMode]
     ) -> Iterator[tuple[Sequence[str], ResultView]]:
-        """Have the workers that hold `machines` run `mode_for` a host and its machines. Yield those with the result."""
+        """Like `_ask`, for `machines` that are `held`. `mode_for` gets a host and its machines."""
         changes = {machine: self.held[machine] for machine in machines}
         return self._ask(changes, lambda change, names: mode_for(change.host, names))
 
     def _ask(
         self, changes: Mapping[str, _Change], mode_for: Callable[[_Change, Sequence[str]], RunMode]
     ) -> Iterator[tuple[Sequence[str], ResultView]]:
-        for run in (run for run in self._runs if run.is_usable):
+        """Run a round for each host that has made `changes`, in the worker that is connected to its machines.
+
+        `mode_for` says what that round does. Yield the machines of each host, with the result.
+        """
+        for run in self._runs:
+            if not run.is_usable:
+                continue
             machines: defaultdict[str, list[str]] = defaultdict(list)  # by host
-            for machine in (machine for machine, change in changes.items() if change.run is run):
-                machines[changes[machine].host].append(machine)
-            firsts = ((changes[names[0]], names) for names in machines.values())
-            rounds = [run.round_for(change.host, change.play, mode_for(change, names)) for change, names in firsts]
-            yield from ((machines[host], result) for host, result in run.answers(rounds))
+            for machine, change in changes.items():
+                if change.run is run:
+                    machines[change.host].append(machine)
+            rounds: list[HeldRound] = []
+            for host, names in machines.items():
+                first = changes[names[0]]
+                rounds.append(run.round_for(host, first.play, mode_for(first, names)))
+            for host, result in run.answers(rounds):
+                yield machines[host], result
 
     def _check(self, machines: Collection[str]) -> None:
+        """Try a new login on `machines`, and act on a refusal as the user has chosen."""
         changes = {machine: self._unchecked.pop(machine) for machine in machines}
         while refusing := self._refusals(changes):
             changes = {machine: changes[machine] for machine in refusing}
@@ -252,8 +281,10 @@ class LoginGuard(ExitStack):
             choice = self._ask_user(refusing, offered) if self.choice == ASK else self.choice
             if choice == _AGAIN:
                 continue
-            self.has_stopped |= choice == UNDO
-            for machine in mendable if choice == UNDO else ():
+            if choice != UNDO:
+                return
+            self.has_stopped = True
+            for machine in mendable:
                 self.locked_out[machine] = changes[machine]
                 if self._console.history is not None:
                     failure = f"locked out of {machine}: {refusing[machine].reason}"
@@ -271,9 +302,9 @@ class LoginGuard(ExitStack):
 
         by_verdict: dict[Verdict, dict[str, LoginOutcome]] = {verdict: {} for verdict in Verdict}
         for machines, result in self._ask(changes, mode_for):
-            lost = LoginOutcome(Verdict.UNTESTED, str(result.get("msg")))
+            untested = LoginOutcome(Verdict.UNTESTED, str(result.get("msg")))  # if the round itself has failed
             for machine in machines:
-                outcome = result[machine] if isinstance(result.get(machine), LoginOutcome) else lost
+                outcome = result[machine] if isinstance(result.get(machine), LoginOutcome) else untested
                 by_verdict[outcome.verdict][machine] = outcome._replace(reason=self._shown(outcome.reason))
         return by_verdict
 
@@ -284,7 +315,9 @@ class LoginGuard(ExitStack):
         from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
 
         by_verdict = self._outcomes(changes)
-        working, refusing, gone = (by_verdict[each] for each in (Verdict.WORKS, Verdict.REFUSED, Verdict.GONE))
+        working = by_verdict[Verdict.WORKS]
+        refusing = by_verdict[Verdict.REFUSED]
+        gone = by_verdict[Verdict.GONE]
         self._untested |= {machine: outcome.reason for machine, outcome in by_verdict[Verdict.UNTESTED].items()}
         self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)
         self.lost = self.lost.difference(working).union(gone)
@@ -326,8 +359,11 @@ class LoginGuard(ExitStack):
         return f"{_OTHER_WAY}; next time, --on-lockout undo takes it back at once" if self.choice == WARN else ""
 
     def _ask_user(self, refusing: Collection[str], mendable: Sequence[str]) -> str:
-        answers = ({"u": UNDO} if mendable else {}) | {"t": _AGAIN, "g": WARN}
-        offer = f"The connection is still open. [u]ndo the {self._operation} there, " if mendable else ""
+        answers = {"t": _AGAIN, "g": WARN}
+        offer = ""
+        if mendable:
+            answers["u"] = UNDO
+            offer = f"The connection is still open. [u]ndo the {self._operation} there, "
         question = f"Locked out of {join_names(sorted(refusing))}. {offer}[t]ry again, or [g]o on? "
         try:
             while (typed := self._console.terminal.ask(question, echo=True)) is not None:
@@ -363,17 +399,20 @@ class _ChangeObserver(ForwardingObserver):
 
     def __init__(self, observer: Observer, guard: LoginGuard, plays: Mapping[int, Play]) -> None:
         super().__init__(observer)
-        self._guard, self._plays = guard, plays
+        self._guard = guard
+        self._plays = plays
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        traits, machine = traits_of(task.resolved_action), result.delegate or result.host
+        traits = traits_of(task.resolved_action)
+        machine = result.delegate or result.host
         has_failed = (
             result.failed and not (result.ignored or result.halts) and (traits.may_manage or traits.runs_command)
         )
         has_changed = result.changed and not result.check_mode and traits.contacts_host and not traits.reads
         if has_changed or has_failed or result.in_doubt:
             name = f"'{task.titled(result.name or task.action)}'"
-            for changed in {place for place, _, _ in result.touched} or [machine]:
+            touched = {touched_machine for touched_machine, _, _ in result.touched}
+            for changed in touched or [machine]:
                 self._guard.changed(
                     changed, result.host, name, self._plays[task.play_id], is_sure=has_changed or result.in_doubt
                 )

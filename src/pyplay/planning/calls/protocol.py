@@ -1,10 +1,7 @@
 """The names and result keys by which a worker talks to `remote.module_utils.examining` on the host.
 
 That code wraps a module call, and adds to its result which resources the call manages. `examine` sends it and reads the
-answer.
-
-A *survey* is the class in `remote.module_utils.resources` that reads one kind of resource. A *part* is a source
-file that is sent to the host with a module.
+answer. The host reads each kind of resource with a *survey*, a class in `remote.module_utils.resources`.
 """
 
 from __future__ import annotations
@@ -26,9 +23,9 @@ EXAMINERS = "pyplay.remote.module_utils.examining."
 SURVEY_PACKAGE = "pyplay.remote.module_utils.resources."
 
 FOR_CHANGES = EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
-"""The parts that `examination` imports only when the call is about to change something."""
+"""The modules that `examination` imports only when the call is about to change something."""
 
-# The result keys of a host's report. `Finding` describes them.
+# The keys that the host adds to a module's result. `Finding` describes them.
 RESOURCES, CONTRADICTED, UNSURE, MACHINE = "_resources", "_contradicted", "_unsure", "_machine"
 # The value that RESOURCES may have instead of a list.
 AS_APPROVED = "as approved"  # the resources are as the plan has them
@@ -42,30 +39,30 @@ CERTAIN = "_ansible_certain"
 OBSERVE = "_ansible_observe"
 """The pseudo-argument that lists the resources to read. See `observing_call`."""
 EACH = "_each"
-"""The result key that answers `Terms.each`: for each call its entries, or None unless it would change nothing."""
+"""The result key that answers `Terms.each`: for each call its resources, or None unless it would change nothing."""
 TREES = "_trees"
 """The result key with the answers to the read option `tree`, in their order. See `planning.drift.trees`."""
 DIFFERENCES = "_differences"
-"""The result key that answers `Terms.differences`: a list of [path, aspect, present attributes]."""
+"""The result key that answers `Terms.differences`: a list of [path, what differs, present attributes]."""
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
 """Takes the resources that a host has reported and the call's result. Returns the valid resources, or raises."""
 
 
 def surveys_of(kinds: Iterable[str] = SURVEYS) -> tuple[str, ...]:
-    """Return the parts with which a host reads or undoes resources of these `kinds` without their modules."""
+    """Return the Python modules with which a host reads or undoes resources of these `kinds`, without their tasks."""
     classes = (SURVEYS[kind] for kind in kinds if kind in SURVEYS)  # each as "module.Class"
     return tuple(sorted({SURVEY_PACKAGE + name.partition(".")[0] for name in classes}))
 
 
-def take_marks(result: Result) -> dict[str, str]:
+def take_machine_id(result: Result) -> dict[str, str]:
     """Remove the machine id and host key from `result`, and return their digests.
 
     Only digests are kept, because machine-id(5) advises against storing the id itself.
     """
-    marks = result.pop(MACHINE, None)
-    if not is_list(marks):
+    values = result.pop(MACHINE, None)
+    if not is_list(values):
         return {}
-    return {name: digest_of(name, mark) for name, mark in zip(("id", "host_key"), marks, strict=False)}
+    return {name: digest_of(name, value) for name, value in zip(("id", "host_key"), values, strict=False)}
 
 
 def observing_call(
@@ -96,8 +93,7 @@ class Finding:
         unsure: Whether the real call would first change something that the prediction depends on. For example, apt may
             refresh its package lists.
         check: The function that validates the resources of this call.
-        machine: The machine identity of the machine that answered (see `ledger.machines`), if `Terms.identify` asked
-            for it.
+        machine: The identity of the machine that answered (see `ledger.machines`), if `Terms.identify` asked for it.
         is_as_approved: Whether the host just confirmed the approved resources, as `Terms.brief` allows.
         ids: The ids of the cloud resources that the call manages, as far as they exist.
     """

@@ -34,7 +34,7 @@ _USER_VARIABLES = frozenset({"ansible_user", "ansible_ssh_user"})
 
 
 def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None, scope: Scope) -> dict[str, Any]:
-    """Return the task's *route*: the connection and become variables that the task itself determines.
+    """Return the task's route: the connection and become variables that the task itself determines.
 
     Variables that come from the inventory are not stored, because they may change.
 
@@ -84,11 +84,12 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
 
 def cluster_variables(item: ItemRun, machine: str) -> dict[str, str]:
     """Return the variables that say through which cluster and zone `item` has reached `machine`, if through any."""
-    executor, zone = item.context.settings.executor, ""
+    executor = item.context.settings.executor
     if executor == "local" or machine in LOCALHOST_NAMES:
         return {}
     from pyplay.executor.cluster.zones import ZONE, zone_of  # noqa: PLC0415  # only on a cluster
 
+    zone = ""
     with suppress(KeyError):  # a delegate outside the inventory
         zone = zone_of(cast("Any", item.context.variables).host_templar(machine, item.play.basedir))
     return _without_empty({EXECUTOR: executor, ZONE: zone})
@@ -100,18 +101,18 @@ def _without_empty(variables: dict[str, Any]) -> dict[str, Any]:
 
 
 def anchor_of(options: ConnectionOptions) -> str:
-    """Return the *anchor* for the address and route in `options`: a value by which the ledger recognizes a machine."""
+    """Return the anchor for the address in `options`, and the way to it."""
     return LOCAL if options.kind == "local" else route_anchor(options.address, way_digest(options))
 
 
-def machine_identity_of(peer: Peer, marks: Mapping[str, str]) -> JsonObject:
-    """Return the identity of the machine that answered over `peer`. `marks` has the id and host key that it reports."""
-    return _machine_identity(peer, marks.get("id", ""), marks.get("host_key", ""))
+def machine_identity_of(peer: Peer, self_reported: Mapping[str, str]) -> JsonObject:
+    """Return the identity of the machine that answered over `peer`, and has stated this "id" and "host_key"."""
+    return _machine_identity(peer, self_reported.get("id", ""), self_reported.get("host_key", ""))
 
 
 def identity_key(identity: JsonObject) -> tuple[str, str]:
-    """Return what tells identities apart: which machine has answered, and at which address and route."""
-    dialled = identity["anchors"][0]  # `_machine_identity` puts the route first, and then the host key if there is one
+    """Return what tells identities apart: which machine has answered, and at which address."""
+    dialled = identity["anchors"][0]  # `_machine_identity` puts the address first, and then the host key if any
     return identity["binding"], dialled
 
 

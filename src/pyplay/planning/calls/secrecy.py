@@ -75,16 +75,15 @@ class Secrecy:
         the file content sent with the call. It is either rendered bytes, or the path of a file that is copied
         unchanged.
         """
+        declares = declared is not None
         secret_names = [
             name for name in call.args if name in (declared or ()) or may_hold_login(name) or "header" in name
         ]
-        encrypted = tuple(
-            name
-            for name, value in portable_arguments(call.args).items()
-            if self._private
-            or (name in secret_names and not isinstance(value, bool))
-            or not self._is_plain(name, value, content, declares=declared is not None)
-        )
+        encrypted: list[str] = []
+        for name, value in portable_arguments(call.args).items():
+            has_secret_name = name in secret_names and not isinstance(value, bool)
+            if self._private or has_secret_name or not self._is_plain(name, value, content, declares=declares):
+                encrypted.append(name)
         secret_values: list[str] = []
         for name in secret_names:
             if "update" not in name:  # the "always" of `update_password` is no secret
@@ -93,7 +92,7 @@ class Secrecy:
         if (encrypted or not self._shows_diff) and any(map(_has_text, resources)):
             markers = self._text_markers(call, content)
             resources = [_with_markers(each, markers) if _has_text(each) else each for each in resources]
-        return replace(call, secret=encrypted, resources=tuple(resources))
+        return replace(call, secret=tuple(encrypted), resources=tuple(resources))
 
     def _text_markers(self, call: Call, content: bytes | str | None) -> list[str]:
         """Return the markers that say what may be shown later of the text which `call` writes to a file.
@@ -105,16 +104,20 @@ class Secrecy:
             return [SECRET_TEXT]
         text = content.decode("utf-8", "replace") if isinstance(content, bytes) else ""
         spans = self._secrets.spans(text)
-        # Credentials that are no known secret have no known end.
-        for found in _CREDENTIALS_TO_LINE_END.finditer(text) if len(text) <= _MAX_LAYOUT_CHARS or not spans else ():
-            if not self._secrets.spans(found[0]):
-                spans.append(found.span())
+        is_small = len(text) <= _MAX_LAYOUT_CHARS
+        if is_small or not spans:  # of a large text, it only matters whether it has any secret
+            # Credentials that are no known secret have no known end, so the rest of their line counts.
+            for found in _CREDENTIALS_TO_LINE_END.finditer(text):
+                if not self._secrets.spans(found[0]):
+                    spans.append(found.span())
         is_secret = bool(spans) or holds_secret(call.args, self._secrets)
         if not (is_secret or changes_text):
             return []
-        # Text without a known secret proves nothing. It may have been read from the file, with the secrets in that.
-        layout = layout_of(text, sorted(spans)) if spans and len(text) <= _MAX_LAYOUT_CHARS else ""
-        return [SECRET_TEXT if is_secret else PLAIN_TEXT, *([LAYOUT + layout] if layout else [])]
+        markers = [SECRET_TEXT if is_secret else PLAIN_TEXT]
+        # Text without a known secret gets no layout. It may have been read from the file, with the secrets in that.
+        if spans and is_small and (layout := layout_of(text, sorted(spans))):
+            markers.append(LAYOUT + layout)
+        return markers
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
         """Whether the argument `name` may be stored unencrypted.
@@ -144,7 +147,9 @@ class Secrecy:
                 return True
             return any(secret in text for secret in values for text in _texts(value))
 
-        before, after, identity = resource.before or {}, resource.after or {}, resource.id.identity
+        before = resource.before or {}
+        after = resource.after or {}
+        identity = resource.id.identity
         names = set(kind_of(resource.id.kind).secret)  # the attributes that are always secret for this kind
         if self._private:
             names |= {*before, *after} - {"type"}
@@ -165,7 +170,7 @@ class Secrecy:
 
 
 def without_diff(call: Call) -> Call:
-    """Return `call` with its files marked as having no diff in a drift report."""
+    """Return `call` with its files marked so that `pyplay drift` shows no diff of them."""
     resources = (_with_markers(each, [NO_DIFF]) if _has_text(each) else each for each in call.resources)
     return replace(call, resources=tuple(resources))
 
@@ -195,11 +200,11 @@ def _texts(value: Any) -> Iterator[str]:
     elif is_map(value):
         yield from _texts(list(value.items()))
     elif isinstance(value, (list, tuple)):
-        for member in cast("list[Any]", value):
-            if isinstance(member, str):
-                yield member
+        for item in cast("list[Any]", value):
+            if isinstance(item, str):
+                yield item
             else:
-                yield from _texts(member)
+                yield from _texts(item)
     elif value is not None and not isinstance(value, bool):
         yield str(value)
 

@@ -48,7 +48,9 @@ def _digests(source: str, names: Iterable[str]) -> dict[str, str]:
     """Return the digest of each of `names` that is a file of `source`, and "" for the others."""
     directory = Path(source.rpartition("/")[0] or "/")
     digests = dict.fromkeys(names, "")
-    for name in digests if source else ():
+    if not source:  # it is not on the controller
+        return digests
+    for name in digests:
         path = directory / name
         try:
             # The host can add lines to rsync's output, and must not choose a file outside the source.

@@ -1,7 +1,7 @@
 """Record the actions and undecided steps of each host's last successful apply, so that a plan can tell what is new.
 
-A step is known by its signature (see `predict.signatures`). Its arguments may be secret, so the ledger has only a keyed
-digest of that. Each host has one document, with two lists:
+A step is known by its signature, a digest of all that decides what it does (see `predict.signatures`). Its arguments
+may be secret, so the ledger has only a keyed digest of that. Each host has one document, with two lists:
 
     "ran"       the steps that have run, in their order
     "shown"     the undecided steps that the plan has listed, but the apply has skipped
@@ -29,7 +29,8 @@ class AppliedSteps:
     """The steps that `ledger` has for the hosts of `stack`."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
-        self._ledger, self._stack = ledger, stack
+        self._ledger = ledger
+        self._stack = stack
         self._digests: dict[str, str] = {}  # by signature; hosts share most of them
 
     @cached_property
@@ -56,13 +57,16 @@ class AppliedSteps:
     def begin(self, plan: Plan) -> None:
         """Forget the steps that `plan` lacks, and the hosts that are other machines now. Raises LedgerError.
 
-        If its apply fails, it may yet have run their successors. To go back to an earlier command is then new again.
+        Say that a command is edited, and its apply fails later on. The edited command may have run. If the edit is then
+        taken back, the old command must count as new again.
         """
-        void = plan.ledger.void if plan.ledger else ()
+        replaced_machines = plan.ledger.void if plan.ledger else ()
 
         def remaining(host: str, recorded: Any) -> dict[str, list[str]]:
-            steps = (step for step in plan.hosts[host].steps if step.signature and (step.scope or host) not in void)
-            digests = set(map(self._digest_of, steps))
+            digests: set[str] = set()
+            for step in plan.hosts[host].steps:
+                if step.signature and (step.scope or host) not in replaced_machines:
+                    digests.add(self._digest_of(step))
             return {name: [each for each in listed if each in digests] for name, listed in recorded.items()}
 
         self._write([name for name, _ in planned_hosts(plan)], remaining)
@@ -71,7 +75,8 @@ class AppliedSteps:
         """Record the steps of the `hosts` on which the apply of `plan` has succeeded. Raises LedgerError."""
 
         def applied(host: str, _recorded: Any) -> dict[str, list[str]]:
-            ran, shown = list[str](), list[str]()
+            ran: list[str] = []
+            shown: list[str] = []
             for step in plan.hosts[host].steps:
                 if step.signature and has_run(host, step):
                     ran.append(self._digest_of(step))
@@ -82,8 +87,11 @@ class AppliedSteps:
         self._write(hosts, applied)
 
     def _write(self, hosts: Collection[str], new_body: Callable[[str, Any], dict[str, list[str]]]) -> None:
+        """Store for each of `hosts` what `new_body` makes of its name and its old lists. Empty lists are deleted."""
+
         def transaction() -> Transaction:
-            documents, changes = self._read(), Transaction()
+            documents = self._read()
+            changes = Transaction()
             for host in hosts:
                 name = self._name_of(host)
                 document = documents.get(name) or Document(STEPS, name)
@@ -97,7 +105,7 @@ class AppliedSteps:
         update(self._ledger, transaction)
 
     def _read(self) -> dict[str, Document]:
-        start = self._name_of("").removesuffix('"]')
+        start = self._name_of("").removesuffix('"]')  # `["site.yml","`, with which the name for each host starts
         return {document.name: document for document in self._ledger.documents(STEPS, start)}
 
     def _name_of(self, host: str) -> str:

@@ -26,8 +26,8 @@ class LedgerNotes(NamedTuple):
     Attributes:
         reports: What the task has done to each of its resources.
         machines: The name and identity of each machine that answered.
-        intent_scopes: The machines and services for which the task has written *intents*, which announce a change in
-            case of a crash. The controller deletes them once it has recorded the outcome.
+        intent_scopes: The scopes for which the task has written intents. The controller deletes those intents once it
+            has recorded the outcome.
         disconnected: Whether the connection was lost during a call, which may therefore never have reached the host.
         confirmed: The resources that the task still wants, but has not reported because the ledger is up to date.
             Each comes with the task's `Claim.claimant`.
@@ -57,7 +57,7 @@ class TaskReads(NamedTuple):
             Without a loop, also the reads that name its resource.
         item_names: In a loop, the reads that name each item's resource: `conf_dir`. They are not `deciding`, since they
             cannot be why an item is missing.
-        options: The reads of the other options that may have a part in the name of a resource: `flavor`.
+        options: The reads of the other options that may go into the name of a resource: `flavor`.
         conditions: The reads of all its conditions, each with the digest of the condition.
         false_conditions: The digests of the conditions that were false, for the task or for an item.
         item_keys: If the loop has a label, the keys that its items would have without it.
@@ -101,7 +101,7 @@ class Attachments(NamedTuple):
     """The value of `ItemOutcome.attachments` and `TaskResult.attachments`.
 
     Attributes:
-        steps: The plan's entries. A task's result has them only if a plan is made or applied.
+        steps: The steps of the item or task. A task's result has them only if a plan is made or applied.
         notes: For a task, the updates for the ledger.
         reads: For a task in a run with a ledger, what it has read.
         signatures: For a task in a plan with a ledger, those of its items that have one.

@@ -1,4 +1,10 @@
-"""Make the debts of `run.history.owed`, and ask hosts about those that only they can end."""
+"""Make and end two kinds of debt (see `run.history.owed`).
+
+`Owing.LOAD`: a task has changed a file, and a later task with `when: config is changed` was to reload the service, but
+the apply stopped in between. The next apply then reports the first task as changed once more.
+
+`Owing.UNIT`: a removal has deleted a unit file, but the service still runs. Only its machine knows when that is over.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +27,10 @@ if TYPE_CHECKING:
 
 
 def load_debt(address: str, item: str, name: str) -> Debt:
-    """Return the debt for a change of the task at `address`, in its loop `item` if it has one."""
+    """Return the debt for a change of the task at `address`, in its loop `item` if it has one.
+
+    Its subject is the digest of the task, followed by that of the item.
+    """
     return Debt(Owing.LOAD, task_key(address) + name_digest(item), name)
 
 
@@ -32,11 +41,12 @@ def loads_among(debts: Mapping[str, Sequence[Debt]]) -> dict[str, set[str]]:
 
 def tasks_to_load(debts: Mapping[str, Sequence[Debt]]) -> set[str]:
     """Return the `task_key` of each task that is to report a change for one of the `debts`."""
-    return {subject[: len(task_key(""))] for subjects in loads_among(debts).values() for subject in subjects}
+    length = len(task_key(""))  # all keys are equally long
+    return {subject[:length] for subjects in loads_among(debts).values() for subject in subjects}
 
 
 def loaded_tasks(ledger: Ledger, stack: str, since: str = "") -> set[str]:
-    """Return the `task_key` of each task whose change another one has loaded, in the run `since` or a later one."""
+    """Return the `task_key` of each task on whose change another has acted, in the run `since` or a later one."""
     return {key for run in read_runs(ledger) if run.stack == stack and run.name >= since for key in run.loaded or ()}
 
 
@@ -44,21 +54,26 @@ def ended_units(project: Project, ledger: Ledger, debts: Mapping[str, Sequence[D
     """Return those of the `debts` whose service has stopped, or has a unit file again, according to its machine."""
     by_machine: defaultdict[str, list[Debt]] = defaultdict(list)
     for debt in {debt for owed in debts.values() for debt in owed if debt.kind is Owing.UNIT}:
-        by_machine[debt.subject.rpartition(" ")[0]].append(debt)
+        machine, _, _unit = debt.subject.rpartition(" ")
+        by_machine[machine].append(debt)
     if not by_machine:
         return set()
     from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # it loads the workers' code
 
     calls = {machine: partial(_have_ended, [debt.name for debt in owed]) for machine, owed in by_machine.items()}
-    answers = call_hosts(project, ledger, calls)
-    answers = {machine: answer for machine, answer in answers.items() if not isinstance(answer, DirectCallFailure)}
-    return {debt for machine, ended in answers.items() for debt in by_machine[machine] if debt.name in ended}
+    ended: set[Debt] = set()
+    for machine, answer in call_hosts(project, ledger, calls).items():
+        if not isinstance(answer, DirectCallFailure):
+            ended.update(debt for debt in by_machine[machine] if debt.name in answer)
+    return ended
 
 
 async def _have_ended(units: Sequence[str], connect: DirectAccess) -> list[str]:
-    remote, ended = connect.probing({"ansible_become": False}), list[str]()
+    """The direct call that returns those of `units` which are not active, or whose unit file is found."""
+    remote = connect.probing({"ansible_become": False})
+    ended: list[str] = []
     for unit in units:
-        pattern = shlex.quote(unit.replace("@.", "@*."))
+        pattern = shlex.quote(unit.replace("@.", "@*."))  # a template stands for all its instances
         result = await remote.raw(f"systemctl list-units --state=active --no-legend --plain -- {pattern}")
         if result.get("rc") == 0 and "not-found" not in str(result.get("stdout")).split():
             ended.append(unit)

@@ -62,16 +62,20 @@ def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call
 
 
 def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
-    """Return `lasting` if the item has made a change that its resources do not show, and `unseen` if it may have.
+    """Return `lasting` if the item has made a change that its resources do not show, or `unseen` if it may have.
 
     A handler has neither, since an undo either runs it again or names the task that has notified it.
     """
-    task, args, result = item.task, item.arguments, item.outcome.result
-    action, resources = traits_of(task.resolved_action), [each for call in calls for each in call.resources]
+    task = item.task
+    args = item.arguments
+    result = item.outcome.result
+    action = traits_of(task.resolved_action)
+    resources = [resource for call in calls for resource in call.resources]
     if args is None or task.kind is TaskKind.HANDLER or result.get("skipped") or only_changes_caches(calls):
         return {}
     if changed := [each for each in resources if each.changes]:
-        return {"unseen": True} if any(each.opaque and each.id.kind == "path" for each in changed) else {}
+        has_unknown_effects = any(each.opaque and each.id.kind == "path" for each in changed)
+        return {"unseen": True} if has_unknown_effects else {}
     has_acted = (
         any(call.changed for call in calls)
         or (result.get("changed") and not task.changed_when)
@@ -80,7 +84,9 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
     )
     if not has_acted or leaves_nothing(task, args, item.context.settings):
         return {}
-    return {"unseen" if task.changed_when and not result.get("changed") else "lasting": True}
+    if task.changed_when and not result.get("changed"):  # as with `changed_when: false`
+        return {"unseen": True}
+    return {"lasting": True}
 
 
 def _title_and_notifications(item: ItemRun) -> dict[str, Any]:
@@ -127,12 +133,14 @@ def with_secrets_marked(
 
 
 def text_to_save(item: ItemRun, call: Call, call_options: Mapping[str, Any]) -> SentText | None:
-    """Return the content that `call` sends, if a drift report may compare its file with that."""
+    """Return the content that `call` sends, if `pyplay drift` may compare its file with that."""
     sent_files: Mapping[str, bytes | str] = call_options.get("blobs") or {}
     if call.module != "copy" or "src" not in sent_files or "_size" not in call.args or not _allows_diff(item):
         return None
-    is_plain_run = inputs.view().is_live  # it does not take the values of secret stores for secrets
-    if is_plain_run or 0 < item.context.settings.max_diff_size < call.args["_size"]:
+    is_plain_run = inputs.view().is_live
+    if is_plain_run:  # it does not treat the values from secret stores as secrets
+        return None
+    if 0 < item.context.settings.max_diff_size < call.args["_size"]:
         return None
     return SentText(sent_files["src"], call.args["_size"], item.base.environment.secrets)
 

@@ -1,4 +1,8 @@
-"""Let a plain run use the pending handlers in the ledger, without depending on that ledger."""
+"""Let a plain run use the pending handlers in the ledger, without depending on that ledger.
+
+If an apply has failed before "Restart nginx", a later `pyplay site.yml` can run that handler too. But a plain run must
+work even if the ledger's server is down. So it waits only briefly, and at most warns.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,8 @@ class OptionalLedgerHandlers(LedgerHandlers):
             return {}
 
     def _read_if_ours(self) -> dict[str, dict[str, str]]:
-        project, settings = self._project, self._project.settings
+        project = self._project
+        settings = project.settings
         with _opened(project) as (ledger, stack):
             pending = self._read_from(ledger, stack)
             # In a shared ledger, another project may have a playbook of the same name. Its handlers are not ours.

@@ -1,7 +1,7 @@
 """Checks on the hosts of a run that uses the ledger.
 
-Before the run, resolve the *intents* (records of planned changes) that an interrupted apply left open. After the run,
-compare the machines that were contacted with those in the ledger, to detect hosts that were reinstalled or renamed.
+Before the run, resolve the intents that an interrupted apply left open. After the run, compare the machines that were
+contacted with those in the ledger, to detect hosts that were reinstalled or renamed.
 
 Both keep the ledger from being trusted where it is out of date: a file on a reinstalled web1 is not the one that pyplay
 wrote, and must not be pruned.

@@ -1,8 +1,11 @@
 """Decide which intents of an apply can be deleted, now that their tasks have ended. This runs in the controller.
 
-An *intent* announces a change in the ledger before it is made, so that `recovery` can look for the change after a
-crash. It is *closed*, that is, deleted, once the outcome is recorded. It stays while the outcome is unknown: its call
-is still running, got no answer (is *cut off*), or has left an async job behind (is *detached*).
+An intent is deleted once the outcome of its call is recorded. It stays open while that outcome is unknown, so that
+`recovery` can look for the change later:
+
+- The call is still running.
+- The call got no answer (`Step.cut_off`). The intent's entry then becomes `tainted`.
+- The call has left an async job running (`Step.detached`). The intent's entry then becomes `pending`.
 
 An intent holds the ledger entry that the change would lead to, whose one claim names the task.
 """
@@ -28,15 +31,16 @@ class IntentCloser:
     """Closes the intents of `run`, by what has happened since the last write. The caller fills in the attributes.
 
     Attributes:
-        scopes: The machines and services whose intents are to be reviewed.
-        ended: The step, which sums up its calls, of each loop item that has ended. By host, task address and item key.
+        scopes: The scopes whose intents are to be reviewed.
+        ended: The step of each loop item that has ended, by host, task address and item key.
         unstarted: The items that their host is known not to start, named likewise.
         finished_jobs: The resources whose async job has reported its change.
         disconnected: The hosts of the items that lost their connection.
     """
 
     def __init__(self, ledger: Ledger, run: str) -> None:
-        self._ledger, self._run = ledger, run
+        self._ledger = ledger
+        self._run = run
         self.scopes: set[str] = set()
         self.ended: dict[tuple[str, str, str], Step] = {}
         self.unstarted: set[tuple[str, ...]] = set()
@@ -45,36 +49,39 @@ class IntentCloser:
 
     def close(self) -> None:
         """Write the intents' new state. Raises LedgerError."""
-        update(self._ledger, self._closing_batch)
+        update(self._ledger, self._closing_transaction)
 
     def left_to_jobs(self, scopes: Sequence[str]) -> Iterator[tuple[Key, Claim]]:
         """Yield each resource in `scopes` that an ended item has left to an async job, with that item's claim."""
         for scope in scopes:
             for intent in read(self._ledger, self._ledger.document(INTENT, scope)):
-                if (step := self._step_of(intent)) and step.detached and not step.cut_off:
+                step = self._step_of(intent)
+                if step and step.detached and not step.cut_off:
                     yield intent.entry.key, intent.entry.claims[0]
 
     def _step_of(self, intent: ChangeRecord) -> Step | None:
         """Return the step of the item that wrote `intent`, if that item has ended since the last write."""
         return self.ended.get(_item_of(intent)) if intent.entry.run == self._run else None
 
-    def _closing_batch(self) -> Transaction:
+    def _closing_transaction(self) -> Transaction:
         """Return the transaction that leaves only the intents that are still open."""
         transaction = Transaction()
         for scope in self.scopes:
             document = self._ledger.document(INTENT, scope)
             stored = read(self._ledger, document)
-            if (still_open := list(self._still_open(stored))) != stored:
+            still_open = list(self._still_open(stored))
+            if still_open != stored:
                 store(self._ledger, document, still_open, transaction)
         return transaction
 
     def _still_open(self, stored: Sequence[ChangeRecord]) -> Iterator[ChangeRecord]:
         """Yield the intents whose outcome is unknown: the call is running, got no answer, or left a job behind."""
         for intent in stored:
-            entry, step = intent.entry, self._step_of(intent)
+            entry = intent.entry
+            step = self._step_of(intent)
             if entry.run == self._run and self._is_obsolete(intent, step):
                 continue
-            if step is None:  # there is no news of its item
+            if step is None:  # its item has not ended since the last write
                 yield intent
             elif step.cut_off:  # the change may be half made
                 yield replace(intent, entry=replace(entry, tainted=True))
@@ -84,14 +91,15 @@ class IntentCloser:
     def _is_obsolete(self, intent: ChangeRecord, step: Step | None) -> bool:
         """Whether an intent of this run is closed even without an answer to its own call."""
         entry = intent.entry
-        # The marks that an earlier `close` has set; see `_still_open`. A lifecycle rule may set the second too.
-        awaits_job, was_cut_off = entry.pending, entry.tainted
+        # An earlier `close` has set these; see `_still_open`. A lifecycle rule may set `tainted` too.
+        awaits_job = entry.pending
+        was_unanswered = entry.tainted
         if entry.key in self.finished_jobs and (awaits_job or step):
             return True  # `async_status` has reported the job's change
         has_answer = awaits_job or (step is not None and not step.cut_off)
         if has_answer:
             return False
-        if not was_cut_off and _item_of(intent) in self.unstarted:
+        if not was_unanswered and _item_of(intent) in self.unstarted:
             return True
         # The call may never have arrived. If somebody then creates the resource by hand, recovery would take it for
         # pyplay's, and `destroy` would remove it.

@@ -1,4 +1,4 @@
-"""Write a worker's *intents*, the ledger's records of changes that are about to be made, as a group commit.
+"""Write the intents of a worker's calls, several in one transaction.
 
 An intent must be on disk before its module call is sent, or a crash could leave a change that nobody knows of. Waiting
 for the disk once for each host would be slow. So the calls that are ready at the same moment share one transaction.
@@ -22,7 +22,8 @@ class GroupCommit:
     """Writes the intents of the run named `run`."""
 
     def __init__(self, ledger: Ledger, run: str) -> None:
-        self._ledger, self._run = ledger, run
+        self._ledger = ledger
+        self._run = run
         self._reports: list[Report] = []
         self._writing: asyncio.Task[None] | None = None
 
@@ -30,7 +31,8 @@ class GroupCommit:
         """Return a future that is done when the changes among `reports` have intents. It may raise LedgerError."""
         self._reports += reports
         # The task starts only when the event loop gets to it. Until then, other hosts add their reports.
-        self._writing = self._writing or asyncio.create_task(self._write())
+        if self._writing is None:
+            self._writing = asyncio.create_task(self._write())
         # If one caller is cancelled, the others still need the write.
         return asyncio.shield(self._writing)
 

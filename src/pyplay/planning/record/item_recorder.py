@@ -6,9 +6,9 @@ are then summarized as a `Step`, which `task_recorder` returns with the task's r
 The recorder decides nothing: a plan or an apply passes in the function that makes each call, and so adds its
 predictions or checks.
 
-It hooks into the item's run through `ItemParts`, which are middleware around the item and its calls. With
-*look-ahead*, a worker starts an item before the previous one has ended, and may have to start it again. In this file,
-`str.__str__` turns a string from YAML, which carries its origin, into plain data that can be stored.
+It hooks into the item's run through `ItemParts`, which are middleware around the item and its calls. With look-ahead,
+the same item may be started twice. In this file, `str.__str__` turns a string from YAML, which carries its origin, into
+plain data that can be stored.
 """
 
 from __future__ import annotations
@@ -77,13 +77,13 @@ def uses_result(task: Task) -> bool:
 def replay_key_name(task: Task, host: str, item: int | None) -> tuple[Any, ...]:
     """Return the name of the replay key of an item, or of the task itself if `item` is None.
 
-    Under its replay key, a plan stores what the item reads on the controller, such as lookup results. The apply uses
-    the same key to replay those reads. Under `run_once`, the key does not depend on the host. A task that is repeated
-    reads afresh.
+    That is its host, its task's address and its position in the loop. Under `run_once`, the key does not depend on the
+    host. A task that is repeated has no address in its key, and so reads afresh.
     """
     owner = "" if task.run_once is True else host
     is_repeated = task.attempt is not None and task.attempt.is_repeated
-    return owner, "" if is_repeated else task.address, item
+    address = "" if is_repeated else task.address
+    return owner, address, item
 
 
 def replay_key_of(run: TaskRun | ItemRun, item: int | None) -> ReplayKey:
@@ -105,7 +105,9 @@ class ItemRecorder:
     """
 
     def __init__(self, item: ItemRun, ledger_view: LedgerView | None, position: int = 0) -> None:
-        self.item, self.ledger_view, self.position = item, ledger_view, position
+        self.item = item
+        self.ledger_view = ledger_view
+        self.position = position
         self.claimant = Claimant(item)
         self.calls: list[Call] = []
         self.job: Check | None = None
@@ -114,7 +116,7 @@ class ItemRecorder:
         self.only_shown = False
         self.tainted = False  # whether the next apply must replace the item's resources, after a failure
         self.taints_if_unfinished = False  # whether they are of no use until its `after_*` actions have run
-        self._cut_off = False  # the last call got no answer, so it may or may not have changed the host
+        self._is_unanswered = False  # the last call got no answer, so it may or may not have changed the host
         self.rules: dict[str, Any] = {}
         self.replacement: Replacement | None = None
         self.steps_before: tuple[Step, ...] = ()
@@ -123,7 +125,7 @@ class ItemRecorder:
         self._machines: dict[str, str] = {}  # a cache by target host, which changes once `delegate_to` is rendered
 
     def parts(self) -> ItemParts:
-        """Return the parts of an item that runs normally, and is only recorded."""
+        """Return the middleware for an item that runs normally, and is only recorded."""
         return ItemParts(action_options=self.note_options, around_call=(self._call,))
 
     def following_ids(self, parts: ItemParts) -> ItemParts:
@@ -161,11 +163,14 @@ class ItemRecorder:
             return None
         if any(resource.changes for resource in self.resources):
             return Verdict.CHANGE
-        return Verdict.ACTION if result.get("changed") and not self._only_owes_change() else Verdict.NONE
+        if result.get("changed") and not self._only_owes_change():
+            return Verdict.ACTION
+        return Verdict.NONE
 
     def _only_owes_change(self) -> bool:
-        """Whether the item has changed nothing, but is to report a change that other tasks have yet to load."""
-        item, view = self.item, self.ledger_view
+        """Whether the item has changed nothing, but must say `changed` because of a debt (see `debts`)."""
+        item = self.item
+        view = self.ledger_view
         if view is None or not view.loads or not item.task.register or any(each.changes for each in self.resources):
             return False
         return view.owes_change(item.host, item.task.address, self.claimant.key())
@@ -173,7 +178,9 @@ class ItemRecorder:
     def with_owed_change(self, answer: Result) -> Result:
         """Return the `answer` of the item's action, as a change if one is owed."""
         has_succeeded = not (answer.get("failed") or answer.get("skipped") or answer.get("unreachable"))
-        return {**answer, "changed": True} if has_succeeded and self._only_owes_change() else answer
+        if has_succeeded and self._only_owes_change():
+            return {**answer, "changed": True}
+        return answer
 
     def steps(self) -> tuple[Step, ...]:
         """Return the step of the finished item, if it has one."""
@@ -184,7 +191,9 @@ class ItemRecorder:
 
     def step(self, verdict: Verdict, **fields: Any) -> Step:
         """Return a step for the item as it is now, with these additional `fields`."""
-        item, task, machine = self.item, self.item.task, self.machine()
+        item = self.item
+        task = item.task
+        machine = self.machine()
         key = self.claimant.key()
         fields.setdefault("calls", tuple(self.calls))
         fields.setdefault("replacement", self.replacement)
@@ -196,7 +205,7 @@ class ItemRecorder:
         return Step(
             arguments=to_stored(item.arguments),
             route=self.claimant.route,
-            cut_off=self._cut_off,
+            cut_off=self._is_unanswered,
             detached=self.detached,
             unexpected_facts=tuple(sorted(item.unexpected_facts)),
             address=task.address,
@@ -233,7 +242,8 @@ class ItemRecorder:
 
     def _machine_of(self, target: str) -> str:
         """Work out the machine from the variables of `target`, for an item whose connection is not known yet."""
-        kind, action = self._connection_kind(target), traits_of(self.item.task.resolved_action)
+        kind = self._connection_kind(target)
+        action = traits_of(self.item.task.resolved_action)
         # A network device runs no Python, so an ordinary module runs on the controller instead.
         runs_on_controller = kind in DEVICE_KINDS and action.name not in DEVICE_ACTIONS
         return CONTROLLER if kind == "local" or runs_on_controller else str.__str__(target)
@@ -245,7 +255,8 @@ class ItemRecorder:
 
     def _connection_kind(self, target: str) -> str:
         """Return the kind of connection that the variables of `target` ask for, or "" if they cannot be read."""
-        context, task = self.item.context, self.item.task
+        context = self.item.context
+        task = self.item.task
         try:
             templar = context.variables.templar(target, self.item.play, task)
             kind = variable(templar, "ansible_connection") or templar.resolve(task.connection)
@@ -284,26 +295,27 @@ class ItemRecorder:
         self.claimant.take_route(connection, become)
         self._environment = call.remote.environment
         if self.ledger_view.records and may_destroy(call.args) and not self.is_check_mode:
-            request, protections = self.probe_request(), self.ledger_view.protections
+            request = self.probe_request()
+            protections = self.ledger_view.protections
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
         identifying_call = call._replace(options={**call.options, "identify": True})  # the host adds its machine id
         try:
             finding = known_finding() if known_finding else await examiner(identifying_call)
         except (HostUnreachable, RunnerError, asyncio.CancelledError) as error:
-            self._cut_off = True
+            self._is_unanswered = True
             has_lost_connection = isinstance(error, HostUnreachable) and not isinstance(error, RunnerEnded)
             if has_lost_connection:  # the call may never have reached the host
                 self.ledger_view.note_disconnected(self.item.host, self.item.task.address)
             raise
         # A failure with raw output means that the module was killed before it could answer.
-        self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result
+        self._is_unanswered = bool(finding.result.get("failed")) and "module_stdout" in finding.result
         self.note_machine(finding, connection)
         return finding
 
     def record(self, call: RemoteCall, finding: Finding) -> None:
         """Append a finished call to `calls`. Raises RunnerError if the host has reported too much."""
         if finding.resources and not finding.is_as_approved:
-            # Each host has a quota, so that its reports cannot use up the controller's memory.
+            # Each host has a quota, so that its resources cannot use up the controller's memory.
             self.item.context.quota_of(self.item.host).keep(cost_of_keeping(finding.resources))
         recorded = _call_of(call, finding)
         polls_job = call.name == JOB_STATUS
@@ -361,7 +373,7 @@ class ItemRecorder:
         if not call.resources and self.job is None:  # a job reports its resources only when it ends
             return call
         if ledger_view.records and finding.machine:
-            # The binding is a digest of who has answered. By it, the ledger tells a reinstalled host from the old one.
+            # By the binding, the ledger tells a reinstalled host from the old one.
             call = replace(call, binding=finding.machine["binding"])
         if ledger_view.records and (text := text_to_save(self.item, call, call_options)):
             ledger_view.note_text(self.item.host, self.item.task.address, call.args["checksum"], text)
@@ -370,8 +382,10 @@ class ItemRecorder:
 
 def _call_of(call: RemoteCall, finding: Finding) -> Call:
     """Return `call` as a step stores it: with the cloud ids that were found, in place of the candidates."""
-    changed, failed = bool(finding.result.get("changed")), bool(finding.result.get("failed"))
-    name, args = to_stored(call.name), to_stored(call.args)
+    changed = bool(finding.result.get("changed"))
+    failed = bool(finding.result.get("failed"))
+    name = to_stored(call.name)
+    args = to_stored(call.args)
     if finding.ids or CANDIDATES in args:
         args = {option: value for option, value in args.items() if option != CANDIDATES}
     if finding.ids:

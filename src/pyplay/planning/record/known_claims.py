@@ -1,8 +1,7 @@
 """Tell a worker what the ledger holds already, so that it is not reported and written again.
 
-On a host that is already configured, nearly every task would only repeat its claim.
-
-The ledger is read once for each *scope*, the machine or service that has a resource, and only hashes are kept.
+On a host that is already configured, nearly every task would only repeat its claim. So the worker reads each scope
+once, and keeps a hash of each claim, called its fingerprint. A report with the same fingerprint need not be sent.
 """
 
 from __future__ import annotations
@@ -27,10 +26,12 @@ if TYPE_CHECKING:
 
 
 class KnownClaims:
-    """What `ledger` held when this worker first asked. `stack` names the playbook that is running."""
+    """What `ledger` held when this worker first asked."""
 
     def __init__(self, ledger: Ledger, stack: str, machines: SeenMachines) -> None:
-        self._ledger, self._stack, self._machines = ledger, stack, machines
+        self._ledger = ledger
+        self._stack = stack
+        self._machines = machines
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope; see `_fingerprints_in`
         self._secrecy: set[int] = set()  # for the files with secrets, hashes of the key with each name in `secret`
         self._outdated: set[int] = set()  # the hashes of the keys whose entries this run may have changed since
@@ -59,7 +60,7 @@ class KnownClaims:
         record_of = cache(self._machines.record_of)
 
         def is_current(claim: Claim) -> bool:
-            """A service keeps the claims of a machine that was replaced. Its successor must report them again."""
+            """An endpoint keeps the claims of a machine that was replaced. Its successor must report them again."""
             return claim.machine == scope or belongs_to(record_of(claim.machine), claim)
 
         fingerprints: dict[int, tuple[int, ...]] = {}

@@ -1,7 +1,13 @@
 """Read an apply's resources once more at its end, and record how it leaves them (see `ledger.readings`).
 
-Nothing tells the work of a later command from somebody's edit at the same time. So whatever differs from a task's own
-result is named once, and is no drift from then on.
+Say that a task writes `app.conf`, and a later command appends a line. If the ledger knew only what the task wrote,
+every drift check would list that line. So the file is read again, and its state at the end is what counts as normal.
+
+Nothing tells the work of that command from somebody's edit at the same time. So the apply lists whatever differs from a
+task's own result, once. From then on it is no drift.
+
+`LastReading` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then asks
+the hosts. `record` writes the new readings, which `new_readings` works out.
 """
 
 from __future__ import annotations
@@ -27,7 +33,7 @@ from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
 from pyplay.planning.drift.trees import recursive_aspects
 from pyplay.planning.record.attachments import notes_of
-from pyplay.planning.record.new_readings import TreeTasks, altered_members, member_aspects, new_manifest, new_state
+from pyplay.planning.record.new_readings import TreeTasks, altered_files, managed_in_tree, new_manifest, new_state
 from pyplay.planning.record.own_changes import OwnChanges
 from pyplay.planning.record.secret_writes import SecretWrites
 from pyplay.planning.record.skipped_tasks import SkippedTasks
@@ -36,9 +42,11 @@ from pyplay.report.shown import join_names, one_line
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
+    from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Claim, Key, LedgerEntry
+    from pyplay.ledger.readings import Manifest
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.calls.held_runs import HeldRun
+    from pyplay.planning.calls.held_runs import LastingRun
     from pyplay.planning.calls.login_guard import LoginGuard
     from pyplay.planning.model.removals import Removal
     from pyplay.run.project import Project
@@ -48,8 +56,8 @@ _MAX_NAMES = 20
 _NO_DRIFT = "something has changed what a task had written, which does not count as drift"
 
 
-class _Way(NamedTuple):
-    """A task of `host` has reached a machine under the name `target`."""
+class _Contact(NamedTuple):
+    """A task of `host` has connected to a machine under the name `target`. The same connection can read it."""
 
     host: str
     target: str
@@ -57,11 +65,18 @@ class _Way(NamedTuple):
 
 
 class LastReading:
-    """Follows one command of `stack`. Unless that `refreshes`, it has not looked at what it calls unchanged."""
+    """Collects what one command of `stack` has done, and takes the readings at its end.
+
+    `refreshes` is false under `--no-refresh`. The command has then not looked at what it calls unchanged.
+    """
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
-        self._project, self._ledger, self._stack, self._refreshes = project, ledger, stack, refreshes
-        # By resource: the tasks that have made it right or found it so, each with its `Resource.listing`.
+        self._project = project
+        self._ledger = ledger
+        self._stack = stack
+        self._refreshes = refreshes
+        # By resource and `Claim.claimant`: the tasks that have made it right or found it so, each with the
+        # `Resource.listing` that it has reported.
         self._ran: defaultdict[Key, dict[tuple[str, ...], str]] = defaultdict(dict)
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
         # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
@@ -69,14 +84,14 @@ class LastReading:
         self._skipped = SkippedTasks(stack)
         self._unchecked: set[tuple[Key, tuple[str, ...]]] = set()  # the skipped tasks in `_ran`
         self._written_trees: set[Key] = set()
-        self._ways: dict[str, _Way] = {}  # by machine
-        self._senders: dict[tuple[str, str], _Way] = {}  # by scope and host
+        self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
+        self._chosen_contacts: dict[str, _Contact] = {}  # by machine: the one through which it is read
         self._busy: set[str] = set()  # the machines on which a task may still be running
-        self._has_acted = False
+        self._has_acted = False  # whether the command may have changed anything at all
         self._secrets = SecretWrites(project, ledger, stack)
         self._tasks: dict[Key, TreeTasks] = {}
-        self._answers: dict[str, object] = {}  # by machine
-        self._altered: dict[str, list[str]] = {}  # by machine: what to name
+        self._answers: dict[str, object] = {}  # by machine: its `MachineState`, or a failure
+        self._altered: dict[str, list[str]] = {}  # by machine: the names of what has changed after its task
 
     # -- what the command has done -------------------------------------------------------------------------------
 
@@ -86,43 +101,50 @@ class LastReading:
         self._secrets.add(result)
         if result.in_doubt:
             self._busy.update((result.host, result.delegate or result.host))
-        way = _Way(result.host, result.delegate or result.host, result.task_id)
+        contact = _Contact(result.host, result.delegate or result.host, result.task_id)
         if self._refreshes and (task := self._project.loader.tasks.get(result.task_id)):
             for machine in self._skipped.add(task, result):
-                self._senders[machine, result.host] = way
+                self._contacts[machine, result.host] = contact
         if (notes := notes_of(result)) is None:
             return
-        for key, claimant in notes.confirmed if self._refreshes else ():
-            self._ran[key].setdefault(claimant, "")
-            self._senders[key.scope, result.host] = way
+        if self._refreshes:
+            for key, claimant in notes.confirmed:
+                self._ran[key].setdefault(claimant, "")
+                self._contacts[key.scope, result.host] = contact
         for report in notes.reports:
-            key, resource = report.key, report.resource
-            self._has_acted |= resource.changes or key.kind == ACTION
-            self._senders[key.scope, result.host] = way
-            if key.kind == ACTION:
-                if not traits_of(report.claim.module).runs_command:
-                    self._unreported[key.scope].add(_task_of(report.claim))
-                continue
-            if not (self._refreshes or resource.changes):
-                continue
-            if not resource.endpoint:
-                self._own[key.scope].add(report)
-            if not report.claim.implied:
-                self._ran[key][report.claim.claimant] = resource.listing
-            if resource.listing and resource.changes:
-                self._written_trees.add(key)
+            self._contacts[report.key.scope, result.host] = contact
+            self._add_report(report)
+
+    def _add_report(self, report: Report) -> None:
+        key = report.key
+        resource = report.resource
+        self._has_acted |= resource.changes or key.kind == ACTION
+        if key.kind == ACTION:
+            if not traits_of(report.claim.module).runs_command:
+                self._unreported[key.scope].add(_task_of(report.claim))
+            return
+        if not (self._refreshes or resource.changes):
+            return
+        if not resource.endpoint:
+            self._own[key.scope].add(report)
+        if not report.claim.implied:
+            self._ran[key][report.claim.claimant] = resource.listing
+        if resource.listing and resource.changes:
+            self._written_trees.add(key)
 
     # -- reading -------------------------------------------------------------------------------------------------
 
-    def read_in(self, run: HeldRun, may_read: Callable[[str], bool]) -> None:
+    def read_in(self, run: LastingRun, may_read: Callable[[str], bool]) -> None:
         """Read the machines through the workers of `run`, which still have them open."""
         by_host: defaultdict[str, dict[str, tuple[str, StateReader]]] = defaultdict(dict)
         for machine, reader in self._readers(may_read).items():
-            if way := self._ways.get(machine):
-                by_host[way.host][machine] = way.target, reader
-        loader, rounds = self._project.loader, list[Any]()
+            if contact := self._chosen_contacts.get(machine):
+                by_host[contact.host][machine] = contact.target, reader
+        loader = self._project.loader
+        rounds: list[Any] = []
         for host, calls in by_host.items():
-            task = loader.tasks.get(self._ways[next(iter(calls))].task_id)
+            first_machine = next(iter(calls))
+            task = loader.tasks.get(self._chosen_contacts[first_machine].task_id)
             play = loader.plays[task.play_id] if task else None
             rounds.append(run.round_for(host, play, DirectMode({host: partial(on_open_machines, calls)})))
         for host, result in run.answers(rounds):
@@ -142,15 +164,13 @@ class LastReading:
             self._answers = dict.fromkeys(readers, DirectCallFailure(str(error)))
 
     def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
+        """Return a direct call for each machine that has something to read."""
         requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
         changed = [name for name, own in self._own.items() if own]
         for scope in {key.scope for key in self._ran}.union(changed, self._unreported, self._skipped.machines):
-            unreported = self._unreported.get(scope)
             for entry in self._ledger.named_entries(scope).values():
-                for claim in entry.claims if unreported else ():
-                    if _task_of(claim) in (unreported or ()) and not claim.implied:
-                        self._ran[entry.key].setdefault(claim.claimant, "")
-                self._take_in_skipped(entry)
+                self._count_unreported_as_run(entry)
+                self._count_skipped_as_run(entry)
                 if request := self._request_for(entry):
                     requests[request.claim.machine][entry.key] = request
         # If nothing was changed, a repeated call would only find what its task has just found.
@@ -160,58 +180,78 @@ class LastReading:
             if may_read(machine) and machine not in self._busy
         }
 
-    def _take_in_skipped(self, entry: LedgerEntry) -> None:
+    def _count_unreported_as_run(self, entry: LedgerEntry) -> None:
+        """Have `entry` read if one of its tasks has run, but has not said what it changed."""
+        unreported = self._unreported.get(entry.key.scope)
+        if not unreported:
+            return
+        for claim in entry.claims:
+            if _task_of(claim) in unreported and not claim.implied:
+                self._ran[entry.key].setdefault(claim.claimant, "")
+
+    def _count_skipped_as_run(self, entry: LedgerEntry) -> None:
         """Have `entry` read as if its skipped tasks had run, if a command may have changed it."""
         for claim in entry.claims:
             if claim.claimant in self._ran.get(entry.key, ()) or claim.machine != entry.key.scope:
                 continue
-            if self._skipped.is_exposed(claim):
+            if self._skipped.may_be_affected(claim):
                 self._ran[entry.key][claim.claimant] = ""
                 self._unchecked.add((entry.key, claim.claimant))
                 self._has_acted = True  # whatever the command has reported
 
     def _request_for(self, entry: LedgerEntry) -> Request | None:
-        key, own = entry.key, self._own[entry.key.scope]
+        """Return what to ask the host about `entry`, or None if its reading stays as it is."""
+        key = entry.key
+        own = self._own[key.scope]
         if not (key in self._ran or entry.reading) or not entry.is_readable:
             return None
-        ran, deciding = self._claims_that_ran(entry), deciding_claim(entry, None)
-        if deciding is None:
+        ran = self._claims_that_ran(entry)
+        claim = deciding_claim(entry, None)  # the claim whose call and route are used to read the resource
+        if claim is None:
             return None
-        if not ran and not (own and (own.may_concern(key.id.file) or self._has_changed_member(entry))):
-            return None
+        if not ran:  # then it is read only if another task has changed its file, or one in its tree
+            is_affected = own and (own.may_concern(key.id.file) or self._has_changed_file_in(entry))
+            if not is_affected:
+                return None
         if entry.override and not entry.reading and len(ran) < _count_of_tasks(entry):
             return None  # what release 0.7 has recorded of the other tasks would be lost
-        claim = deciding if deciding in ran or not ran else ran[-1]
-        if way := self._senders.get((key.scope, claim.host)):
+        if ran and claim not in ran:
+            claim = ran[-1]
+        if contact := self._contacts.get((key.scope, claim.host)):
             # Each item of a loop may have its own delegate. Only the controller is also reached under other names.
-            is_local = claim.machine == CONTROLLER and way.target == way.host
-            self._ways.setdefault(claim.machine, way if is_local else way._replace(target=claim.machine))
+            is_local = claim.machine == CONTROLLER and contact.target == contact.host
+            if not is_local:
+                contact = contact._replace(target=claim.machine)
+            self._chosen_contacts.setdefault(claim.machine, contact)
         tasks = self._tasks[key] = self._tree_tasks(entry, ran)
         needs_content = self._has_acted and self._secrets.are_in_use and key.id.file in own.contents
         return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
 
-    def _has_changed_member(self, entry: LedgerEntry) -> bool:
+    def _has_changed_file_in(self, entry: LedgerEntry) -> bool:
+        """Whether the command may have changed a file in the manifest of `entry`."""
         if not Reading.of(entry).manifest:
             return False
-        if any(key.scope == entry.key.scope for key in self._written_trees):  # only the host knows their members
+        if any(key.scope == entry.key.scope for key in self._written_trees):  # only the host knows their files
             return True
-        return any(map(self._own[entry.key.scope].may_concern, manifest_of(entry, self._ledger.content) or ()))
+        manifest = manifest_of(entry, self._ledger.content) or {}
+        return any(map(self._own[entry.key.scope].may_concern, manifest))
 
     def _claims_that_ran(self, entry: LedgerEntry) -> list[Claim]:
         claimants = self._ran.get(entry.key, ())
         return [claim for claim in entry.claims if claim.claimant in claimants and not claim.implied]
 
     def _tree_tasks(self, entry: LedgerEntry, ran: Sequence[Claim]) -> TreeTasks:
+        """Return what the tasks that `ran` manage below the directory of `entry`."""
         is_tree = kind_of(entry.key.kind).is_tree
         if not ran or not (is_tree or (entry.attributes or {}).get("type") == "directory"):
             return TreeTasks()
         listing_of = self._ran[entry.key]
-        writers = [claim for claim in ran if member_aspects(claim) and (is_tree or listing_of[claim.claimant])]
+        writers = [claim for claim in ran if managed_in_tree(claim) and (is_tree or listing_of[claim.claimant])]
         listings = {listing_of[claim.claimant] for claim in writers} - {""}
         below = (recursive_aspects(claim, self._ledger.arguments(claim.arguments) or {}) for claim in ran)
         return TreeTasks(
             listings=tuple(sorted(listings)),
-            listed=frozenset[str]().union(*map(member_aspects, writers)),
+            listed=frozenset[str]().union(*map(managed_in_tree, writers)),
             below=frozenset[str]().union(*below),
             are_all=len(ran) == _count_of_tasks(entry),
         )
@@ -224,7 +264,7 @@ class LastReading:
         for machine, answer in sorted(self._answers.items()):
             if isinstance(answer, MachineState) and not answer.is_replaced:
                 try:
-                    update(self._ledger, partial(self._batch_of, answer))
+                    update(self._ledger, partial(self._transaction_for, answer))
                 except AuthorError as error:
                     answer = DirectCallFailure(str(error))  # noqa: PLW2901  # the command itself is complete
             if isinstance(answer, DirectCallFailure):
@@ -234,8 +274,10 @@ class LastReading:
         mask = self._project.secrets.mask
         return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
 
-    def _batch_of(self, answer: MachineState) -> Transaction:
-        transaction, altered, own = Transaction(), set[str](), self._own[answer.machine]
+    def _transaction_for(self, answer: MachineState) -> Transaction:
+        transaction = Transaction()
+        altered: set[str] = set()
+        own = self._own[answer.machine]
         for key in self._written_trees.intersection(answer.trees):
             own.add_written_tree(path for paths in answer.trees[key].listed for path in paths)
         for scope in {key.scope for key in answer.versions}:
@@ -255,11 +297,17 @@ class LastReading:
     def _with_reading(
         self, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
     ) -> LedgerEntry:
-        """Return `entry` with its new reading. Add its manifest to `transaction`, and what to name to `altered`."""
-        key, ran, own = entry.key, self._claims_that_ran(entry), self._own[entry.key.scope]
+        """Return `entry` with its new reading.
+
+        Its manifest is added to `transaction`, and the names of what has changed after its task to `altered`.
+        """
+        key = entry.key
+        ran = self._claims_that_ran(entry)
+        own = self._own[key.scope]
         if key not in answer.observed and key not in answer.unprobed:  # it was not probed, since nothing has changed
             return replace(entry, reading=AS_RECORDED, override="") if ran else entry
-        old, expected = Reading.of(entry), expected_state(entry)
+        old = Reading.of(entry)
+        expected = expected_state(entry)
         state = expected
         if key in answer.observed:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own)
@@ -272,17 +320,21 @@ class LastReading:
         if ran and state != expected and drifted_attributes(entry, state):
             altered.add(_name_of(entry))
         if tree := answer.trees.get(key):
-            earlier, tasks = manifest_of(entry, self._ledger.content), self._tasks[key]
-            is_altered, paths = altered_members(earlier, tree, tasks, own)
+            earlier = manifest_of(entry, self._ledger.content)
+            tasks = self._tasks[key]
+            is_altered, paths = altered_files(earlier, tree, tasks, own)
             is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
-            altered.update([_name_of(entry)] if paths and is_secret else paths)
-            manifest, digest = new_manifest(earlier or {}, tree, tasks, own), old.manifest
-            if manifest != earlier:
-                data = json.dumps(manifest, separators=(",", ":"), sort_keys=True).encode()
-                digest, transaction.blobs[digest] = self._ledger.codec.content(data)
-            is_unmanaged = tasks.are_all and not (tasks.listed or tasks.below)
-            is_altered |= old.is_altered and not tasks.listings
-            reading = reading._replace(manifest="" if is_unmanaged else digest, is_altered=is_altered)
+            if paths and is_secret:
+                altered.add(_name_of(entry))
+            else:
+                altered.update(paths)
+            if not tasks.listings:  # no task has written the files anew, so an earlier alteration is still there
+                is_altered |= old.is_altered
+            manifest = new_manifest(earlier or {}, tree, tasks, own)
+            digest = old.manifest if manifest == earlier else self._store_manifest(manifest, transaction)
+            if tasks.are_all and not (tasks.listed or tasks.below):  # no task manages the files any more
+                digest = ""
+            reading = reading._replace(manifest=digest, is_altered=is_altered)
         elif key in answer.unprobed:
             reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
         override = Override.text(self._ledger.codec, answer.differences.get(key, ())) if ran else entry.override
@@ -290,6 +342,13 @@ class LastReading:
         if self._has_acted and key in self._ran:
             secret = self._secrets.markers_of(entry, answer.observed.get(key), own)
         return replace(entry, reading=reading.text, override=override, secret=secret)
+
+    def _store_manifest(self, manifest: Manifest, transaction: Transaction) -> str:
+        """Add `manifest` to `transaction` as a blob, and return its digest."""
+        data = json.dumps(manifest, separators=(",", ":"), sort_keys=True).encode()
+        digest, blob = self._ledger.codec.content(data)
+        transaction.blobs[digest] = blob
+        return digest
 
 
 def _count_of_tasks(entry: LedgerEntry) -> int:

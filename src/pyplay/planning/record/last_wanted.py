@@ -83,13 +83,14 @@ def is_unwanted(ledger: Ledger, entry: LedgerEntry) -> bool:
 
 
 def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
-    """Whether a run that has not been undone has found that."""
+    """Whether a run that has not been undone has found that no task wants `claim`."""
     wanted = LastWanted(ledger, claim.stack)
     if str(claim.order) not in wanted.hosts.get(claim.host, {}).get("earlier", ()):
         return False
     runs = [run for run in read_runs(ledger) if run.stack == claim.stack and claim.host in run.seen and not run.reverts]
-    last = wanted.of(claim.host, claim.order).name
-    return any(not run.undone for run in takewhile(lambda run: run.name != last, reversed(runs)))
+    last_wanting = wanted.of(claim.host, claim.order).name
+    later_runs = takewhile(lambda run: run.name != last_wanting, reversed(runs))
+    return any(not run.undone for run in later_runs)
 
 
 def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
@@ -97,10 +98,11 @@ def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
     kind = kind_of(entry.key.kind)
     if not ((kind.saves_nothing or kind.is_part) and is_unwanted(ledger, entry)):
         return False
-    others = (
-        other for other in ledger.entries(entry.key.scope).values() if kind.is_part or other.key.kind == entry.key.kind
-    )
-    return any(other.key.id.file == entry.key.id.file and other.run > entry.run for other in others)
+    for other in ledger.entries(entry.key.scope).values():
+        may_overwrite = kind.is_part or other.key.kind == entry.key.kind
+        if may_overwrite and other.key.id.file == entry.key.id.file and other.run > entry.run:
+            return True
+    return False
 
 
 def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
@@ -115,7 +117,7 @@ def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:
 
 
 def _orphan_removals(plan: Plan) -> list[Removal]:
-    """Return the removals that `plan` carries out for *orphans*, the resources that no task manages any more."""
+    """Return the removals that `plan` carries out for orphans."""
     unwanted = set(plan.orphans.unwanted)
     removals = list(plan.orphans.removals) if plan.orphans.prunes else []
     for _, _, replacement in plan.replacements:  # a replacement removes its task's orphans even without --prune

@@ -1,13 +1,11 @@
 """Write the resources that tasks report to the ledger while the run is in progress. This runs in the controller.
 
 Workers attach their reports to task results (see `planning.record.ledger_view`). The reports are collected here
-and written in batches, at the latest before the next task is sent.
+and written together, at the latest before the next task is sent. Each write has three stages, in this order:
 
-An apply has also written an *intent* before each change, in case it crashes. Once the result is recorded, the intent is
-*closed*, that is, deleted. This module passes the news on to `intent_closing`, which decides that.
-
-Results also say which machine has answered under a host's name. That *identity* is written before the reports, because
-the ledger accepts a report only if it knows its *binding*, a digest of the identity.
+1. The identities of the machines that have answered. The ledger accepts a report only if it knows its binding.
+2. The reports.
+3. In an apply, the deletion of the intents whose outcome is now recorded. `intent_closing` decides which those are.
 """
 
 from __future__ import annotations
@@ -63,7 +61,8 @@ class MachineTracker:
     """
 
     def __init__(self, ledger_view: LedgerView, log: ReadLog | None = None) -> None:
-        self.ledger_view, self._log = ledger_view, log
+        self.ledger_view = ledger_view
+        self._log = log
         self.renewals: Renewals | None = None
         self.machines: dict[str, Mapping[str, Any]] = {}
 
@@ -107,9 +106,9 @@ class LedgerRecorder(MachineTracker):
         is_partial: Whether an apply has an option such as `--tags`.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
         on_result: Called with each result.
-        before_closing: Called before intents are closed. Until then, they stand for their tasks' pending handlers.
+        before_closing: Called before intents are deleted. Until then, they stand for their tasks' pending handlers.
         items_from: Gets a host, a task's id and a loop position. Returns the address and key of the items from there.
-        awaited: The claims for the changes that detached async jobs are expected to make, by resource key.
+        awaited: The claims for the changes that async jobs with `poll: 0` are expected to make, by resource key.
     """
 
     def __init__(
@@ -125,10 +124,13 @@ class LedgerRecorder(MachineTracker):
     ) -> None:
         super().__init__(ledger_view, log)
         self.renewals = renewals
-        self._ledger, self._run, self._warn, self._locks = ledger, run, warn, locks
+        self._ledger = ledger
+        self._run = run
+        self._warn = warn
+        self._locks = locks
         self._pending_reports: list[Report] = []
         self._pending_texts: dict[str, bytes] = {}
-        self._identities: set[tuple[str, ...]] = set()  # the name, binding and route of each that was ever queued
+        self._identities: set[tuple[str, ...]] = set()  # the name and `identity_key` of each that was ever queued
         # The identities that are not written yet: the first one under each name, and any further ones.
         self._first_identities: dict[str, Mapping[str, Any]] = {}
         self._later_identities: list[dict[str, Mapping[str, Any]]] = []
@@ -141,7 +143,7 @@ class LedgerRecorder(MachineTracker):
         self.changed = 0
         self.reported: set[Key] = set()
         self.is_partial = False
-        self.has_all_results = True  # false if a task was cut off, whose work may then be missing from the ledger
+        self.has_all_results = True  # false if a task got no result, whose work may then be missing from the ledger
         self.on_waking: Callable[[], None] = lambda: None
         self.on_result: Callable[[TaskResult], None] = lambda _result: None
         self.before_closing: Callable[[], None] = lambda: None
@@ -164,9 +166,12 @@ class LedgerRecorder(MachineTracker):
         return Writer(self._ledger, self._run, untaints=is_apply, is_partial=self.is_partial)
 
     def taint_watchers(self, decided: Collection[Key] = ()) -> None:
-        """Taint the resources whose triggers this run has fired, but has not `decided` about. Raises LedgerError."""
+        """Taint the resources whose `replace_triggered_by` this run has fired. Raises LedgerError.
+
+        An apply has already `decided` whether to replace some resources. Those are left out.
+        """
         if self.reported:
-            update(self._ledger, partial(self._writer.triggers.tainting_batch, decided))
+            update(self._ledger, partial(self._writer.triggers.tainting_transaction, decided))
 
     def result_received(self, result: TaskResult) -> None:
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
@@ -251,7 +256,8 @@ class LedgerRecorder(MachineTracker):
         """Warn if an edit, as by `lineinfile`, restores the content that an earlier `copy` of this run overwrote."""
         from pyplay.ledger.writer import file_of  # noqa: PLC0415
 
-        resource, overwritten = report.resource, self._overwritten[report.claim.host]
+        resource = report.resource
+        overwritten = self._overwritten[report.claim.host]
         manages_whole_file = report.key.kind == "path" and "content" in report.claim.watched
         if manages_whole_file and resource.before:
             overwritten[report.key] = resource.before.get("content"), report.claim.name
@@ -287,8 +293,9 @@ class LedgerRecorder(MachineTracker):
             update(self._ledger, partial(machines.recording_batch, self._ledger, self._first_identities))
             for later in self._later_identities:
                 update(self._ledger, partial(machines.recording_batch, self._ledger, later, replaces=False))
-            self._first_identities, self._later_identities = {}, []
-        # If the write fails, the news for the intents is dropped with the reports, so that no later flush closes them.
+            self._first_identities = {}
+            self._later_identities = []
+        # If the write fails, the closer is dropped with the reports. So no later flush deletes their intents.
         closer, self._closer = self._closer, None
         reports, self._pending_reports = self._pending_reports, []
         texts, self._pending_texts = self._pending_texts, {}

@@ -1,8 +1,8 @@
 """A worker's access to the ledger: what it looks up there, and what it asks the controller to record.
 
-The ledger is the database of applied resources. The controller writes it (`ledger_recorder`), from the `LedgerNotes`
-that workers attach to task results. `LedgerView.notes` makes those. It leaves out what the ledger already holds, since
-most runs change little, and the controller would otherwise have to process every resource of every host.
+The controller writes the ledger (`ledger_recorder`), from the `LedgerNotes` that workers attach to task results.
+`LedgerView.notes` makes those. It leaves out what the ledger already holds, since most runs change little, and the
+controller would otherwise have to process every resource of every host.
 
 `LedgerView` is the one object that a worker gets for the ledger. So it also holds the helpers that answer the worker's
 other questions, each with its own cache and in a module of its own.
@@ -10,7 +10,6 @@ other questions, each with its own cache and in a module of its own.
 
 from __future__ import annotations
 
-from operator import methodcaller
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
@@ -41,14 +40,14 @@ class _RunningTask:
     """What a task has gathered on one host, for the notes that go with its result."""
 
     def __init__(self) -> None:
-        self.intent_scopes: set[str] = set()  # the machines and services for which it has written intents
+        self.intent_scopes: set[str] = set()  # the scopes for which it has written intents
         self.confirmed: list[tuple[Key, tuple[str, ...]]] = []  # its resources that are recorded already, and for whom
         self.was_disconnected = False
         self.texts: dict[str, SentText] = {}  # what it has sent to files, by digest
 
 
 class LedgerView:
-    """The ledger, as the tasks of one playbook (`stack`) see it. The controller creates it; each worker gets a copy.
+    """The ledger, as the tasks of `stack` see it. The controller creates it; each worker gets a copy.
 
     `records` is true if the run writes to the ledger, and false during planning. If `trusts` is set, a plan may rely on
     the ledger instead of asking the host (`--no-refresh`). `sources` is a digest of the run's inventory sources.
@@ -57,11 +56,15 @@ class LedgerView:
     def __init__(
         self, ledger: Ledger, stack: str, *, records: bool, trusts: bool = False, run: str = "", sources: str = ""
     ) -> None:
-        self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
-        self.run, self.sources = run, sources
+        self.ledger = ledger
+        self.stack = stack
+        self.records = records
+        self.trusts = trusts
+        self.run = run
+        self.sources = sources
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
         self.signs_steps = False  # in a plan, whether steps need their signatures (see `predict.signatures`)
-        self.loads: Mapping[str, set[str]] = {}  # by host, the subjects of the debts of the kind `Owing.LOAD`
+        self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `debts.load_debt`)
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
         self.machines = SeenMachines(ledger, records=records)  # who has answered this worker
         self._claims = KnownClaims(ledger, stack, self.machines)
@@ -91,25 +94,26 @@ class LedgerView:
         return recorded_answers.RecordedAnswers(self.ledger, self.stack)
 
     def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
-        """For `--no-refresh`, return the resources that the task `claimant` has applied with `args`, if still valid."""
+        """For `--no-refresh`, return the resources that a task has last applied with `args`, if still valid."""
         return self._recorded_answers.resources_of(machine, claimant, args)
 
     def owes_change(self, host: str, address: str, item: str | None = None) -> bool:
-        """Whether the task at `address` is to report a change that is yet to be loaded: in `item`, or in any."""
+        """Whether the task at `address` must say `changed` because of a debt: for `item`, or else for any item."""
         if not (subjects := self.loads.get(host)):
             return False
         from pyplay.run.resume.pending_handlers import name_digest, task_key  # noqa: PLC0415  # only with such a debt
 
         if item is not None:
             return task_key(address) + name_digest(item) in subjects
-        return any(map(methodcaller("startswith", task_key(address)), subjects))
+        task = task_key(address)
+        return any(subject.startswith(task) for subject in subjects)
 
     async def protections(self, scope: str) -> Protections:
-        """Return the resources on the machine or service `scope` that `prevent_destroy` protects."""
+        """Return the resources in `scope` that `prevent_destroy` protects."""
         return self.lifecycle.protections(scope)
 
     def planned_binding(self, machine: str) -> str:
-        """Return the *binding* for a planned call that the apply does not repeat: a digest of who has answered it.
+        """Return the binding for a planned call that the apply does not repeat.
 
         The ledger accepts a report only with the binding of the machine that it knows under that name, so that a
         reinstalled host is not taken for its predecessor. A call that is not sent has no answer to take it from.
@@ -125,7 +129,7 @@ class LedgerView:
 
     @cached_property
     def intent_writer(self) -> GroupCommit:
-        """Writes *intents*, which announce each change of an apply beforehand, in case the apply crashes."""
+        """Writes the intents of an apply."""
         from pyplay.planning.record import intent_writer  # noqa: PLC0415  # only an apply needs it
 
         return intent_writer.GroupCommit(self.ledger, self.run)
@@ -143,17 +147,14 @@ class LedgerView:
         self._running_task(host, address).was_disconnected = True
 
     def note_text(self, host: str, address: str, digest: str, text: SentText) -> None:
-        """Note a text that the task at `address` has sent. It is saved if the task has news about its file."""
+        """Note a text that the task at `address` has sent. It is saved if the task reports its file."""
         self._running_task(host, address).texts[digest] = text
 
     def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
-        """Return the resources and machines that the controller must record for one task's `steps`, or None.
-
-        A step sums up the calls of one loop item.
-        """
+        """Return the resources and machines that the controller must record for one task's `steps`, or None."""
         new_reports: list[Report] = []
         for step in steps:
-            if self.records and (step.lasting or step.unseen):
+            if self.records and (step.lasting or step.unseen):  # it did, or may have done, what no undo takes back
                 new_reports.append(action_report(self.stack, host, step))
             if self.records and not self.is_recorded(host, step):
                 step_reports = self.reports_of(host, step)
@@ -162,14 +163,19 @@ class LedgerView:
         machine_names = [_machine_of(step, host) for step in steps]
         machines = self.machines.take_identities(machine_names, new_reports)
         # The steps have several addresses if the task has triggered lifecycle actions.
-        tasks = [task for step in steps if (task := self._running.pop((host, step.address), None))]
+        tasks: list[_RunningTask] = []
+        for step in steps:
+            task = self._running.pop((host, step.address), None)
+            if task is not None:
+                tasks.append(task)
         intent_scopes = tuple(scope for task in tasks for scope in task.intent_scopes)
         confirmed = tuple(claim for task in tasks for claim in task.confirmed)
         was_disconnected = any(task.was_disconnected for task in tasks)
         if not (new_reports or machines or intent_scopes or confirmed):
             return None
         texts = ()
-        if new_reports and (sent := {digest: text for task in tasks for digest, text in task.texts.items()}):
+        sent = {digest: text for task in tasks for digest, text in task.texts.items()}
+        if new_reports and sent:
             from pyplay.planning.drift.file_texts import blobs_for  # noqa: PLC0415
 
             texts = tuple(blobs_for(new_reports, sent, self._saved_texts, self.ledger.codec))

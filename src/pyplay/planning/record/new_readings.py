@@ -3,6 +3,9 @@
 Only a task that has run has made sure of its resource. So a reading takes from the host what those tasks manage, and
 what the command has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
 `skipped_tasks` has the one exception.
+
+Say that one task manages the content of `app.conf`, and another its mode. If only the first has run, the new reading
+has the content that was found, and the old mode. A `chmod` by hand then still shows as drift.
 """
 
 from __future__ import annotations
@@ -29,9 +32,9 @@ class TreeTasks(NamedTuple):
 
     Attributes:
         listings: The `Resource.listing` of each task that has one.
-        listed: The aspects that they manage of the listed members.
-        below: The aspects that they set on all that is below the directory.
-        are_all: Whether no other task manages members.
+        listed: The attributes that they manage of the files in those listings.
+        below: The attributes that they set on all that is below the directory, as with `recurse`.
+        are_all: Whether all tasks of the entry have run.
     """
 
     listings: tuple[str, ...] = ()
@@ -40,8 +43,8 @@ class TreeTasks(NamedTuple):
     are_all: bool = False
 
 
-def member_aspects(claim: Claim) -> frozenset[str]:
-    """Return the aspects that `claim` manages of the members that its task writes."""
+def managed_in_tree(claim: Claim) -> frozenset[str]:
+    """Return the attributes that `claim` manages of the files that its task writes into a tree."""
     ignored = claim.lifecycle.get("ignore_changes")
     if not claim.watched:
         return frozenset()
@@ -50,15 +53,16 @@ def member_aspects(claim: Claim) -> frozenset[str]:
 
 def new_state(entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim], own: OwnChanges) -> Attributes | None:
     """Return the state to expect of `entry` from now on. `ran` has the claims whose tasks have run."""
-    expected, file = expected_state(entry), entry.key.id.file
-    names = {name for claim in ran for name in claim.watched}
-    is_checked = bool(ran)
+    expected = expected_state(entry)
+    file = entry.key.id.file
+    names = {name for claim in ran for name in claim.watched}  # the attributes to take from the host
+    is_checked = bool(ran)  # whether to take from the host, too, that the resource exists or does not
     if entry.key.kind == "path":
-        names |= own.aspects_of(file, (expected or {}).get("content"))
-        if file in own.removed:  # the entry follows a removal by itself, but the old reading does not
+        names |= own.changed_attributes(file, (expected or {}).get("content"))
+        if file in own.removed:  # a removal updates the entry's attributes, but not its old reading
             names.update(Reading.of(entry).found or ())
         is_checked |= "type" in names
-    elif kind_of(entry.key.kind).is_part and "content" in own.aspects_of(file, None):  # the whole file is new
+    elif kind_of(entry.key.kind).is_part and "content" in own.changed_attributes(file, None):  # the whole file is new
         names.update(found or ())
         is_checked = True
     if expected is None or found is None or entry.attributes is None:
@@ -86,45 +90,52 @@ def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChang
     """Return the manifest that follows `old`, now that the host has reported `tree`."""
     listed = {path for paths in tree.listed for path in paths}
     below = set(tree.below)
-    is_listed_anew = tasks.are_all and bool(tasks.listings or not tasks.listed)
+    # If all tasks have run and have listed their files, or manage none, nothing of the old manifest is needed.
+    if tasks.are_all and (tasks.listings or not tasks.listed):
+        old = {}
     manifest: Manifest = {}
-    for path in listed.union(below, () if is_listed_anew else old):
-        earlier = None if is_listed_anew else old.get(path)
-        aspects: set[str] = set()
+    for path in listed.union(below, old):
+        earlier = old.get(path)
+        names: set[str] = set()  # the attributes to take from the host
         if earlier is not None:
-            compared = {name for name, value in zip(ASPECTS, earlier, strict=True) if value is not None}
-            # A task that has nothing to do, as with `creates`, lists no members. They are still the same ones.
+            names = {name for name, value in zip(ASPECTS, earlier, strict=True) if value is not None}
+            # A task that has nothing to do, as with `creates`, lists no files. They are still the same ones.
             is_checked = tasks.are_all or path in own.removed
-            aspects = compared if is_checked else compared & own.aspects_of(path, earlier[1])
+            if not is_checked:
+                names &= own.changed_attributes(path, earlier[ASPECTS.index("content")])
         if path in listed:
-            aspects |= tasks.listed
+            names |= tasks.listed
         if path in below:
-            aspects |= tasks.below
-        if state := _member(earlier, tree, path, aspects):
+            names |= tasks.below
+        if state := _file_state(earlier, tree, path, names):
             manifest[path] = state
     return manifest
 
 
-def _member(earlier: MemberState | None, tree: TreeState, path: str, aspects: Collection[str]) -> MemberState | None:
-    """Return the state of a member: `aspects` as the host has them, and the others as they were."""
-    if not aspects or path not in tree.states:
+def _file_state(earlier: MemberState | None, tree: TreeState, path: str, names: Collection[str]) -> MemberState | None:
+    """Return the state of a file: the attributes `names` as the host has them, and the others as they were."""
+    if not names or path not in tree.states:
         return earlier
-    if (state := tree.states[path]) is None:
+    state = tree.states[path]
+    if state is None:  # the file is gone
         return None
     kept = earlier or [None] * len(ASPECTS)
-    return [new if name in aspects else old for name, old, new in zip(ASPECTS, kept, state, strict=True)]
+    return [new if name in names else old for name, old, new in zip(ASPECTS, kept, state, strict=True)]
 
 
-def altered_members(old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges) -> tuple[bool, list[str]]:
-    """Return whether members have changed after their task, and those of them that no earlier apply has named."""
+def altered_files(old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges) -> tuple[bool, list[str]]:
+    """Return whether files of a tree have changed after their task, and those that no earlier apply has shown."""
     if not tasks.listings:
         changed = changed_members(old or {}, tree.states) if tasks.are_all and tasks.listed else []
         return bool(changed), changed
-    missing = [path for paths in tree.listed for path in paths if path in tree.states and tree.states[path] is None]
+    listed = [path for paths in tree.listed for path in paths]
+    missing = [path for path in listed if path in tree.states and tree.states[path] is None]
+    # `tree.later` has the files that have changed since their task listed them, each with the changed attribute.
+    is_altered = bool(missing or tree.later)
     # A task that sets the owner of a whole tree has shown that in the plan. Its thousands of files would hide an edit.
-    later = [path for path, aspect in tree.later.items() if aspect == "content" or not own.may_concern(path)]
-    if old is not None:
-        news = set(changed_members(old, tree.states))
-        later = [path for path in later if path in news or path not in old]
-        return bool(missing or tree.later), [*later, *news.intersection(missing)]
-    return bool(missing or tree.later), [*later, *missing]
+    later = [path for path, name in tree.later.items() if name == "content" or not own.may_concern(path)]
+    if old is None:
+        return is_altered, [*later, *missing]
+    since_last_apply = set(changed_members(old, tree.states))
+    later = [path for path in later if path in since_last_apply or path not in old]
+    return is_altered, [*later, *since_last_apply.intersection(missing)]

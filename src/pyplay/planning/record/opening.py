@@ -1,8 +1,8 @@
 """Open the ledger for a command, and check that it is the right one.
 
-All commands must agree on the database, the workspace in it, and the *stack*, which is the playbook's share of it. So
-they derive these here, from the settings and options. The checks catch what would mix up records without an error: a
-mistyped workspace, another project's `site.yml` in a shared ledger, or another encryption key.
+All commands must agree on the database, the workspace in it, and the stack. So they derive these here, from the
+settings and options. The checks catch what would mix up records without an error: a mistyped workspace, another
+project's `site.yml` in a shared ledger, or another encryption key.
 """
 
 from __future__ import annotations
@@ -49,7 +49,8 @@ def open_ledger(project: Project) -> Ledger:
         hint = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
         raise OptionsError.of("no-ledger", "this needs the ledger, but the setting `ledger` is `never`", help=hint)
     settings = project.settings
-    location, key = ledger_location(settings, project.request), ledger_key(settings, project.vault)
+    location = ledger_location(settings, project.request)
+    key = ledger_key(settings, project.vault)
     ledger = connect(location, project.request.workspace or settings.workspace, key)
     with ExitStack() as on_error:
         on_error.callback(ledger.close)
@@ -73,7 +74,7 @@ def _with_moves(project: Project, ledger: Ledger) -> Ledger:
 
 
 def _moves(project: Project) -> list[Move]:
-    """Return the `moved` entries of the loaded plays. Raises PlaybookError."""
+    """Return the moves under `moved` in the loaded plays. Raises PlaybookError."""
     moves: list[Move] = []
     for play in project.loader.plays.values():
         raw_moves = play.moved if play.moved is not None else play.vars.get("pyplay_moved", [])
@@ -135,7 +136,10 @@ def check_stack(project: Project, ledger: Ledger, stack: str, owner: str) -> Non
 
 
 def locks_of(project: Project, ledger: Ledger, operation: str) -> Locks:
-    """Return the lock manager for `operation`. It waits for a busy lock for up to `--lock-timeout` seconds."""
+    """Return the lock manager for `operation`. It waits for a busy lock for up to `--lock-timeout` seconds.
+
+    If `operation` names a stack, `Holder.stack` must know its command.
+    """
     timeout = project.request.lock_timeout or 0
     return Locks(
         ledger, operation, timeout=timeout, on_wait=lambda text: write_err(project.secrets.mask(printable(text)) + "\n")
@@ -178,7 +182,8 @@ def record_key(ledger: Ledger) -> None:
     """Make the key that `ledger` was opened with the key of its workspace. Raises LedgerError."""
 
     def transaction() -> Transaction:
-        document, digest = ledger.document(KEY, ""), _key_digest(ledger)
+        document = ledger.document(KEY, "")
+        digest = _key_digest(ledger)
         return Transaction(put=[] if document.body == digest else [replace(document, body=digest)])
 
     update(ledger, transaction)

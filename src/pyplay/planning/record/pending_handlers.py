@@ -1,4 +1,4 @@
-"""Keep the *pending* handlers of applies in the ledger: those that were notified, but have not run.
+"""Keep the pending handlers of applies in the ledger.
 
 Say that an apply changes `nginx.conf`, and fails before "Restart nginx". The next apply finds the file right and
 notifies nothing, so nginx would keep its old configuration. With this record, it runs the handler, whoever starts it.
@@ -37,10 +37,11 @@ if TYPE_CHECKING:
     from pyplay.scheduler.iterator import PlayIterator
 
 PENDING = "owed"
-"""The kind of the ledger's JSON documents that hold pending handlers. There is one document per stack and host.
+"""The kind of the ledger's documents that hold pending handlers. There is one document per stack and host.
 
-It maps each handler's key, a newline and its marks (see `HostIdentities.owes`) to the digest of the notifying task's
-address. Before schema 5, there was no mark. Since schema 7, it also maps the key of each `Debt` to its name.
+A handler is stored under its key, a newline, and a text that says which host it is owed to, since several inventories
+may have a host of that name (see `HostIdentities.owes`). Before schema 5, there was only the key. The value is the
+digest of the notifying task's address. Since schema 7, a document also maps the key of each `Debt` to its name.
 """
 
 
@@ -101,8 +102,9 @@ class LedgerHandlers:
     """The `PendingStore` in the ledger and stack that `opening` yields. Its methods raise LedgerError."""
 
     def __init__(self, project: Project, opening: Callable[[], AbstractContextManager[tuple[Ledger, str]]]) -> None:
-        self._project, self._opening = project, opening
-        self._unsaved: defaultdict[str, dict[str, str | None]] = defaultdict(dict)
+        self._project = project
+        self._opening = opening
+        self._unsaved: defaultdict[str, dict[str, str | None]] = defaultdict(dict)  # by host; None deletes
 
     @cached_property
     def _bodies(self) -> dict[str, dict[str, str]]:
@@ -117,8 +119,10 @@ class LedgerHandlers:
             return self._read_from(ledger, stack)
 
     def _read_from(self, ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
+        """Return the bodies of the documents of `stack`, by host. A document is named by stack digest and host."""
         prefix = name_digest(stack)
-        bodies = _moved(ledger.documents(PENDING, "" if self._moves else prefix), self._moves)
+        documents = ledger.documents(PENDING, "" if self._moves else prefix)  # a move may bring in another stack's
+        bodies = _moved(documents, self._moves)
         return {name.removeprefix(prefix): body for name, body in bodies.items() if name.startswith(prefix)}
 
     def hosts(self) -> list[str]:
@@ -126,21 +130,30 @@ class LedgerHandlers:
         return [*self._bodies]
 
     def _keys(self, host: str) -> dict[str, str]:
-        """Return the handlers' keys by their entries in the document of `host`, without those of its namesakes."""
-        entries = {entry: entry.partition("\n") for entry in self._bodies.get(host, ())}
-        return {entry: key for entry, (key, _, mark) in entries.items() if self._project.identities.owes(host, mark)}
+        """Return the key of each handler that `host` is owed, by the name under which its document stores it."""
+        keys: dict[str, str] = {}
+        for stored_name in self._bodies.get(host, ()):
+            key, _, owed_to = stored_name.partition("\n")
+            if self._project.identities.owes(host, owed_to):  # and not another host of the same name
+                keys[stored_name] = key
+        return keys
 
     def of(self, host: str) -> dict[str, str]:
         """Return the handlers that are pending on `host`."""
-        return {key: self._bodies[host][entry] for entry, key in self._keys(host).items()}
+        return {key: self._bodies[host][stored_name] for stored_name, key in self._keys(host).items()}
 
     def put(self, host: str, key: str, notifier: str | None) -> None:
         """Make a handler pending, or with None clear it."""
-        identities, changes = self._project.identities, dict[str, str | None]()
-        for entry in [entry for entry, known in self._keys(host).items() if known == key]:
-            changes[entry] = None
-            if marks := identities.after_run(host, entry.partition("\n")[2]):
-                changes[f"{key}\n{marks}"] = self._bodies[host][entry]
+        identities = self._project.identities
+        changes: dict[str, str | None] = {}
+        for stored_name, stored_key in self._keys(host).items():
+            if stored_key != key:
+                continue
+            changes[stored_name] = None
+            # If `host` only may be the one that was notified, the handler stays pending for that one.
+            _, _, owed_to = stored_name.partition("\n")
+            if still_owed_to := identities.after_run(host, owed_to):
+                changes[f"{key}\n{still_owed_to}"] = self._bodies[host][stored_name]
         changes[f"{key}\n{identities.mark(host)}"] = notifier
         self._unsaved[str.__str__(host)] |= changes
         self._bodies[host] = _changed(self._bodies.get(host), changes)
@@ -154,10 +167,11 @@ class LedgerHandlers:
         with self._opening() as (ledger, stack):
 
             def transaction() -> Transaction:
-                documents = {host: ledger.document(PENDING, name_digest(stack) + host) for host in self._unsaved}
-                return _writing(
-                    [replace(old, body=_changed(old.body, self._unsaved[host])) for host, old in documents.items()]
-                )
+                documents: list[Document] = []
+                for host, changes in self._unsaved.items():
+                    old = ledger.document(PENDING, name_digest(stack) + host)
+                    documents.append(replace(old, body=_changed(old.body, changes)))
+                return _writing(documents)
 
             move_pending(ledger, self._moves)
             update(ledger, transaction)
@@ -183,8 +197,14 @@ def all_owed(
     record = stored_handlers(project, None, ledger, stack)
     added = () if ledger is None else in_ledger(project, ledger, stack).hosts()  # such as those of `add_host`
     hosts = list(map(str, (*project.inventory.hosts, "localhost", *added)))
-    handlers = {host: stored for host in hosts if (stored := record.stored(host))}
-    return handlers, {host: tuple(debts) for host in hosts if (debts := record.debts(host))}
+    handlers: dict[str, dict[str, str]] = {}
+    debts: dict[str, tuple[Debt, ...]] = {}
+    for host in hosts:
+        if host_handlers := record.stored(host):
+            handlers[host] = host_handlers
+        if host_debts := record.debts(host):
+            debts[host] = tuple(host_debts)
+    return handlers, debts
 
 
 def move_pending(ledger: Ledger, moves: Sequence[Move]) -> None:
@@ -193,10 +213,12 @@ def move_pending(ledger: Ledger, moves: Sequence[Move]) -> None:
     def transaction() -> Transaction:
         old = {document.name: document for document in ledger.documents(PENDING)}
         new = _moved(old.values(), moves)
-        documents = (old.get(name) or ledger.document(PENDING, name) for name in old.keys() | new.keys())
-        return _writing(
-            [replace(each, body=new.get(each.name)) for each in documents if each.body != new.get(each.name)]
-        )
+        changed: list[Document] = []
+        for name in old.keys() | new.keys():
+            document = old.get(name) or ledger.document(PENDING, name)
+            if document.body != new.get(name):
+                changed.append(replace(document, body=new.get(name)))
+        return _writing(changed)
 
     if moves:
         update(ledger, transaction)
@@ -207,7 +229,8 @@ def _moved(documents: Iterable[Document], moves: Sequence[Move]) -> dict[str, di
     bodies: dict[str, dict[str, str]] = {}
     length = len(name_digest(""))
     for document in documents:
-        stack, host = document.name[:length], document.name[length:]
+        stack = document.name[:length]
+        host = document.name[length:]
         for kind, old, new in moves:
             if kind == "stack" and stack == name_digest(old):
                 stack = name_digest(new)
@@ -218,9 +241,11 @@ def _moved(documents: Iterable[Document], moves: Sequence[Move]) -> dict[str, di
 
 
 def _changed(body: dict[str, str] | None, changes: dict[str, str | None]) -> dict[str, str]:
-    return {entry: notifier for entry, notifier in {**(body or {}), **changes}.items() if notifier is not None}
+    merged = {**(body or {}), **changes}
+    return {stored_name: notifier for stored_name, notifier in merged.items() if notifier is not None}
 
 
 def _writing(documents: Sequence[Document]) -> Transaction:
+    """Return the transaction that stores `documents`, and deletes those that have become empty."""
     emptied = [document for document in documents if document.version and not document.body]  # 0 if it is not stored
     return Transaction(put=[document for document in documents if document.body], remove=[*emptied])

@@ -36,7 +36,7 @@ async def check_unprotected(
     A plan normally checks that in advance. This covers plain runs, and the tasks that a plan could not predict.
 
     `lifts` means that the task has `prevent_destroy: false`. That lifts the protection of the task's own resource only.
-    `protections` returns those of a machine or service. The call is tried in check mode with `request`.
+    `protections` returns those of a scope. The call is tried in check mode with `request`.
     """
     task = request.task
     connection, _become = await call.remote.route()

@@ -1,7 +1,6 @@
 """Enforce the lifecycle rule `prevent_destroy`.
 
-The rule is stored in the ledger, the database of applied resources. It therefore still applies after its task has been
-deleted from the playbook.
+The rule is stored in the ledger. It therefore still applies after its task has been deleted from the playbook.
 
 Plans and removals are checked as a whole before anything changes (`check_tasks`, `check_removals`). A call that no plan
 has predicted is checked just before it is sent (`protected_calls`).
@@ -40,7 +39,7 @@ class ProtectedError(AuthorError):
 
 
 class Protections:
-    """The protected resources of one machine or remote service.
+    """The protected resources of one scope.
 
     `entries` are the ledger's records. Their claims hold the tasks' lifecycle rules. `planned_rules` holds the rules
     that the tasks of `stack`, the current playbook, have now. They override the recorded rules of that stack.
@@ -74,11 +73,14 @@ class Protections:
         `attempt` describes the operation for the message, such as "prune would remove". If `whole` is true, the
         resources inside a directory count, too. If `lifts` is true, the stack's own rule for `key` does not count.
         """
-        # After "/" come the files in a directory, and after "#" the parts of a file, such as a line.
-        prefixes = (key.identity + "/", key.identity + "#") if whole and kind_of(key.kind).is_container else ()
+        prefixes: tuple[str, ...] = ()
+        if whole and kind_of(key.kind).is_container:
+            # After "/" come the files in a directory, and after "#" the parts of a file, such as a line.
+            prefixes = key.identity + "/", key.identity + "#"
         inside = (other for prefix in prefixes for other in self._paths.starting_with(prefix) if other != key)
         is_protected = key in (self._by_other_stacks if lifts else self._rules)
-        for protected in islice(chain([key] if is_protected else (), inside), _MAX_SHOWN):
+        itself = [key] if is_protected else []
+        for protected in islice(chain(itself, inside), _MAX_SHOWN):
             shown, place = self._rules[protected]
             message = (
                 f"{shown.kind} {shown.identity} on {shown.scope} is protected by {RULE} (set at {place}), but "
@@ -97,13 +99,14 @@ def destruction_of(resource: Resource) -> str:
 
 
 def _becomes_link(resource: Resource) -> bool:
-    before, after = resource.before or {}, resource.after or {}
+    before = resource.before or {}
+    after = resource.after or {}
     return before.get("type") in ("file", "directory") and after.get("type") == "link"
 
 
 def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, LedgerEntry]], stack: str) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that a task of `plan` removes or replaces."""
-    # Both are by machine or service. An attempt is a resource, and the phrase for what would destroy it.
+    # Both are by scope. An attempt is a resource, and the phrase for what would destroy it.
     attempts: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
     planned_rules: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
     steps = ((host, step) for host, host_plan in planned_hosts(plan) for step in host_plan.steps)

@@ -1,7 +1,8 @@
 """Store which inputs a run had when it asked for a resource, so that a later prune notices if one is missing.
 
-A record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each claim
-has the record of the last run that asked for the resource, and so *renewed* the claim.
+A read record says, for example, that the variable `sites` came from `group_vars/web.yml`. It never has the value. Each
+claim has the record of the last run that asked for the resource. Such a run is said to renew the claim, even if it
+changes nothing.
 
 A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
 because a prune uses a record only to find the sources that have vanished. It follows those through `set_fact`, items
@@ -152,7 +153,11 @@ class Renewals:
     """Collects what a run of `stack` reads, and which claims it makes or renews."""
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, run: str, checkout: Checkout) -> None:
-        self._project, self._ledger, self._stack, self._run, self._checkout = project, ledger, stack, run, checkout
+        self._project = project
+        self._ledger = ledger
+        self._stack = stack
+        self._run = run
+        self._checkout = checkout
         self._distinct: dict[TaskReads, TaskReads] = {}  # so that hosts share equal values
         self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host, or under _ALL_HOSTS
         self._renewed: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
@@ -161,7 +166,8 @@ class Renewals:
 
     def add(self, task: Task, result: TaskResult) -> None:
         """Collect the reads and claims of `result`."""
-        reads, notes = reads_of(result), notes_of(result)
+        reads = reads_of(result)
+        notes = notes_of(result)
         affects_others = task.run_once or task.delegate_facts or traits_of(task.resolved_action).regroups
         host = _ALL_HOSTS if affects_others else result.host
         self._reads[host].add(self._distinct.setdefault(reads, reads))
@@ -237,12 +243,13 @@ class Renewals:
     @cached_property
     def _controller_reads(self) -> Mapping[str, set[Read]]:
         """What the controller has read, by host or under _ALL_HOSTS."""
-        project, reads = self._project, defaultdict[str, set[Read]](set)
+        project = self._project
+        reads = defaultdict[str, set[Read]](set)
         reads[_ALL_HOSTS].update(project_reads(project))
         extra_vars_files = (text for text in project.request.extra_vars if text.startswith("@"))
         reads[_ALL_HOSTS].update(Read(read_log.OPTION, text) for text in extra_vars_files)
-        for part, logged in project.reads.parts.items():
-            match part:
+        for read_for, logged in project.reads.parts.items():
+            match read_for:
                 case ("vars_files" | "meta", _, host):
                     reads[host] |= logged
                 case _:
@@ -261,7 +268,8 @@ class Renewals:
 
     def _document_body(self, host_reads: _HostReads) -> dict[str, Any]:
         """Return the body of a READS document. `ReadRecord` describes its two keys."""
-        project, root = self._project, self._checkout.root
+        project = self._project
+        root = self._checkout.root
         reads = set(host_reads.of_controller)
         conditions = set[tuple[str, ...]]()
         for task_reads in host_reads.of_tasks:
@@ -309,7 +317,8 @@ class ReadRecords:
 
     def __init__(self, ledger: Ledger) -> None:
         self._ledger = ledger
-        self._of_scope, self._reads = cache(self._load_scope), cache(self._load_reads)
+        self._of_scope = cache(self._load_scope)
+        self._reads = cache(self._load_reads)
         self._tasks = cache(self._load_tasks)
 
     def of(self, entry: LedgerEntry, claim: Claim) -> ReadRecord | None:

@@ -34,10 +34,11 @@ class _RecordedCall(NamedTuple):
 
 
 class RecordedAnswers:
-    """The calls that the tasks of one playbook (`stack`) have last applied."""
+    """The calls that the tasks of `stack` have last applied."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
-        self._ledger, self._stack = ledger, stack
+        self._ledger = ledger
+        self._stack = stack
         self._calls: dict[str, Mapping[tuple[str, ...], list[_RecordedCall]]] = {}  # by machine; see `_calls_on`
 
     def resources_of(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
@@ -46,7 +47,7 @@ class RecordedAnswers:
         `claimant` is the tuple (stack, host, task address, item key). The result is empty unless both of these are
         true:
 
-        - The claimant last applied the resources with the arguments `args`.
+        - That item last applied the resources with the arguments `args`.
         - The entries of the resources are still reliable.
         """
         calls = self._calls_on(machine).get((*claimant, _path_in(args)), ())
@@ -97,8 +98,10 @@ def _shared_trees(entries: Sequence[LedgerEntry], arguments_of: Callable[[str], 
         for resource, claim in claims
         if kind_of(resource.kind).is_tree or (arguments_of(claim.arguments) or {}).get("recurse")
     }
+    if not trees:
+        return set()
     shared: set[str] = set()
-    for resource, claim in claims if trees else ():
+    for resource, claim in claims:
         for directory in map(str, PurePosixPath(resource.file).parents):
             if directory in trees and trees[directory] != claim.arguments:
                 shared |= {directory, resource.file}
@@ -129,7 +132,8 @@ def _overriding(managed: Sequence[str]) -> set[str]:
 
 
 def _unchanged_resource(entry: LedgerEntry) -> Resource:
-    path, state = entry.key.id.file, entry.attributes
+    path = entry.key.id.file
+    state = entry.attributes
     paths = (path,) if path.startswith("/") else ()
     return Resource(
         id=entry.key.id, change=Change.NONE, before=state, after=state, needs=entry.needs, reads=paths, writes=paths

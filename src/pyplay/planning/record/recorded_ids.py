@@ -1,8 +1,8 @@
 """Decide which recorded cloud resource a task means, so that `cloud_calls` can give its id to the module.
 
 Say that the task "Machine" has created the instance `web`. If the task is renamed, the instance's name still finds it.
-If the instance is renamed to `web-01`, the task's *address* does: the name by which the ledger knows the task. A wrong
-match would rename another machine, so an address is not used if only its position tells the task from another one.
+If the instance is renamed to `web-01`, the task's address does. A wrong match would rename another machine, so an
+address is not used if only its position tells the task from another one.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _POSITION = re.compile(r"#\d+")  # in an address, it tells tasks of the same nam
 
 
 class _Record(NamedTuple):
-    """A cloud id, the ledger's note of the task that manages it, and that task's arguments, if they are readable."""
+    """A cloud id, the claim of the task that manages it, and that task's arguments, if they are readable."""
 
     id: str
     claim: Claim
@@ -37,7 +37,8 @@ class RecordedIds:
     """The ids of one stack, as they were when the run first needed them. Raises LedgerError."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
-        self._ledger, self._stack = ledger, stack
+        self._ledger = ledger
+        self._stack = stack
         self._records: dict[tuple[str, str, str], list[_Record]] = {}  # by scope, kind and host
         self._names: dict[tuple[str, str], str] = {}  # the name that this run gives each resource, by host and id
 
@@ -46,13 +47,14 @@ class RecordedIds:
     ) -> dict[str, list[str]]:
         """Return the "ids" that a call by `item` should keep, and those that earlier tasks of the run have "taken".
 
-        `key` names the loop item, and `declaration` is the module's entry in `resources.yml`.
+        `key` names the loop item, and `declaration` is what `resources.yml` says about the module.
 
         A resource that was recorded under the call's name comes first, so that a task may be renamed. Otherwise the
         task keeps its resource, which may thus be renamed.
         """
         refuse_ahead()  # wait for the task's turn: the earlier task gets a resource that two tasks could keep
-        table, host = ById(**declaration.by_id), item.host
+        table = ById(**declaration.by_id)
+        host = item.host
         name_is_id = not table.result
         task_chooses_ids = any(texts_at(args, option) for option in table.selectors)  # as with `instance_ids`
         if name_is_id or task_chooses_ids:
@@ -60,7 +62,9 @@ class RecordedIds:
         name = table.name_in(args)
         records = self._records_of(declaration.cloud_scope(args), declaration.kind, host)
         # A resource is taken if this run has already given it another name.
-        taken = {record.id for record in records if name and self._names.get((host, record.id), name) != name}
+        taken: set[str] = set()
+        if name:
+            taken = {record.id for record in records if self._names.get((host, record.id), name) != name}
         free = [record for record in records if record.id not in taken]
         of_task = [record for record in free if (record.claim.address, record.claim.item) == (item.task.address, key)]
         if of_task and _is_positional(item, key, records):

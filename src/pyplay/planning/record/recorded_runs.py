@@ -47,9 +47,9 @@ if TYPE_CHECKING:
 class Recording:
     """The ledger's record of one run.
 
-    `run` is the run's name, and `stack` the ledger's name for its playbook. `recorder` observes the scheduler and
-    records the results. `basis` says from which project, checkout and inventory sources a plan was made. Those are
-    recorded instead of the current ones, since a saved plan may be applied in another directory.
+    `run` is the run's name. `recorder` observes the scheduler and records the results. `basis` says from which project,
+    checkout and inventory sources a plan was made. Those are recorded instead of the current ones, since a saved plan
+    may be applied in another directory.
     """
 
     def __init__(
@@ -68,8 +68,11 @@ class Recording:
         if basis and basis.project:
             origin = origin | {"project": basis.project}
         self._document = new_run(stack, operation, project.run_id, **origin)
-        self._project, self._secrets = project, project.secrets
-        self.ledger, self.stack, self.run = ledger, stack, self._document.name
+        self._project = project
+        self._secrets = project.secrets
+        self.ledger = ledger
+        self.stack = stack
+        self.run = self._document.name
         self.planned_serial = basis.serial if basis else 0  # the ledger's count of writes when the plan was made
         self._checkout = basis.checkout if basis and basis.checkout else git_of(project).checkout()
         self.recorder = LedgerRecorder(
@@ -92,13 +95,16 @@ class Recording:
             yield combined
 
     def begin(self, actions: Iterable[str] = (), loaded: Iterable[str] | None = None) -> None:
-        """Record that the run has begun. Its `actions`, by name, count as begun until it ends with all its results.
+        """Record that the run has begun. An apply passes the first value of `RunRecord.loaded`.
 
-        An apply passes the first of `RunRecord.loaded`.
+        `actions` names the tasks without an undo. If the run does not end with all its results, they may have run.
         """
-        names = sorted(set(map(self._secrets.mask, actions)))
-        more = ({"open_actions": names} if names else {}) | ({} if loaded is None else {"loaded": sorted(loaded)})
-        document = replace(self._document, body=self._document.body | more)
+        body = dict(self._document.body)
+        if names := sorted(set(map(self._secrets.mask, actions))):
+            body["open_actions"] = names
+        if loaded is not None:
+            body["loaded"] = sorted(loaded)
+        document = replace(self._document, body=body)
         update(self.ledger, lambda: Transaction(put=[document, *adding_secrets(self.ledger, self._secrets)]))
         record_sources(self.ledger, self._sources)
 
@@ -121,12 +127,12 @@ class Recording:
         recorder = self.recorder
         closed = {"open_actions": None} if recorder.has_all_results else {}
 
-        def build_batch() -> Transaction:  # another controller may trim the run at any time
+        def build_transaction() -> Transaction:  # another controller may trim the run at any time
             ended = amended(self.ledger, self.run, ended=now(), seen=recorder.seen, changed=recorder.changed, **closed)
             wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
             return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
 
-        update(self.ledger, build_batch)
+        update(self.ledger, build_transaction)
 
 
 def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_plain: bool = False) -> None:
@@ -136,9 +142,10 @@ def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_p
     only warned of that, because playbooks must work without the ledger.
     """
     check_stack(project, ledger, stack, owner)
-    if (problem := key_problem(ledger)) and not is_plain:
-        raise LedgerError([problem])
+    problem = key_problem(ledger)
     if problem:
+        if not is_plain:
+            raise LedgerError([problem])
         project.warn(replace(problem, severity=Severity.WARNING))
     is_new = is_new_workspace(ledger)
     record_project(ledger, stack, owner)

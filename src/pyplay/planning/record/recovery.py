@@ -1,7 +1,5 @@
 """Recover from an interrupted apply, by checking on the hosts which of its intended changes were made.
 
-An apply records each change as an *intent* before it makes the change. The intent is *open* until the outcome is known.
-
 Say that the controller is killed while a host creates `/srv/app`. The next apply would find the directory, take it for
 somebody else's, and never remove it. So the open intents are compared with the hosts first. A change that was made is
 recorded as pyplay's, and its handlers become pending.
@@ -63,14 +61,11 @@ def recover(project: Project, ledger: Ledger, hosts: Collection[str], stack: str
                 for key, notifier in notifications(claim.notify, claim.address).items():
                     pending.put(claim.host, key, notifier)
                 pending.save()
-            intents.settle(ledger, scope, state.observed, run_names)
+            intents.resolve(ledger, scope, state.observed, run_names)
 
 
 def _interrupted_runs(ledger: Ledger, hosts: set[str], stack: str | None) -> Mapping[str, Mapping[str, set[str]]]:
-    """Return the names of the runs that have left intents, by the machine that made the call, and then by scope.
-
-    The *scope* is where the resource is: that machine itself, or a service such as a cloud account.
-    """
+    """Return the names of the runs that have left intents, by the machine that made the call, and then by scope."""
     documents = ledger.documents(INTENT)
     busy_locks = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
     runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))

@@ -1,10 +1,8 @@
 """A worker's cache of the ledger entries that lifecycle rules need.
 
-For each loop item, the rules ask whether a resource has `prevent_destroy`, whether its last change failed (it is then
-*tainted*), and what its task managed before. Asking the database each time would be slow, so each machine's entries are
-read once. What this worker's tasks do is added, so a rule that an earlier task has just set holds at once.
-
-A *scope* is the machine or service that has a resource. Unless noted otherwise, the caches are by scope.
+For each loop item, the rules ask whether a resource has `prevent_destroy`, whether it is tainted, and what its task
+managed before. Asking the database each time would be slow, so each machine's entries are read once. What this worker's
+tasks do is added, so a rule that an earlier task has just set holds at once.
 """
 
 from __future__ import annotations
@@ -35,12 +33,14 @@ if TYPE_CHECKING:
 class RuleRecords:
     """Cached ledger entries, and the changes that this worker's tasks have made since they were read.
 
-    `stack` is the ledger's name for the current playbook.
+    Unless noted otherwise, the caches are by scope.
     """
 
     def __init__(self, ledger: Ledger, stack: str, *, is_planning: bool = False) -> None:
-        self._ledger, self._stack, self._is_planning = ledger, stack, is_planning
-        self._watched_steps: dict[tuple[str, str], list[Step]] = {}  # by host and address
+        self._ledger = ledger
+        self._stack = stack
+        self._is_planning = is_planning
+        self._trigger_steps: dict[tuple[str, str], list[Step]] = {}  # those of `_trigger_tasks`, by host and address
         self.history = TriggerHistory()
         self._started: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, as an ordered set
         self._lineages: dict[int, Lineage] = {}  # by play id
@@ -79,8 +79,8 @@ class RuleRecords:
         """Record the steps of a task."""
         self.history.add(host, steps)
         for step in steps:
-            if self._is_planning and step.calls and (host, step.address) in self._watched_tasks:
-                self._watched_steps.setdefault((host, step.address), []).append(step)
+            if self._is_planning and step.calls and (host, step.address) in self._trigger_tasks:
+                self._trigger_steps.setdefault((host, step.address), []).append(step)
             if RULE not in step.lifecycle:
                 continue
             for resource in step.managed:
@@ -89,16 +89,22 @@ class RuleRecords:
                 self._protections.pop(key.scope, None)  # they are worked out again with the new rule
 
     @cached_property
-    def _watched_tasks(self) -> set[tuple[str, str]]:
+    def _trigger_tasks(self) -> set[tuple[str, str]]:
         """The host and address of each task that a recorded `replace_triggered_by` names."""
-        claims = (claim for entry in self._ledger.watchers() for claim in entry.claims if claim.stack == self._stack)
-        return {(claim.host, address) for claim in claims for address, *_ in claim.lifecycle.get(WATCHES) or ()}
+        tasks: set[tuple[str, str]] = set()
+        for entry in self._ledger.entries_with_triggers():
+            for claim in entry.claims:
+                if claim.stack == self._stack:
+                    tasks.update((claim.host, address) for address, *_ in claim.lifecycle.get(WATCHES) or ())
+        return tasks
 
     def has_fired_elsewhere(self, host: str, watch: Watch) -> bool:
-        """Whether a run that the ledger has not recorded has already made a change that `watch` waits for."""
-        steps = self._watched_steps.get((host, watch.address), ())
+        """Whether a run that the ledger has not recorded has already made the change that `watch` names."""
+        steps = self._trigger_steps.get((host, watch.address), ())
         changed: set[str] = set()
-        for step in (step for step in steps if watch.key in ("", step.key)):
+        for step in steps:
+            if watch.key not in ("", step.key):
+                continue
             for report in reports_of(self._stack, host, step, self._ledger.codec, with_blobs=False):
                 changed |= changed_elsewhere(self.entries(report.key.scope).get(report.key), report)
         return watch.attribute in changed if watch.attribute else bool(changed)

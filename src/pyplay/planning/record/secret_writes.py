@@ -1,4 +1,8 @@
-"""Decide, from the last reading of a command, which files may hold a secret that no task has rendered."""
+"""Decide, from the readings at the end of a command, which files may hold a secret that no task has rendered.
+
+Say that a task writes `app.conf`, and a command with `no_log` then appends a token. The file's digest at the end is not
+the one that the task has reported. Its entry therefore gets the marker `SECRET_TEXT`, so that no diff shows the line.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import LAYOUT, SECRET_TEXT
 from pyplay.ledger.resources.model import FILE_CONTENT
-from pyplay.ledger.secret_runs import content_claims, with_stack_read
+from pyplay.ledger.secret_runs import content_claims, with_stack_checked
 from pyplay.planning.drift.file_texts import applied_text
 from pyplay.report.old_text import layout_of
 
@@ -22,10 +26,12 @@ if TYPE_CHECKING:
 
 
 class SecretWrites:
-    """Follows one command of `stack`."""
+    """Collects what one command of `stack` shows about secrets."""
 
     def __init__(self, project: Project, ledger: Ledger, stack: str) -> None:
-        self._project, self._ledger, self._stack = project, ledger, stack
+        self._project = project
+        self._ledger = ledger
+        self._stack = stack
         self._has_private_task = False
 
     def add(self, result: TaskResult) -> None:
@@ -55,10 +61,13 @@ class SecretWrites:
     def with_checked(
         self, machine: str, entries: Iterable[LedgerEntry], has_checked: Callable[[Key, Claim], bool]
     ) -> Iterable[Document]:
-        """Return the documents that clear the stack's files on `machine`, but for those that no task `has_checked`."""
+        """Return the documents which say that the stack's files on `machine` are checked (see `ledger.secret_runs`).
+
+        A file is left out unless a task that writes it `has_checked` its content.
+        """
         left_out: list[LedgerEntry] = []
         for entry in entries:
             writers = [claim for claim in content_claims(entry) if claim.stack == self._stack]
             if writers and not any(has_checked(entry.key, claim) for claim in writers):
                 left_out.append(entry)
-        return with_stack_read(self._ledger, machine, self._stack, left_out)
+        return with_stack_checked(self._ledger, machine, self._stack, left_out)

@@ -1,10 +1,10 @@
 """Keep track, in a worker, of which machine has answered under each host name.
 
 If web1 is reinstalled, the ledger's entries for web1 describe a machine that is gone, and must no longer count. So a
-call also yields the *identity* of its machine: its machine id, its host key and how it was reached. What the call
-reports carries a digest of that identity, its *binding*.
+call also yields the identity of its machine: its machine id, its host key and how it was reached. The call's reports
+carry the binding that is derived from that.
 
-The ledger has a *record* of the machine behind each name, and accepts a report only if that record lists its binding.
+The ledger has a record of the machine behind each name, and accepts a report only if that record lists its binding.
 The controller keeps the records up to date, from the identities that are collected here.
 """
 
@@ -36,7 +36,8 @@ class SeenMachines:
     """The machines that have answered this worker. `records` is true if the run writes to `ledger`."""
 
     def __init__(self, ledger: Ledger, *, records: bool) -> None:
-        self._ledger, self._records = ledger, records
+        self._ledger = ledger
+        self._records = records
         self._identities: dict[str, dict[tuple[str, str], dict[str, Any]]] = {}  # by name, then by `identity_key`
         self._replaced: set[str] = set()
         self.unreported: dict[str, list[dict[str, Any]]] = {}  # by name, the identities still to be sent
@@ -52,7 +53,8 @@ class SeenMachines:
         if key in identities:
             return
         record = self.record_of(machine)
-        secrets, stored = item.base.environment.secrets, record.get(_CONNECTION_VARIABLES)
+        secrets = item.base.environment.secrets
+        stored = record.get(_CONNECTION_VARIABLES)
         variables = connection_variables_of(connection, secrets, stored) | cluster_variables(item, machine)
         identity = identities[key] = {**identity, _CONNECTION_VARIABLES: variables}
         self.unreported.setdefault(machine, []).append(identity)

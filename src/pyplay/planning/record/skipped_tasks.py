@@ -1,7 +1,8 @@
 """Find the claims of the tasks that an apply has skipped, on machines where it has also run a command.
 
-Such a command may have changed their resources, so the last reading takes those in. It cannot tell that change from an
-earlier edit by hand, which it then names and accepts, too.
+Say that a task writes `app.conf` only on the first install, and a command edits that file in every apply. The command's
+edit must not show as drift, so `last_reading` reads the file although its task was skipped. It cannot tell that edit
+from an earlier one by hand, which it then lists and accepts, too.
 """
 
 from __future__ import annotations
@@ -21,12 +22,14 @@ if TYPE_CHECKING:
 
 
 class SkippedTasks:
-    """Follows one apply of `stack`."""
+    """Collects the skipped tasks and the commands of one apply of `stack`."""
 
     def __init__(self, stack: str) -> None:
         self._stack = stack
-        self._logins: defaultdict[tuple[str, str], set[object]] = defaultdict(set)  # of commands, by machine and host
-        self._prefixes: defaultdict[str, set[str]] = defaultdict(set)  # by host; an include stands for its tasks
+        # By machine and host: the login users with which commands have run. None is the inventory's.
+        self._logins: defaultdict[tuple[str, str], set[object]] = defaultdict(set)
+        # By host: the addresses of the skipped tasks. That of an include is also a prefix of those of its tasks.
+        self._prefixes: defaultdict[str, set[str]] = defaultdict(set)
 
     @property
     def machines(self) -> set[str]:
@@ -43,8 +46,11 @@ class SkippedTasks:
             self._logins[step.scope or result.host, result.host].add(step.route.get("ansible_user"))
         return [step.scope or result.host for step in commands]
 
-    def is_exposed(self, claim: Claim) -> bool:
-        """Whether the task of `claim` was skipped, and a command has used its login. Another one may be closed."""
+    def may_be_affected(self, claim: Claim) -> bool:
+        """Whether the task of `claim` was skipped, and a command has run on its machine with the same login user.
+
+        A claim with another user is left out, because that user's login may no longer work.
+        """
         logins = self._logins.get((claim.machine, claim.host), ())
         if claim.stack != self._stack or claim.implied or claim.route.get("ansible_user") not in logins:
             return False

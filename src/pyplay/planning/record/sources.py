@@ -64,7 +64,8 @@ def missing_sources(project: Project, ledger: Ledger, digest: str, was_deleted: 
     `was_deleted` says whether a source was deleted on purpose.
     """
     for source, was_read in project.inventory.parsed.items():
-        if problem := project.inventory.incomplete.get(source, "" if was_read else "could not be read"):
+        unread = "" if was_read else "could not be read"
+        if problem := project.inventory.incomplete.get(source, unread):
             return f"the inventory source {Path(source).name} {problem}"
     if not digest:  # the sources were not recorded
         return ""

@@ -7,7 +7,7 @@ A prune needs this to tell why a resource is no longer asked for. Only some read
         content: "{{ text }}"           # only fills it, and is left out
       when: enabled                     # decides, if it is false
 
-`base.source.read_log` collects the reads of each such part, and this module sorts them into a `TaskReads`.
+`base.source.read_log` collects the reads of each keyword and option, and this module sorts them into a `TaskReads`.
 """
 
 from __future__ import annotations
@@ -74,12 +74,13 @@ class ReadLoggingMode(RunMode):
 class _LoggedTask(ReadLog):
     """One task on one host. It is the current `LOG` while the task runs, and so is told of each read.
 
-    Reads are filed by `Part`: a keyword and what tells it from others, such as `("option", "dest")`.
+    Reads are filed under what was being evaluated, a `read_log.Part` such as `("option", "dest")` or `("loop",)`.
     """
 
     def __init__(self, run: RunnableTask, task: Task) -> None:
         super().__init__()
-        self._run, self._task = run, task
+        self._run = run
+        self._task = task
         self._false_conditions = set[Part]()
         self._lists = set[Part]()  # the options whose value is a list
         self._item_keys: frozenset[str] | None = None
@@ -102,9 +103,10 @@ class _LoggedTask(ReadLog):
                 LOG.set(outer)
 
     def evaluate(self, part: Part, function: Callable[..., T], *args: Any) -> T:
-        is_listing = part == _LOOP or (part[0] == "option" and part[1] in _NAMING_OPTIONS)
-        # The log ends with the task, and so cannot follow the fields that other tasks get.
-        if is_listing and not self._sets_variables() and self._task.kind not in INCLUDES:
+        says_which_resources = part == _LOOP or (part[0] == "option" and part[1] in _NAMING_OPTIONS)
+        # With `listing`, reads that only fill a field of a list's items go into `fields` instead. The log ends with
+        # the task, and so cannot follow the fields that other tasks get.
+        if says_which_resources and not self._sets_variables() and self._task.kind not in INCLUDES:
             self.listing.add(id(self.parts.setdefault(part, set())))
         value = super().evaluate(part, function, *args)
         self._note_value(part, value)
@@ -119,9 +121,12 @@ class _LoggedTask(ReadLog):
 
         For a loop with a label, also note the keys that its items would have without it.
         """
-        keyword, loop_control = part[0], self._task.loop_control
-        if part == _LOOP and self.fields:  # an item is known by its key, so that decides which items there are
-            self.parts[part].update(*(self.fields.get(key_field(item), ()) for item in value if is_map(item)))
+        keyword = part[0]
+        loop_control = self._task.loop_control
+        if part == _LOOP and self.fields:  # an item is known by its key, so that field decides which items there are
+            for item in value:
+                if is_map(item):
+                    self.parts[part].update(self.fields.get(key_field(item), ()))
         if keyword == "when" and not value.holds:
             self._false_conditions.add(part)
         elif keyword == "option" and is_list(value):
@@ -177,7 +182,7 @@ class _LoggedTask(ReadLog):
         if keyword != "option" or part in self._lists or self._task.kind in INCLUDES:
             return "deciding"  # a loop, a list or an included file says how many resources there are
         _, option = part
-        # The name of an archive or patch is part of its identity.
+        # The name of an archive or patch goes into its identity.
         if option in _NAMING_OPTIONS or (option == "src" and traits.name in ("unarchive", "patch", "synchronize")):
             return "item_names" if is_loop else "deciding"  # an item's name cannot be why another item is missing
         return "" if option in _CONTENT_OPTIONS else "options"

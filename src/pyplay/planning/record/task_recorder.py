@@ -4,7 +4,7 @@ Each loop item gets an `ItemRecorder`, which sums up its module calls as a step.
 steps, and what the ledger is to learn from them, are attached to the task's result. That is how they reach the
 controller, which makes the plan or writes the ledger.
 
-A task runs under a *replay key*: a plan stores the task's lookups under that key, and its apply gets them back by it.
+The task runs under its replay key, so that an apply gets the same lookups and random values as its plan.
 """
 
 from __future__ import annotations
@@ -37,7 +37,8 @@ class TaskRecorder:
     """
 
     def __init__(self, run: TaskRun, ledger_view: LedgerView | None) -> None:
-        self._run, self._ledger_view = run, ledger_view
+        self._run = run
+        self._ledger_view = ledger_view
         self.positions: dict[int, tuple[int, Mapping[str, Any]]] = {}
         if ledger_view is not None:
             protect_prompt_answers(run.play, run.base)
@@ -63,13 +64,15 @@ class TaskRecorder:
     async def run_items(self, hooks: TaskHooks, *, sends_steps: bool = True) -> TaskResult:
         """Run the task's items, and return its result with the updates for the ledger and the steps attached."""
         finished = await self._run.run_items(hooks)
-        run, view = self._run, self._ledger_view
+        run = self._run
+        view = self._ledger_view
         if view is not None and finished.looped and finished.register and view.owes_change(run.host, run.task.address):
             finished = replace(finished, result={**finished.result, "changed": True})  # the item itself may be gone
         steps = tuple(step for ended in self._run.outcomes for step in steps_of(ended))
         if not steps:
             return finished
-        host, notes = str.__str__(self._run.host), None
+        host = str.__str__(self._run.host)
+        notes = None
         if self._ledger_view is not None:
             notes = self._ledger_view.notes(host, steps)
             self._ledger_view.lifecycle.result_received(host, steps)
@@ -77,12 +80,13 @@ class TaskRecorder:
 
 
 class RecordedTask(TaskHooks):
-    """A task that is recorded, but neither planned nor checked against a plan. `parts` returns those of an item."""
+    """A task that is recorded, but neither planned nor checked against a plan. `parts` gives an item's middleware."""
 
     def __init__(
         self, run: TaskRun, ledger_view: LedgerView | None, parts: Callable[[ItemRecorder], ItemParts]
     ) -> None:
-        self._recorder, self._parts = TaskRecorder(run, ledger_view), parts
+        self._recorder = TaskRecorder(run, ledger_view)
+        self._parts = parts
 
     def skipped(self) -> TaskResult | None:
         """Return the task's result if it can be told at once that `when` skips it."""

@@ -1,8 +1,9 @@
 """Remember which resources each task has changed, to decide whether a `replace_triggered_by` fires.
 
 With `replace_triggered_by: [Write config]`, a task's resource is replaced whenever that earlier task changes something.
-Each entry of the list is a *watch*. A plan may only know that the task *may* change something, so events say whether
-they are sure. The apply keeps a history of its own, and checks the watches again.
+A `Watch` is one item of that list: a task, and perhaps one of its loop items or attributes. A plan may only know that
+the task may change something, so events say whether they are sure. The apply keeps a history of its own, and checks the
+rule again.
 """
 
 from __future__ import annotations
@@ -29,8 +30,8 @@ class ChangeEvent(NamedTuple):
         change: The kind of change.
         attributes: The attributes that change, or None if any could.
         sure: Whether the change is certain.
-        scope: The machine or service that has the resource.
-        observed: All attributes of the resource, if it exists. A watch may name only these.
+        scope: Where the resource is.
+        observed: All attributes of the resource, if it exists. The rule may name only these.
     """
 
     key: str | None
@@ -48,7 +49,7 @@ class ChangeEvent(NamedTuple):
 
 
 class TriggerHistory:
-    """The events of each host, by the task's *address*: its name in plans and the ledger."""
+    """The events of each host, by the task's address."""
 
     def __init__(self) -> None:
         self._events: defaultdict[str, dict[str, list[ChangeEvent]]] = defaultdict(dict)
@@ -56,7 +57,6 @@ class TriggerHistory:
     def add(self, host: str, steps: Iterable[Step]) -> None:
         """Record the planned or applied `steps` of a task. There is one for each loop item."""
         for step in steps:
-            # A step is settled if no earlier task can make its prediction wrong.
             is_surely_unchanged = step.verdict is Verdict.NONE and step.settled and not step.replacement
             if not is_surely_unchanged:
                 self._events[host].setdefault(step.address, []).extend(_events_of(host, step))
@@ -89,7 +89,8 @@ def _events_of(host: str, step: Step) -> Iterator[ChangeEvent]:
     elif step.replacement is not None and step.replacement.forced:  # it is made anew, whatever its attributes
         yield ChangeEvent(key, Change.REPLACE, attributes=frozenset(), sure=step.replacement.sure, scope=scope)
     for resource in step.managed:
-        before, after = resource.before or {}, resource.after or {}
+        before = resource.before or {}
+        after = resource.after or {}
         observed = (*before, *after, *resource.unknown) if before else ()
         event = partial(ChangeEvent, key, resource.change, scope=resource.endpoint or scope, observed=observed)
         if not step.settled:

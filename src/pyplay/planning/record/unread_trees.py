@@ -28,10 +28,11 @@ _REASON = "rsync has sent it from another machine, so only a plan can compare it
 
 
 class UnreadTrees:
-    """Follows one apply of `stack`."""
+    """Collects the trees of one apply of `stack`."""
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
-        self._ledger, self._stack = ledger, stack
+        self._ledger = ledger
+        self._stack = stack
         self._trees: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host and destination: the task's name
 
     def add(self, result: TaskResult) -> None:
@@ -41,14 +42,17 @@ class UnreadTrees:
             is_sent = is_transfer(step.action) and args.get("mode") != "pull" and step.verdict is not Verdict.FAILURE
             if not is_sent or step.managed:
                 continue
-            dest, name = (_SECRET, _SECRET) if step.private else (str(args.get("dest")), step.name)
-            self._trees[result.host][dest] = name
+            if step.private:
+                self._trees[result.host][_SECRET] = _SECRET
+            else:
+                self._trees[result.host][str(args.get("dest"))] = step.name
 
     def record(self, finished: Collection[str], mask: Callable[[str], str]) -> None:
         """Write the trees. The hosts that have `finished` the whole playbook lose all others. Raises LedgerError."""
 
         def transaction() -> Transaction:
-            stored, changes = {each.name: each for each in self._ledger.documents(TREES)}, Transaction()
+            stored = {document.name: document for document in self._ledger.documents(TREES)}
+            changes = Transaction()
             for host in {*self._trees, *finished}:
                 name = dumps([self._stack, host])
                 document = stored.get(name) or Document(TREES, name)
@@ -64,10 +68,12 @@ class UnreadTrees:
 
 
 def unread_trees(ledger: Ledger, stack: str | None) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield each host with a tree of `stack`, or of any stack, and that tree as a drift report lists it."""
+    """Yield each host with a tree of `stack`, or of any stack, and that tree as `pyplay drift` lists it."""
     stacks = [stack] if stack else [each.name for each in ledger.documents(PROJECTS)]  # not their former names
     for document in ledger.documents(TREES):
         owner, host = json.loads(document.name)
-        for dest, task in document.body.items() if owner in stacks else ():
+        if owner not in stacks:
+            continue
+        for dest, task in document.body.items():
             names = {"scope": host, "kind": "tree", "id": dest, "tasks": [task], "for_hosts": [], "stacks": [owner]}
             yield host, names | {"reason": _REASON, "missed": False}

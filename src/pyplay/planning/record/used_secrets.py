@@ -1,4 +1,8 @@
-"""Tell the ledger which secrets a run has used, and where it may have written them. Every kind of run does so."""
+"""Tell the ledger which secrets a run has used, and where it may have written them. Every kind of run does so.
+
+A plain run may put a password into a file with `shell`. A later drift check must not show it in a diff, even without
+the vault. See `ledger.old_secrets` and `ledger.secret_runs` for what is stored.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,8 @@ class _UnreportedWork(ForwardingObserver):
             self.has_private_task |= result.private
             is_reported = self._is_recorded and traits.may_manage and not traits.is_third_party
             if traits.runs_command or (result.changed and traits.contacts_host and not is_reported):
-                self.hosts.update({place for place, _, _ in result.touched} or [result.delegate or result.host])
+                machines = {machine for machine, _, _ in result.touched}
+                self.hosts.update(machines or [result.delegate or result.host])
         super().result_received(iterator, task, result)
 
 
