@@ -37,17 +37,19 @@ class _Commit(NamedTuple):
 
 def git_of(project: Project) -> Git:
     """Return the repository that holds the playbooks of `project`."""
-    root, playbooks = root_of(project.settings, project.request), project.request.playbooks
+    root = root_of(project.settings, project.request)
+    playbooks = project.request.playbooks
     directory = Path(playbooks[0]).absolute().parent if playbooks else root
-    is_snapshot = ".pyplay" in directory.parts  # a playset runs each revision from another one, below the root
-    if is_snapshot:  # the times of its files say when it was unpacked
+    is_unpacked_revision = ".pyplay" in directory.parts  # a playset unpacks each revision there, below the root
+    if is_unpacked_revision:  # the times of its files only say when it was unpacked
         return Git(directory, directory)
     return Git(directory, root, cache(partial(_last_edit, project)))
 
 
 def _last_edit(project: Project) -> int:
     """Return when the newest file of the project's tasks, variables or inventory was written."""
-    loader, inventory = project.loader, project.inventory
+    loader = project.loader
+    inventory = project.inventory
     bases = {play.basedir for play in loader.plays.values()} | {files.basedir for files in inventory.vars_files}
     bases |= {role.path for role in loader.roles.values()}
     paths = {path for base in bases for pattern in _CONFIGURATION for path in Path(base).glob(pattern)}
@@ -66,15 +68,17 @@ class Git:
     """
 
     def __init__(self, directory: Path, root: Path, last_edit: Callable[[], int] = lambda: 0) -> None:
-        self._directory, self._root, self._last_edit = directory, root, last_edit
-        self._exists = any(os.path.lexists(place / ".git") for place in (self._directory, *self._directory.parents))
+        self._directory = directory
+        self._root = root
+        self._last_edit = last_edit
+        self._exists = any(os.path.lexists(ancestor / ".git") for ancestor in (directory, *directory.parents))
         self._answers: dict[tuple[str, ...], str | None] = {}
 
     def checkout(self) -> Checkout:
         """Return the checkout as it is now."""
         head = self._commit("HEAD")
         if not head or not self._ask("ls-tree", "HEAD"):  # a project may lie in a repository that does not track it
-            return Checkout(str(self._root), time=self._last_edit(), place=_place(self._directory.resolve()))
+            return Checkout(str(self._root), time=self._last_edit(), place=_directory_digest(self._directory.resolve()))
         # CI plans on a temporary merge commit. If the branch is then fast-forwarded, only its own commit survives.
         merged_branch = self._commit("HEAD^2")
         commit = merged_branch if merged_branch and merged_branch.tree == head.tree else head
@@ -84,7 +88,7 @@ class Git:
             commit=commit.name,
             time=commit.time,
             edits=_digest(edited_files) if edited_files else "",
-            place=_place(self._root),
+            place=_directory_digest(self._root),
             tree=commit.tree,
         )
 
@@ -97,9 +101,10 @@ class Git:
         return [_Commit(name, int(time), tree) for name, time, tree in map(str.split, lines)]
 
     def counterpart(self, earlier: Checkout) -> str:
-        """Return the commit that a squash or rebase has made of that of `earlier`, or else that commit itself.
+        """Return the commit of `earlier`, or the one that has replaced it here after a squash or rebase.
 
-        It has the same tree, and is not older: a revert also has the tree of an older commit, but is a new decision.
+        That one has the same tree, and is not older. An older commit with the same tree only means that `earlier` was a
+        revert, which is a new decision.
         """
         if not earlier.tree or self._is_ancestor(earlier.commit, "HEAD"):
             return earlier.commit
@@ -112,13 +117,15 @@ class Git:
         """Return what an apply from the checkout `earlier` had and this checkout lacks, or ""."""
         now = self.checkout()
         if not earlier.commit:  # it was not in git
-            # In the same place, older files are the user's own doing, such as a restored backup.
+            # In the same directory, older files are the user's own doing, such as a restored backup.
             is_older_copy = earlier.place not in ("", now.place) and 0 < self._last_edit() < earlier.time
             return "the newer files of another copy" if is_older_copy else ""
         if now.commit == earlier.commit:
             has_its_edits = earlier.edits in ("", now.edits) or earlier.place == now.place
             return "" if has_its_edits else "uncommitted changes"
-        return "" if now.commit and self._follows(earlier, now) else f"the commit {earlier.commit[:10]}"
+        if now.commit and self._follows(earlier, now):
+            return ""
+        return f"the commit {earlier.commit[:10]}"
 
     def _follows(self, earlier: Checkout, now: Checkout) -> bool:
         """Whether the commit of `now` comes after that of `earlier`."""
@@ -177,7 +184,7 @@ class Git:
         return None if done.returncode else os.fsdecode(done.stdout).strip()
 
 
-def _place(directory: Path) -> str:
+def _directory_digest(directory: Path) -> str:
     """Return a digest that tells this copy of a project from those in other directories or on other machines."""
     return _digest(f"{os.uname().nodename} {directory}")
 

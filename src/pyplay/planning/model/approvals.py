@@ -4,8 +4,7 @@ The apply runs the playbooks again, so it meets tasks, not steps. A step is foun
 in the loop. That may give several: a handler can run at several flushes, and an include for several items. The caller
 then chooses by the arguments.
 
-An *address* names a task across runs, as in `site.yml > Web > Copy key`. The *stable* address leaves out the loop items
-of includes, so all copies of an included task share it.
+Steps are indexed by their stable address, so the copies of an included task are found together.
 """
 
 from __future__ import annotations
@@ -57,21 +56,24 @@ class Approvals:
         return [step for step in steps if step.address == address] or steps
 
     def confirm(self, host: str, step: Step) -> None:
-        """Note that `step` has got its planned answer again, before the first task of `host`."""
+        """Note that the read of `step` gave its planned answer again, when it was repeated before the first task."""
         self._confirmed.add((host, id(step)))
 
     def is_own_work(self, host: str, step: Step) -> bool:
-        """Whether a difference at `step` can be put down to an earlier task that the plan could not see into.
+        """Whether a difference at `step` can be put down to an earlier task of this apply, and so is no contradiction.
 
-        What the step has found must have been unchanged when the apply began. The first check stops a host whose
-        resources differ, and confirms answers.
+        That needs an earlier task whose effects the plan could not predict, such as a command that counts as no
+        change. And what the step has found must have been unchanged when the apply began. For resources, the check
+        before the first task has made sure of that. For a module's answer, `confirm` must have been called.
         """
         return step.guessed and (not step.rests_on_answer or (host, id(step)) in self._confirmed)
 
     def awaits(self, host: str, attempt: Attempt | None) -> bool:
-        """Whether the plan has left open how a retried block ends, so that what the block reads may change."""
-        steps = self.host(host).steps if attempt else ()
-        start = attempt.address + SEPARATOR if attempt else ""
+        """Whether the plan has an undecided step in the retried block of `attempt`, so that its reads may change."""
+        if attempt is None:
+            return False
+        steps = self.host(host).steps
+        start = attempt.address + SEPARATOR
         return any(step.verdict is Verdict.UNDECIDED and step.address.startswith(start) for step in steps)
 
     def keys_from(self, host: str, address: str, item: int) -> set[str]:

@@ -1,12 +1,10 @@
 """Compare a plan with the ledger: when it is made, and again before it is applied.
 
 Check mode shows only that a file differs from its task. The ledger knows what was applied last, and so gives the
-*cause*: the playbook has changed, the host has drifted, or both.
+cause: the playbook has changed, the host has drifted, or both.
 
-The plan also notes the version of each entry that it changes, as part of its `Basis`. If another run has written one of
-them by the time of the apply, the plan is *stale*. This is optimistic locking, so planning needs no lock.
-
-The ledger is read by *scope*: the machine or server that has the resources.
+The plan also notes the version of each entry that it changes, in its `Basis`. If another run has written one of them by
+the time of the apply, the plan is stale. This is optimistic locking, so planning needs no lock.
 """
 
 from __future__ import annotations
@@ -73,7 +71,10 @@ def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[_Use]:
         for position, step in enumerate(plan.hosts[host].steps):
             for call in step.calls:
                 for resource in call.resources:
-                    if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope == scope:
+                    if resource.change is Change.READ:
+                        continue
+                    key = key_of(host, step, resource)
+                    if key.scope == scope:
                         yield _Use(key, host, position, call, resource)
 
 
@@ -127,7 +128,7 @@ def _add_causes(causes: Causes, uses: list[_Use], entries: Mapping[Key, LedgerEn
 
 
 def _with_arguments(entry: LedgerEntry | None) -> tuple[LedgerEntry | None, set[str]]:
-    """Return `entry`, condensed if many tasks manage it, and the digests of the arguments of all those tasks."""
+    """Return `entry`, and the digests of the arguments of all its claims. Very many claims are condensed to two."""
     if entry is None:
         return None, set()
     condensed = ClaimIndex(entry.claims).condense(entry) if len(entry.claims) > MANY_CLAIMS else entry
@@ -172,7 +173,8 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
         entries = ledger.entries(scope) if versions.changing or trusts_unchanged else {}
         by_id = {key.id: entry for key, entry in entries.items()}
         for resource, version in versions.changing.items():
-            if (entry := by_id.get(resource)) is not None and entry.version != version:
+            entry = by_id.get(resource)
+            if entry is not None and entry.version != version:
                 by = f" (last changed by run {entry.run})" if entry.run else ""
                 yield f"{entry.shown} has been recorded again{by}"
             elif entry is None and version:
@@ -188,7 +190,8 @@ def changes_by_others(plan: Plan, ledger: Ledger, run: str, reported: Container[
     if plan.ledger.lineage not in ("", ledger.lineage()):
         yield "the ledger has been replaced"
     for scope, hosts in hosts_by_scope(plan).items():
-        entries, changing = ledger.entries(scope), plan.ledger.versions[scope].changing
+        entries = ledger.entries(scope)
+        changing = plan.ledger.versions[scope].changing
         for key in dict.fromkeys(_keys(plan, scope, hosts)):
             entry = entries.get(key)
             is_own_write = key in reported or (entry is not None and entry.run == run)

@@ -27,10 +27,10 @@ from pyplay.planning.model.records import RECORDS, STORED_FIELD_NAMES, TAGS_OF_0
 from pyplay.planning.model.values import Pending
 from pyplay.tasks.contract.value_types import JSON_SCALARS, ValueType, makers_by_tag, tagged, text_parts
 
-_TAG = "$"  # `{"$": "step", "address": …}` is a record, and `{"$": "date", "v": […]}` a value with its parts
+_TAG = "$"  # `{"$": "step", "address": …}` is a record, and `{"$": "date", "v": […]}` a value with its arguments
 _ROW = "@"  # `{"@": 3}` is the value of row 3, counted from 0
 _TUPLE = "()"  # `{"()": [1, 2]}` is a tuple
-_MARKS = (_TAG, _ROW, _TUPLE)
+_RESERVED_KEYS = (_TAG, _ROW, _TUPLE)
 _dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 _TAGS: Mapping[type, str] = {
@@ -99,7 +99,7 @@ class _Encoder:
         self._shared: dict[int, tuple[dict[str, int], Any]] = {}  # by identity; holding the value keeps its id unique
 
     def data(self, value: Any) -> Any:
-        """Return `value` as JSON data. Scalar members are tested inline, which saves a call for each."""
+        """Return `value` as JSON data. Scalar items are tested inline, which saves a call for each."""
         kind: Any = value.__class__
         if kind in JSON_SCALARS:
             return value
@@ -110,23 +110,28 @@ class _Encoder:
         if shared := self._shared.get(id(value)):
             reference, _value = shared
             return reference
-        # A dict is written as it is if all its keys are plain strings, and none could be taken for a mark.
-        if kind is dict and value.keys().isdisjoint(_MARKS) and {str}.issuperset(map(type, value)):
+        # A dict is written as it is if all its keys are plain strings, and none of them is reserved.
+        if kind is dict and value.keys().isdisjoint(_RESERVED_KEYS) and {str}.issuperset(map(type, value)):
             data = {key: item if item.__class__ in JSON_SCALARS else self.data(item) for key, item in value.items()}
             return self._share(value, data) if self._share_maps else data
         if kind in _TYPES:
             tag, value_type = _TYPES[kind]
             return {_TAG: tag, "v": self.data(value_type.parts(value))}
-        return self._record(value, kind) if kind in _RECORD_TAGS else self.data(_as_builtin(value))
+        if kind in _RECORD_TAGS:
+            return self._record(value, kind)
+        return self.data(_as_builtin(value))
 
     def _record(self, value: Any, kind: Any) -> Any:
         """Return the data of a record, without the fields that have their default."""
         data: dict[str, Any] = {_TAG: _RECORD_TAGS[kind]}
         for name, stored, default in _fields(kind):
-            if (member := getattr(value, name)) is not default:
-                data[stored] = member if member.__class__ in JSON_SCALARS else self.data(member)
+            item = getattr(value, name)
+            if item is not default:
+                data[stored] = item if item.__class__ in JSON_SCALARS else self.data(item)
         is_mutable = kind.__hash__ is None
-        return data if is_mutable or isinstance(value, tuple) else self._share(value, data)
+        if is_mutable or isinstance(value, tuple):
+            return data
+        return self._share(value, data)
 
     def _share(self, value: Any, data: Any) -> dict[str, int]:
         """Return a reference to the row that holds `data`. Add that row if it is new."""

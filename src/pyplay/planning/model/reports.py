@@ -1,10 +1,8 @@
 """Convert the steps of a plan or run into reports for the ledger.
 
-A *report* pairs a resource with a claim.
-
-One step may give many: `apt: {name: nginx}` reports nginx, and each dependency as an *implied* resource. A claim holds
-all that is needed to check or remove the resource without the playbook: the module, its arguments, and how it
-connected.
+One step may give many: `apt: {name: nginx}` reports nginx, and each dependency as an implied resource. Each report has
+a claim, which holds all that is needed to check or remove the resource without the playbook: the module, its arguments,
+and its route.
 """
 
 from __future__ import annotations
@@ -37,7 +35,7 @@ def key_of(host: str, step: Step, resource: Resource) -> Key:
 
 
 def claimant_of(stack: str, host: str, step: Step) -> tuple[str, str, str, str]:
-    """Return the tuple that identifies the claims of a step (see `Claim.claimant`)."""
+    """Return who makes the claims of `step`: its stack, host, task and loop item (see `Claim.claimant`)."""
     return stack, host, step.address, step.key
 
 
@@ -46,8 +44,8 @@ def reports_of(
 ) -> Iterator[Report]:
     """Yield a report for each resource that `step` manages. A call that failed reports only what it changed.
 
-    `stack` names the playbook's share of the ledger, and `sources` identifies the inventory. Without `with_blobs`, the
-    reports have only the digest of the arguments, and not their stored form.
+    `sources` identifies the inventory. Without `with_blobs`, the reports have only the digest of the arguments, and not
+    their stored form.
     """
     replaced = step.replacement.resources | step.replacement.reapplied if step.replacement else ()
     for call in step.calls:
@@ -58,7 +56,8 @@ def reports_of(
         if with_blobs:
             digest, blob = codec.arguments(args, call.secret)
         else:
-            digest, blob = codec.arguments_digest(args, call.secret), b""
+            digest = codec.arguments_digest(args, call.secret)
+            blob = b""
         named = [resource.id for resource in managed if not resource.implied]
         tainted = step.tainted or call.failed
 
@@ -67,7 +66,7 @@ def reports_of(
         along = sources_of_implied(managed) if has_implied else ()
         has_secret_source = has_implied and _has_secret_identity(call)
 
-        # These decide which attributes are *watched* for drift. The identity of a line or block is `FILE#SELECTOR`.
+        # These decide which attributes can drift. The identity of a line or block is `FILE#SELECTOR`.
         edits_lines = any("#" in identity and kind != "path" for kind, identity in named)
         pins_version = any(map(_has_version, managed)) and is_pinned(args)
 
@@ -88,7 +87,8 @@ def reports_of(
                 "place": task_place(step) if _is_name_secret(resource, step) else "",
             }
             claim = _claim(stack, host, step, call, fields)
-            key, replaces = key_of(host, step, resource), resource.id in replaced
+            key = key_of(host, step, resource)
+            replaces = resource.id in replaced
             yield Report(key=key, claim=claim, resource=resource, tainted=tainted, replaces=replaces, blob=blob)
 
 
@@ -127,21 +127,27 @@ def _has_version(resource: Resource) -> bool:
 def _not_ignored(attributes: tuple[str, ...], step: Step) -> tuple[str, ...]:
     """Return `attributes` without those that the task lists under `ignore_changes`."""
     ignored = step.lifecycle.get("ignore_changes", ())
-    return () if "all" in ignored else tuple(name for name in attributes if name.partition(":")[0] not in ignored)
+    if "all" in ignored:
+        return ()
+    return tuple(name for name in attributes if name.partition(":")[0] not in ignored)  # `groups:adm` is `groups`
 
 
 def _is_name_secret(resource: Resource, step: Step) -> bool:
-    return IDENTITY in resource.secret or (
-        SELECTOR in resource.secret and (step.private or SECRET_TEXT in resource.secret)
-    )
+    if IDENTITY in resource.secret:
+        return True
+    return SELECTOR in resource.secret and (step.private or SECRET_TEXT in resource.secret)
 
 
 def task_place(step: Step) -> str:
     """Return a text such as `site.yml:7, item 2`, which is the same in every checkout."""
-    path, _, line = step.place.rpartition(":")[0].rpartition(":")
-    return path and f"{path_in_project(path)}:{line}" + (
-        f", item {step.item + 1}" if step.key or step.is_private_item else ""
-    )
+    path_and_line, _, _column = step.place.rpartition(":")
+    path, _, line = path_and_line.rpartition(":")
+    if not path:
+        return ""
+    text = f"{path_in_project(path)}:{line}"
+    if step.key or step.is_private_item:
+        text += f", item {step.item + 1}"
+    return text
 
 
 def _has_secret_identity(call: Call) -> bool:
