@@ -34,29 +34,55 @@ LEFT = LedgerEntry(key=KEY, attributes=A, ownership=OWNED, ended=(claim(),))
 @pytest.mark.parametrize(
     ("recorded", "change", "ownership", "original"),
     [
-        (None, resource(None, A), OWNED, None),
-        (None, resource(A, A), OBSERVED, None),
-        (None, resource(A, B), ADOPTED, A),
-        (None, resource(A, None), ADOPTED, A),
-        (None, resource(A, A, change="update"), ADOPTED, A),
-        (entry(A, ownership=OWNED), resource(A, B), OWNED, None),
-        (entry(None, ownership=OWNED), resource(None, A), OWNED, None),
-        (entry(None, ownership=OWNED), resource(A, A), OBSERVED, None),
-        (entry(None, ownership=ADOPTED, original=B), resource(A, A), ADOPTED, B),
-        (entry(None), resource(None, A), OWNED, None),
-        (entry(A, claim(run="new")), resource(None, A), OWNED, None),
+        pytest.param(None, resource(None, A), OWNED, None, id="created is owned"),
+        pytest.param(None, resource(A, A), OBSERVED, None, id="found as wanted is observed"),
+        pytest.param(None, resource(A, B), ADOPTED, A, id="updated is adopted"),
+        pytest.param(None, resource(A, None), ADOPTED, A, id="removed is adopted"),
+        pytest.param(None, resource(A, A, change="update"), ADOPTED, A, id="an update that no attribute shows adopts"),
+        pytest.param(entry(A, ownership=OWNED), resource(A, B), OWNED, None, id="owned stays owned after an update"),
+        pytest.param(
+            entry(None, ownership=OWNED), resource(None, A), OWNED, None, id="owned, gone and created again is owned"
+        ),
+        pytest.param(
+            entry(None, ownership=OWNED),
+            resource(A, A),
+            OBSERVED,
+            None,
+            id="owned, gone and created by another is observed",
+        ),
+        pytest.param(
+            entry(None, ownership=ADOPTED, original=B),
+            resource(A, A),
+            ADOPTED,
+            B,
+            id="adopted, gone and back stays adopted",
+        ),
+        pytest.param(entry(None), resource(None, A), OWNED, None, id="recorded as absent and created is owned"),
+        pytest.param(
+            entry(A, claim(run="new")),
+            resource(None, A),
+            OWNED,
+            None,
+            id="created by a host that reports late is owned",
+        ),
         # Drift is no part of the original, and its repair adopts nothing.
-        (entry(A), resource(None, A), ADOPTED, A),
-        (entry(A), resource(B, A), OBSERVED, None),
-        (entry(None), resource(A, None), OBSERVED, None),
-        (entry(A), resource(B, C), ADOPTED, A),
-        (entry(A), resource(LINK, C), ADOPTED, A),
-        (entry(A), resource(state("b", owner=1), state("b", owner=2)), ADOPTED, state("b", owner=1)),
-        (entry(B, original=A), resource(B, A), OBSERVED, A),
+        pytest.param(entry(A), resource(None, A), ADOPTED, A, id="deleted by hand and created again is adopted"),
+        pytest.param(entry(A), resource(B, A), OBSERVED, None, id="repairing drift adopts nothing"),
+        pytest.param(entry(None), resource(A, None), OBSERVED, None, id="removing what came by hand adopts nothing"),
+        pytest.param(entry(A), resource(B, C), ADOPTED, A, id="a drifted mode is not the original"),
+        pytest.param(entry(A), resource(LINK, C), ADOPTED, A, id="a drifted type is not the original"),
+        pytest.param(
+            entry(A),
+            resource(state("b", owner=1), state("b", owner=2)),
+            ADOPTED,
+            state("b", owner=1),
+            id="an unmanaged attribute is taken as found",
+        ),
+        pytest.param(entry(B, original=A), resource(B, A), OBSERVED, A, id="returning to the original adopts nothing"),
         # What a prune has left is still ours, unless it has changed since.
-        (LEFT, resource(A, A), OWNED, None),
-        (LEFT, resource(B, B), OBSERVED, None),
-        (LEFT, resource(None, None), OBSERVED, None),
+        pytest.param(LEFT, resource(A, A), OWNED, None, id="left and unchanged stays owned"),
+        pytest.param(LEFT, resource(B, B), OBSERVED, None, id="left and changed since is observed"),
+        pytest.param(LEFT, resource(None, None), OBSERVED, None, id="left and gone since is observed"),
     ],
 )
 def test_ownership_and_the_original_state(recorded, change, ownership, original):
@@ -70,15 +96,31 @@ LOST = Unreadable("x")
 @pytest.mark.parametrize(
     ("recorded", "change", "attributes"),
     [
-        (state("a", owner=1), resource(state("b", owner=2), state("b", owner=2)), state("b", owner=1)),
-        (state("a", owner=1), resource(state("a", owner=2), state("a", owner=3)), state("a", owner=3)),
-        (state("a", owner=1), resource(None, A), A),
-        (state("a", owner=1), resource(LINK, LINK), LINK),
-        (A, resource(A, state("a", file_content="1"), change="none"), A),
-        (
+        pytest.param(
+            state("a", owner=1),
+            resource(state("b", owner=2), state("b", owner=2)),
+            state("b", owner=1),
+            id="an unmanaged attribute keeps its recorded value",
+        ),
+        pytest.param(
+            state("a", owner=1),
+            resource(state("a", owner=2), state("a", owner=3)),
+            state("a", owner=3),
+            id="a changed attribute is renewed",
+        ),
+        pytest.param(state("a", owner=1), resource(None, A), A, id="creating replaces all attributes"),
+        pytest.param(state("a", owner=1), resource(LINK, LINK), LINK, id="another type replaces all attributes"),
+        pytest.param(
+            A,
+            resource(A, state("a", file_content="1"), change="none"),
+            A,
+            id="the digest of the whole file is left out",
+        ),
+        pytest.param(
             state("a", owner=LOST, content=LOST),
             resource(*[state("a", owner=1, content=1)] * 2),
             state("a", owner=1, content=LOST),
+            id="a lost value is read anew, but not content",
         ),
     ],
 )
@@ -89,9 +131,9 @@ def test_a_report_renews_only_what_its_task_manages_or_has_changed(recorded, cha
 @pytest.mark.parametrize(
     ("was_tainted", "change", "taints", "is_tainted", "run"),
     [
-        (True, resource(A, A), False, True, "old"),
-        (True, resource(A, B), False, False, "new"),
-        (False, resource(A, B), True, True, "new"),
+        pytest.param(True, resource(A, A), False, True, "old", id="no change keeps the taint"),
+        pytest.param(True, resource(A, B), False, False, "new", id="a change ends it"),
+        pytest.param(False, resource(A, B), True, True, "new", id="a failed change taints"),
     ],
 )
 def test_a_change_ends_a_taint(was_tainted, change, taints, is_tainted, run):
@@ -102,10 +144,17 @@ def test_a_change_ends_a_taint(was_tainted, change, taints, is_tainted, run):
 @pytest.mark.parametrize(
     ("by", "change", "claims"),
     [
-        (claim(), resource(A, A), [("a", 1, "old"), ("b", 2, "old")]),
-        (claim(), resource(A, B), [("b", 2, "old"), ("a", 1, "new")]),
-        (claim(name="renamed"), resource(A, A), [("b", 2, "old"), ("a", 1, "new")]),
-        (claim("c"), resource(A, A), [("a", 1, "old"), ("b", 2, "old"), ("c", 9, "new")]),
+        pytest.param(claim(), resource(A, A), [("a", 1, "old"), ("b", 2, "old")], id="a repeated claim stays as it is"),
+        pytest.param(claim(), resource(A, B), [("b", 2, "old"), ("a", 1, "new")], id="a change moves the claim last"),
+        pytest.param(
+            claim(name="renamed"), resource(A, A), [("b", 2, "old"), ("a", 1, "new")], id="an edited claim moves last"
+        ),
+        pytest.param(
+            claim("c"),
+            resource(A, A),
+            [("a", 1, "old"), ("b", 2, "old"), ("c", 9, "new")],
+            id="a new claim gets a new order",
+        ),
     ],
 )
 def test_the_newest_claim_comes_last_and_keeps_its_order(by, change, claims):
@@ -116,10 +165,22 @@ def test_the_newest_claim_comes_last_and_keeps_its_order(by, change, claims):
 @pytest.mark.parametrize(
     ("old", "new", "rules"),
     [
-        ({"prevent_destroy": True, "place": "p"}, {}, {"prevent_destroy": True, "place": "p"}),
-        ({"prevent_destroy": True}, {"prevent_destroy": False}, {"prevent_destroy": False, "place": None}),
-        ({WATCHES: [1]}, {WATCHES: None}, {WATCHES: [1]}),
-        ({WATCHES: [1]}, {}, {}),
+        pytest.param(
+            {"prevent_destroy": True, "place": "p"},
+            {},
+            {"prevent_destroy": True, "place": "p"},
+            id="prevent_destroy outlasts its deletion",
+        ),
+        pytest.param(
+            {"prevent_destroy": True},
+            {"prevent_destroy": False},
+            {"prevent_destroy": False, "place": None},
+            id="false lifts prevent_destroy",
+        ),
+        pytest.param(
+            {WATCHES: [1]}, {WATCHES: None}, {WATCHES: [1]}, id="an unresolved trigger keeps the recorded one"
+        ),
+        pytest.param({WATCHES: [1]}, {}, {}, id="a deleted trigger ends"),
     ],
 )
 def test_which_rules_outlast_a_report_without_them(old, new, rules):
@@ -129,11 +190,20 @@ def test_which_rules_outlast_a_report_without_them(old, new, rules):
 @pytest.mark.parametrize(
     ("old", "new", "secret"),
     [
-        (("mode",), ("content",), ("content", "mode")),
-        ((f"{LAYOUT}2", SECRET_TEXT), (f"{LAYOUT}1",), (f"{LAYOUT}1", SECRET_TEXT)),
-        ((), (f"{LAYOUT}1",), ()),
-        ((*map(str, range(299)), "mode"), (), (*sorted(map(str, range(299))), "mode")),
-        ((*map(str, range(300)), "mode", "content"), (), ("content", "mode")),
+        pytest.param(("mode",), ("content",), ("content", "mode"), id="names add up"),
+        pytest.param(
+            (f"{LAYOUT}2", SECRET_TEXT), (f"{LAYOUT}1",), (f"{LAYOUT}1", SECRET_TEXT), id="the newest layout is kept"
+        ),
+        pytest.param((), (f"{LAYOUT}1",), (), id="no layout without secret text"),
+        pytest.param(
+            (*map(str, range(299)), "mode"), (), (*sorted(map(str, range(299))), "mode"), id="300 names are all kept"
+        ),
+        pytest.param(
+            (*map(str, range(300)), "mode", "content"),
+            (),
+            ("content", "mode"),
+            id="of more names only those in use are kept",
+        ),
     ],
 )
 def test_what_was_secret_stays_secret(old, new, secret):
@@ -146,13 +216,31 @@ KEPT = {"content": "text", "written": "2", "edits": [1]}
 @pytest.mark.parametrize(
     ("recorded", "found", "older", "kept"),
     [
-        (None, {"content": "1"}, {}, KEPT),
-        ({"content": "1"}, {"content": "1"}, {}, KEPT),
-        ({"live": "1"}, {"live": "x"}, {}, KEPT | {"live": "1"}),
-        ({"content": "1"}, {"content": "x"}, {}, {"content": False, "written": "2"}),
-        ({"content": "2"}, {"content": "x"}, {}, {}),
-        ({"content": "2"}, {"content": "x"}, {"content": "first"}, {"content": False, "written": "2"}),
-        ({}, None, {}, {"content": "text", "written": "2"}),
+        pytest.param(None, {"content": "1"}, {}, KEPT, id="nothing was recorded"),
+        pytest.param({"content": "1"}, {"content": "1"}, {}, KEPT, id="no drift"),
+        pytest.param(
+            {"live": "1"},
+            {"live": "x"},
+            {},
+            KEPT | {"live": "1"},
+            id="a drifted live value gives way to the recorded one",
+        ),
+        pytest.param(
+            {"content": "1"},
+            {"content": "x"},
+            {},
+            {"content": False, "written": "2"},
+            id="drifted content is not saved",
+        ),
+        pytest.param({"content": "2"}, {"content": "x"}, {}, {}, id="a repair of the content saves nothing"),
+        pytest.param(
+            {"content": "2"},
+            {"content": "x"},
+            {"content": "first"},
+            {"content": False, "written": "2"},
+            id="a repair after saved content is noted",
+        ),
+        pytest.param({}, None, {}, {"content": "text", "written": "2"}, id="a deleted file loses its edits"),
     ],
 )
 def test_undo_data_never_bring_drift_back(recorded, found, older, kept):
@@ -160,7 +248,10 @@ def test_undo_data_never_bring_drift_back(recorded, found, older, kept):
     assert undo_data_without_drift(previous, resource(found, {"content": "2"}, kept=KEPT), older) == kept
 
 
-@pytest.mark.parametrize(("address", "displaced"), [("a", ["a"]), ("new", ["a", "b"])])
+@pytest.mark.parametrize(
+    ("address", "displaced"),
+    [pytest.param("a", ["a"], id="a known task"), pytest.param("new", ["a", "b"], id="a new task")],
+)
 def test_an_undo_brings_back_the_earlier_claim_of_a_task_or_else_those_of_its_host(address, displaced):
     before = entry(A, claim(), claim("b"), claim("c", host="g"), claim("d", stack="t"))
     assert [each.address for each in displaced_by(before, claim(address)).claims] == displaced
