@@ -21,10 +21,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.shapes import is_list
 from pyplay.ledger.documents import INTENT, MACHINE, VOID
 from pyplay.ledger.errors import abridged
 from pyplay.ledger.model import ACTION, Key, Transaction
@@ -254,11 +255,11 @@ def _swap_entries(
         transaction.put.append(replace(document, body={"machine": known, "entries": rows}))
     for document in ledger.documents(VOID, f"{scope} "):
         name, _, suffix = document.name.rpartition(" ")
-        body: Machine = document.body
-        if isinstance(document.body, list):
+        body: Any = document.body
+        if is_list(body):
             # An older document holds only the entries, and is named after the machine id or the host key.
             id_name = "id" if seen["id"] else "host_key"
-            body = {"machine": {id_name: suffix or "?"}, "entries": cast("list[Any]", document.body)}
+            body = {"machine": {id_name: suffix or "?"}, "entries": body}
         if name == scope and is_proven(body["machine"], seen):
             transaction.remove.append(document)
             for kind, stored_name, stored in body["entries"]:

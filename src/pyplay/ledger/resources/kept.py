@@ -113,7 +113,7 @@ def without_secrets(kept: JsonObject, secret: Collection[str]) -> dict[str, Any]
 
     `secret` names the resource's secret attributes. File contents are always treated as secret.
     """
-    hidden = set(_ALWAYS_SECRET)
+    hidden: set[str] = set(_ALWAYS_SECRET)
     if "content" in secret:
         hidden.add("written")
     if secret:
