@@ -1,7 +1,8 @@
-"""Decide which of a task's arguments its entry shows: all those that the rest of the entry does not.
+"""Decide which of a task's arguments a plan shows: all those that its other lines about the task do not.
 
-The title, the attributes and the diff usually say everything. But a request has no resource, a download has no diff,
-and `recurse` is no attribute.
+The title, the attributes and the diff usually say everything. `~ path /etc/motd` with `mode: 0644 -> 0600` needs no
+`path` or `mode` argument below it. But a request has no resource, a download has no diff, and `recurse` is no
+attribute.
 
 The table of a built-in module says which of its options are secret. For a third-party module, the step has what its
 source says of `no_log`. Any other option of such a module is hidden if its name or its value looks like a secret.
@@ -49,14 +50,21 @@ class ShownArguments:
     """The arguments of `step`, which has no `no_log`. `hide` masks the secrets in a value."""
 
     def __init__(self, step: Step, hide: Callable[[Any], Any]) -> None:
-        self._step, self._hide = step, hide
+        self._step = step
+        self._hide = hide
         self._traits = traits_of(step.action)
-        self._table = builtin_table(self._traits.name)
+        self._table = builtin_table(self._traits.name)  # its `names` map each alias to the option's main name
         self._given = step.arguments or step.shown_arguments or {}
-        required = (name for name in self._given if self._option(name).get("required"))
-        candidates = (*SUBJECTS, *sorted(required, key=self._position)) if self._traits.contacts_host else SUBJECTS
-        aliases = (name for name in self._given if self._table.names.get(name) in SUBJECTS)
-        self._subject = next((name for name in (*candidates, *aliases) if self._given.get(name)), "")
+        self._subject = self._subject_option()
+
+    def _subject_option(self) -> str:
+        """Return the name of the argument that best says what the task acts on, or "" if there is none."""
+        candidates: list[str] = list(SUBJECTS)
+        if self._traits.contacts_host:
+            required = [name for name in self._given if self._option(name).get("required")]
+            candidates += sorted(required, key=self._position)
+        candidates += [alias for alias in self._given if self._table.names.get(alias) in SUBJECTS]
+        return next((name for name in candidates if self._given.get(name)), "")
 
     def subject(self) -> str:
         """Return a short description of what the task acts on, such as `nginx (present)`."""
@@ -73,62 +81,85 @@ class ShownArguments:
 
     def requested(self, resource: Resource) -> dict[str, Any]:
         """Return what the task asks of those attributes of `resource` whose full value is not known."""
-        unknown = set[str]() if resource.implied else set(resource.unknown) - DIGESTS
+        if resource.implied:
+            return {}
+        unknown = set(resource.unknown) - DIGESTS
         names = {self._table.names.get(name, ""): name for name, value in self._given.items() if value is not None}
         return {attribute: self._shown(name) for attribute, name in names.items() if attribute in unknown}
 
     def others(self, *, with_text: bool) -> dict[str, Any]:
         """Return the arguments that nothing else shows. Unless `with_text`, omit those that may be a file's text."""
-        step, traits = self._step, self._traits
+        step = self._step
+        traits = self._traits
         may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
         is_idle = step.verdict is Verdict.NONE and (step.settled or step.is_expected_idle)
         if not may_change or is_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
             return {}
         if traits.is_third_party and step.diffs:  # it has said what it does, as with the commands of a device
             return {}
-        has_own_title = step.verdict not in (Verdict.CHANGE, Verdict.NONE)
-        listed = step.preview or (() if has_own_title else step.resources)
+        # Such a step has one title for each resource. Any other has one with its module and `subject()`.
+        is_titled_by_resources = step.verdict in (Verdict.CHANGE, Verdict.NONE)
+        listed = step.preview
+        if not listed and is_titled_by_resources:
+            listed = step.resources
         resources = [resource for resource in listed if not resource.implied]
-        said = {*self._said_by(resources), *(self._in_subject() if has_own_title else ())}
-        with_text = with_text and not (resources and all(map(_keeps_content, resources)))
-        arguments = {
-            self._hide(name): self._shown(name)
-            for name in self._given
-            if name not in said and not self._is_default(name) and (with_text or not self._may_be_text(name))
+        already_shown = self._shown_by(resources)
+        if not is_titled_by_resources:
+            already_shown.update(self._in_subject())
+        if resources and all(map(_keeps_content, resources)):
+            with_text = False
+
+        arguments: dict[str, Any] = {}
+        for name in self._given:
+            if name in already_shown or self._is_default(name):
+                continue
+            if with_text or not self._may_be_text(name):
+                arguments[self._hide(name)] = self._shown(name)
+        keywords = {
+            name: self._without_likely_secrets(name, self._hide(value), {})
+            for name, value in step.shown_keywords.items()
         }
-        keywords = {name: self._guessed(name, self._hide(value), {}) for name, value in step.shown_keywords.items()}
         return keywords | arguments
 
     def _in_subject(self) -> list[str]:
+        """Return the names of the arguments that `subject` shows."""
         if not self._subject:
             return [name for name, flag in self._given.items() if flag is True and not self._traits.is_third_party]
         has_state = self._subject != "state" and isinstance(self._given.get("state"), str)
         return [self._subject, "state"] if has_state else [self._subject]
 
-    def _said_by(self, resources: Sequence[Resource]) -> set[str]:
-        """Return the arguments that the signs, names and attributes of `resources` stand for."""
+    def _shown_by(self, resources: Sequence[Resource]) -> set[str]:
+        """Return the arguments that the signs, names and attributes of `resources` already show.
+
+        `+ package nginx` shows both `name: nginx` and `state: present`.
+        """
         if not resources:
             return set()
         # With `recurse`, a mode that is right for the directory may still be new for its files.
-        reaches_further = self._traits.observed and not self._traits.is_observed(self._given)
-        attributes, words = set[str](), {"present"}
+        affects_more_files = self._traits.observed and not self._traits.is_observed(self._given)
+        shown_attributes = set[str]()
+        shown_values = {"present"}
         if any(resource.changes for resource in resources):
-            words.add("absent")
+            shown_values.add("absent")
         for resource in resources:
-            before, after = resource.before or {}, resource.after or {}
-            attributes.update(name for name in after if not reaches_further or before.get(name) != after[name])
-            attributes.update(resource.unknown)
+            before = resource.before or {}
+            after = resource.after or {}
+            shown_attributes.update(name for name in after if not affects_more_files or before.get(name) != after[name])
+            shown_attributes.update(resource.unknown)
             identity = resource.id.identity
-            words.update(re.split(r"[#:=\s]", identity), (identity, identity.removesuffix(".service")))
-            words.update(str(after[name]) for name in ("type", "target") if name in after)
-        attributes.discard("content")  # only a diff shows that
-        # The resource has the real path, which may be spelled differently.
-        said = {self._subject} if self._table.names.get(self._subject) in ("dest", "path") else set[str]()
+            shown_values.update(re.split(r"[#:=\s]", identity), (identity, identity.removesuffix(".service")))
+            shown_values.update(str(after[name]) for name in ("type", "target") if name in after)
+        shown_attributes.discard("content")  # only a diff shows that
+
+        shown = set[str]()
+        if self._table.names.get(self._subject) in ("dest", "path"):
+            shown.add(self._subject)  # the resource has the real path, which may be spelled differently
         for name, value in self._given.items():
-            members = value if is_list(value) else [value]
-            if self._table.names.get(name) in attributes or (members and words.issuperset(map(str, members))):
-                said.add(name)
-        return {name for name in said if self._step.assumed or is_known(self._given[name])}
+            values = value if is_list(value) else [value]
+            is_value_shown = values and shown_values.issuperset(map(str, values))
+            if is_value_shown or self._table.names.get(name) in shown_attributes:
+                shown.add(name)
+        return {name for name in shown if self._step.assumed or is_known(self._given[name])}
 
     def _may_be_text(self, name: str) -> bool:
         return self._option(name).get("type") != "bool" and self._table.names.get(name) not in _FILE_OPTIONS
@@ -151,24 +182,25 @@ class ShownArguments:
 
     def _shown(self, name: str) -> Any:
         """Return the value of an argument without its secrets."""
-        option, value = self._option(name), self._hide(self._value(name))
+        option = self._option(name)
+        value = self._hide(self._value(name))
         if self._traits.is_third_party:
-            return self._guessed(name, value, self._given)
+            return self._without_likely_secrets(name, value, self._given)
         is_secret = option.get("no_log") if option else may_be_secret(name)
         if is_secret or self._table.names.get(name) in self._traits.confidential:
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         return without_credentials(value)
 
-    def _guessed(self, name: str, value: Any, siblings: Mapping[str, Any]) -> Any:
-        """Return the `value` of the option `name` without what may be secret. `siblings` stand beside it."""
+    def _without_likely_secrets(self, name: str, value: Any, siblings: Mapping[str, Any]) -> Any:
+        """Return the `value` of the option `name` without what may be secret. `siblings` are the options beside it."""
         if isinstance(value, bool):
             return value
         if self._step.no_log_options.get(name, _is_named_like_secret(name, siblings)):
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         if is_map(value):
-            return {key: self._guessed(str(key), member, value) for key, member in value.items()}
+            return {key: self._without_likely_secrets(str(key), member, value) for key, member in value.items()}
         if is_list(value):
-            return [self._guessed("", each, {}) for each in _member(value)]
+            return [self._without_likely_secrets("", each, {}) for each in _masked_element(value)]
         if isinstance(value, str) and _is_like_secret(value):
             return MASK
         return without_credentials(value)
@@ -203,34 +235,35 @@ def _with_known_parts(value: Any) -> Any:
 def without_credentials(value: Any) -> Any:
     """Return `value` with a mask for whatever has a name that hints at a secret, at any depth."""
     if is_map(value):
-        return {name: _named(str(name), member) for name, member in value.items()}
+        return {name: _masked_by_name(str(name), member) for name, member in value.items()}
     if is_list(value):
-        return list(map(_member, value))
-    return _text(value) if isinstance(value, str) else value
+        return list(map(_masked_element, value))
+    return _masked_text(value) if isinstance(value, str) else value
 
 
-def _named(name: str, value: Any) -> Any:
+def _masked_by_name(name: str, value: Any) -> Any:
     return MASK if may_be_secret(name) and not isinstance(value, bool) else without_credentials(value)
 
 
-def _member(value: Any) -> Any:
-    """Mask a member of a list. The fields of a form may be given as pairs of a name and a value."""
+def _masked_element(value: Any) -> Any:
+    """Mask an element of a list. The fields of a form may be given as pairs of a name and a value."""
     if is_list(value) and len(value) == 2 and isinstance(value[0], str):
-        return [_text(value[0]), _named(value[0], value[1])]
+        return [_masked_text(value[0]), _masked_by_name(value[0], value[1])]
     return without_credentials(value)
 
 
-def _text(text: str) -> str:
+def _masked_text(text: str) -> str:
+    """Mask the secrets in a text, which may be JSON, a URL, a header or an encoded form."""
     if text.lstrip().startswith(("{", "[")):
         with suppress(ValueError, RecursionError):
             data = json.loads(text)
             shown = without_credentials(data)
             return text if shown == data else json.dumps(shown)
     text = _SCHEME.sub(rf"\1{MASK}", mask_logins(text))
-    return "".join(map(_field, _NEXT_FIELD.split(text)))
+    return "".join(map(_masked_field, _NEXT_FIELD.split(text)))
 
 
-def _field(text: str) -> str:
+def _masked_field(text: str) -> str:
     """Cut `text` off where a secret begins, since nothing tells where it ends."""
     if text.startswith(("http://", "https://")):
         text = "/".join(MASK if _looks_random(part) else part for part in text.split("/"))

@@ -1,6 +1,7 @@
 """Find the conditions that several undecided steps in a row share, as the tasks of a block with `when` do.
 
-The text of a plan says such a condition once, above them. The input and the output are steps of the plan's document.
+The text of a plan says such a condition once, above them: `the next 3 entries run only when: check.rc == 0`. The input
+and the output are steps of the plan's document.
 """
 
 from __future__ import annotations
@@ -18,36 +19,47 @@ _AND = " and "
 
 
 def by_shared_condition(steps: Iterable[JsonObject]) -> Iterator[tuple[str, list[JsonObject]]]:
-    """Yield `steps` in stretches, each after the condition that they share, or "". They keep only their others.
+    """Split `steps` into consecutive groups, and yield `(shared condition, steps)` for each. The condition may be "".
 
-    If all steps of a stretch are expected to run, they get the key `is_said_to_run`.
+    A shared condition is taken out of each step's own. The step's key `is_said_to_run` then tells whether the line
+    above the group says that they are all expected to run.
     """
-    for condition, adjacent in groupby(steps, lambda step: _parts(step)[0]):
-        stretch = list(adjacent)
-        if not condition or len(stretch) < _MANY:
-            yield "", stretch
-        else:
-            said = {"is_said_to_run": all(step.get("expected") == "runs" for step in stretch)}
-            yield condition, [{**step, **said, "condition": _joined(_parts(step)[1:])} for step in stretch]
+    for condition, adjacent in groupby(steps, lambda step: _conditions_of(step)[0]):
+        group = list(adjacent)
+        if not condition or len(group) < _MANY:
+            yield "", group
+            continue
+        all_run = all(step.get("expected") == "runs" for step in group)
+        shortened: list[JsonObject] = []
+        for step in group:
+            other_conditions = _joined(_conditions_of(step)[1:])
+            shortened.append({**step, "is_said_to_run": all_run, "condition": other_conditions})
+        yield condition, shortened
 
 
-def _parts(step: JsonObject) -> list[str]:
+def _conditions_of(step: JsonObject) -> list[str]:
     """Return the conditions of `step`, the outermost first. A document has several as `(a) and (b)`."""
     if step["verdict"] != "undecided" or step.get("private"):  # hidden conditions only look alike
         return [""]
     text: str = step.get("condition", "")
-    parts: list[str] = []
-    depth = start = 0
+    conditions: list[str] = []
+    depth = 0  # of parentheses
+    start = 0  # where the current condition begins
     for position, character in enumerate(text):
-        depth += {"(": 1, ")": -1}.get(character, 0)
+        if character == "(":
+            depth += 1
+        elif character == ")":
+            depth -= 1
         if depth == 0 and position >= start:
-            is_whole_part = character == ")" and text[start] == "("
-            if not is_whole_part or text[position + 1 : position + 1 + len(_AND)] not in (_AND, ""):
+            # Any other form than `(…) and (…)`, such as `(a) or (b)`, is a single condition.
+            is_in_parentheses = character == ")" and text[start] == "("
+            following = text[position + 1 : position + 1 + len(_AND)]
+            if not is_in_parentheses or following not in (_AND, ""):
                 return [text]
-            parts.append(text[start + 1 : position])
+            conditions.append(text[start + 1 : position])
             start = position + 1 + len(_AND)
-    return parts if parts and depth == 0 else [text]
+    return conditions if conditions and depth == 0 else [text]
 
 
-def _joined(parts: list[str]) -> str:
-    return parts[0] if len(parts) == 1 else _AND.join(f"({part})" for part in parts)
+def _joined(conditions: list[str]) -> str:
+    return conditions[0] if len(conditions) == 1 else _AND.join(f"({each})" for each in conditions)

@@ -23,7 +23,9 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.planning.model.steps import Call, Step
 
-_MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines compared, lines shown, characters per line
+_MAX_COMPARED = 2_000  # lines
+_MAX_SHOWN = 20  # lines
+_WIDTH = 200  # characters per line
 
 CONTRADICTION = "contradiction"
 """The result key that lists how a stopped host differs from the plan."""
@@ -72,8 +74,11 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
         else:
             differences = _differences(planned[key], actual[key], settled=settled)
         lines += [f"{key.kind} {key.identity}: {difference}" for difference in differences]
-    expected, now = ("a change", "none or another") if approved.changed else ("no change", "a change")
-    return lines or [f"{approved.module}: the plan has {expected}, but the host needs {now}"]
+    if lines:
+        return lines
+    if approved.changed:
+        return [f"{approved.module}: the plan has a change, but the host needs none or another"]
+    return [f"{approved.module}: the plan has no change, but the host needs a change"]
 
 
 def edited_lines(step: Step, actual: Any, secrets: SecretTexts) -> list[str]:
@@ -83,20 +88,26 @@ def edited_lines(step: Step, actual: Any, secrets: SecretTexts) -> list[str]:
     """
     import difflib  # noqa: PLC0415  # rarely needed
 
-    planned, actual_diffs = step.diffs, actual if is_list(actual) else [actual]
+    planned = step.diffs
+    actual_diffs = actual if is_list(actual) else [actual]
     # If the plan has no diff, the file already had the desired content then.
     texts_then = _texts(planned, "before") or _texts(actual_diffs, "after")
     texts_now = _texts(actual_diffs, "before")
     if len(texts_then) != 1 or len(texts_now) != 1:
         return []
-    # Both versions come from the host, so of a file with secrets only what the task writes is safe.
-    files, task, written = SecretFiles(secrets), Writer(step.action, step.arguments), list[str]()
+    # Both texts come from the host. So if the file has secrets, only the lines that the task writes may be shown.
+    files = SecretFiles(secrets)
+    task = Writer(step.action, step.arguments)
+    written: list[str] = []
     for diff in filter(is_map, (*planned, *actual_diffs)):
         if files.covers(diff, [step.address]):
-            written += task.own_lines(*(str(diff.get(side, "")).split("\n") for side in ("before", "after")))
+            lines_before = str(diff.get("before", "")).split("\n")
+            lines_after = str(diff.get("after", "")).split("\n")
+            written += task.own_lines(lines_before, lines_after)
     edit = {"before": texts_then[0], "after": texts_now[0]}
     shown = files.shown(edit, Writer(arguments={"lines": written}), [step.address])
-    old, new = (secrets.mask(shown[side]).splitlines()[:_MAX_COMPARED] for side in ("before", "after"))
+    old = secrets.mask(shown["before"]).splitlines()[:_MAX_COMPARED]
+    new = secrets.mask(shown["after"]).splitlines()[:_MAX_COMPARED]
     lines = [f"  {line[:_WIDTH]}" for line in difflib.unified_diff(old, new, "in the plan", "now", n=0, lineterm="")]
     return lines if len(lines) <= _MAX_SHOWN else [*lines[:_MAX_SHOWN], "  … (a new plan shows the rest)"]
 
@@ -108,10 +119,13 @@ def _texts(diffs: Sequence[Any], side: str) -> list[str]:
 def state_differences(planned: Mapping[str, Any], actual: Attributes, secret: Collection[str] = ()) -> list[str]:
     """Return a line for each attribute that both states of a resource have, with different values."""
     hidden = {*DIGESTS, *secret}
-    return [
-        f"{name} has changed since the plan" if name in hidden else f"{name} was {old} in the plan, but is now {new}"
-        for name, old, new in _differing_values(planned, actual)
-    ]
+    lines: list[str] = []
+    for name, old, new in _differing_values(planned, actual):
+        if name in hidden:
+            lines.append(f"{name} has changed since the plan")
+        else:
+            lines.append(f"{name} was {old} in the plan, but is now {new}")
+    return lines
 
 
 def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[str]:

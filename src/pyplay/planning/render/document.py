@@ -1,9 +1,10 @@
 """Convert a plan to the JSON document that users see. It contains no secrets.
 
-`pyplay plan --json` prints the document, and the text output is made from it. See `docs/reference/plan-format.md`.
+`pyplay plan --json` prints the document, and the text output is made from it. `docs/reference/plan-format.md` describes
+its keys.
 
-A step is *settled* if no earlier step can affect its prediction, and *undecided* if it depends on a value that only the
-apply will know. It is *private* if its task has `no_log`.
+Hosts whose steps look the same are listed once, as one of its `groups`. Of a task with `no_log`, it shows that a path
+is updated, for example, but not which path or how.
 """
 
 from __future__ import annotations
@@ -72,10 +73,10 @@ def _host_groups(
     plan: Plan, hide: Callable[[Any], Any], diffs: Mapping[int, str], files: SecretFiles, *, brief: bool
 ) -> list[dict[str, Any]]:
     """Return a group for each set of hosts whose steps look the same."""
-    # Equal entries get the same number. Hosts are then grouped by their numbers, without comparing whole entries.
-    numbers: dict[str, int] = {}
-    entries_by_step: dict[int, dict[str, Any]] = {}  # by the identity of the step
-    numbers_by_step: dict[int, int] = {}
+    # Steps with equal JSON get the same number. Hosts are then grouped by their numbers, which are quick to compare.
+    number_by_json: dict[str, int] = {}
+    json_by_step: dict[int, dict[str, Any]] = {}  # by the identity of the step
+    number_by_step: dict[int, int] = {}
     groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
     unreached = set(plan.unreached)
     for name, host in plan.hosts.items():
@@ -84,13 +85,14 @@ def _host_groups(
         listed = [step for step in host.steps if not (brief and _is_idle(step))]
         totals = _totals(host) if brief else {}  # hosts may also differ in the steps that are only counted
         for step in listed:
-            if id(step) not in entries_by_step:
-                entry = _step(step, hide, diffs.get(id(step), ""), files, has_ledger=plan.ledger is not None)
-                entries_by_step[id(step)] = entry
-                numbers_by_step[id(step)] = numbers.setdefault(repr(entry), len(numbers))
-        key = host.status, (*totals.values(), *(numbers_by_step[id(step)] for step in listed))
+            if id(step) not in json_by_step:
+                as_json = _step(step, hide, diffs.get(id(step), ""), files, has_ledger=plan.ledger is not None)
+                json_by_step[id(step)] = as_json
+                number_by_step[id(step)] = number_by_json.setdefault(repr(as_json), len(number_by_json))
+        step_numbers = [number_by_step[id(step)] for step in listed]
+        key = host.status, (*totals.values(), *step_numbers)
         if key not in groups:
-            steps = [entries_by_step[id(step)] for step in listed]
+            steps = [json_by_step[id(step)] for step in listed]
             groups[key] = {"hosts": [], "status": host.status.value, "totals": _totals(host), "steps": steps}
         groups[key]["hosts"].append(hide(name))
     return list(groups.values())
@@ -101,7 +103,7 @@ def _is_idle(step: Step) -> bool:
 
 
 def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles, *, has_ledger: bool) -> dict[str, Any]:
-    """Return the entry of `step`."""
+    """Return the JSON object for `step`."""
     arguments = ShownArguments(step, hide)
     # The text of a file is left to its diff, which knows what to hide.
     with_text = not (_shows_all_text(step, diff) or step.hides_diff or files.includes(file_names(step)))
@@ -156,11 +158,13 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
 
 def _shows_all_text(step: Step, diff: str) -> bool:
     """Whether `diff` covers each file that `step` writes. It lacks a downloaded key, and the files of a checkout."""
-    written = sum(
-        resource.id.kind == "path" and resource.changes and "content" in (*(resource.after or ()), *resource.unknown)
-        for resource in step.preview or step.resources
-    )
-    return diff.count("\n+++ after") >= max(written, 1) and not traits_of(step.action).moving_source
+    written_files = 0
+    for resource in step.preview or step.resources:
+        has_content = "content" in (resource.after or ()) or "content" in resource.unknown
+        if resource.id.kind == "path" and resource.changes and has_content:
+            written_files += 1
+    files_in_diff = diff.count("\n+++ after")
+    return files_in_diff >= max(written_files, 1) and not traits_of(step.action).moving_source
 
 
 def _role(step: Step) -> str:
@@ -197,17 +201,20 @@ def _diff_texts(
     texts: dict[int, str] = {}
     for key, step in steps.items():
         writer = Writer(step.action, step.arguments)
-        if diffs := [files.shown(without_unknown_deletions(diff), writer) for diff in _informative_diffs(step)]:
+        diffs = [files.shown(without_unknown_deletions(diff), writer) for diff in _informative_diffs(step)]
+        if diffs:
             texts[key] = diff_text(hide(diffs))
     return texts
 
 
 def without_diffs(document: Any) -> Any:
-    """Return a plan's document, or a part of it, without the contents of files, and so without arguments."""
-    if is_map(document):
-        kept = (key for key in document if key not in ("hides_old_text", "arguments"))
-        return {key: "" if key == "diff" else without_diffs(document[key]) for key in kept}
-    return list(map(without_diffs, document)) if is_list(document) else document
+    """Return a plan's document, or a piece of it, without diffs and arguments, which show the contents of files."""
+    if is_list(document):
+        return list(map(without_diffs, document))
+    if not is_map(document):
+        return document
+    kept = (key for key in document if key not in ("hides_old_text", "arguments"))
+    return {key: "" if key == "diff" else without_diffs(document[key]) for key in kept}
 
 
 def _informative_diffs(step: Step) -> list[Mapping[str, Any]]:
@@ -239,7 +246,7 @@ def _resource(
 
     `lacks_undo` says that its module cannot revert what the step does.
     """
-    entry: dict[str, Any] = {
+    described: dict[str, Any] = {
         "kind": resource.id.kind,
         "id": HIDDEN,
         "endpoint": "",
@@ -251,25 +258,30 @@ def _resource(
     loses_content = has_ledger and resource.kept.get("content") is False  # the old content cannot be saved for undo
     exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
-        entry["loss"] = _loss(resource, has_ledger=has_ledger)
-        entry |= _if_set(irreversible=entry["loss"]["undoable"] and resource.kept.get("loss"))
+        described["loss"] = _loss(resource, has_ledger=has_ledger)
+        described |= _if_set(irreversible=described["loss"]["undoable"] and resource.kept.get("loss"))
     elif (exists_now or "loss" in resource.kept) and has_ledger and (reason := why_irreversible(resource)):
-        entry["irreversible"] = reason
+        described["irreversible"] = reason
     elif has_ledger and lacks_undo and resource.changes:
-        entry["irreversible"] = NO_WAY_BACK
+        described["irreversible"] = NO_WAY_BACK
     if hide is None:
-        return entry
+        return described
     attributes = _changing_attributes(resource, arguments.requested(resource), files, hide) if resource.changes else []
-    return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
+    return described | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 
 
 def _changing_attributes(
     resource: Resource, requested: ModuleOptions, files: SecretFiles, hide: Callable[[Any], Any]
 ) -> list[dict[str, Any]]:
-    """Describe the attributes that change or may. A *moving* one has the newest value, as with `state: latest`."""
-    before, after = resource.before or {}, resource.after or {}
+    """Describe the attributes that change or may.
+
+    Those in `resource.moving` get whatever is the newest value, as a package's version does with `state: latest`.
+    """
+    before = resource.before or {}
+    after = resource.after or {}
     old = files.shown_before(resource)
-    unknown, moving = set(resource.unknown), set(resource.moving)
+    unknown = set(resource.unknown)
+    moving = set(resource.moving)
     names = [name for name in after if before.get(name) != after[name] or name in moving]
     return [
         {
@@ -305,7 +317,8 @@ def _totals(host: HostPlan) -> dict[str, int]:
                 counts["remove"] += sum(removal.changes for removal in step.replacement.removals)
         if step.verdict in (Verdict.NONE, Verdict.CHANGE):
             changes = [step.change_of(resource) for resource in step.resources if resource.change is not Change.READ]
-            counts.update(total_of(change, settled=step.settled) for change in changes or [Change.NONE])
+            changes = changes or [Change.NONE]  # a step without resources counts once
+            counts.update(total_of(change, settled=step.settled) for change in changes)
         elif step.is_work:
             counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1
     return {name: counts[name] for name in TOTALS}
@@ -327,12 +340,14 @@ def without_unknown_deletions(diff: Mapping[str, Any]) -> Mapping[str, Any]:
     rest of the file. A plain diff would show the lines that stand there now as deleted, although they will probably
     stay.
     """
-    before, after = diff.get("before"), diff.get("after")
+    before = diff.get("before")
+    after = diff.get("after")
     if not (before and isinstance(before, str) and isinstance(after, str) and AFTER_APPLY in after):
         return diff
     if _may_become(after, before):  # the file may stay exactly as it is, so the diff is empty
         return {**diff, "before": after}
-    old, new = before.splitlines(keepends=True), after.splitlines(keepends=True)
+    old = before.splitlines(keepends=True)
+    new = after.splitlines(keepends=True)
     shown: list[str] = []
     for _, start, end, new_start, new_end in line_changes(old, new):
         shown += _old_lines_to_show(old[start:end], new[new_start:new_end])
@@ -359,9 +374,9 @@ def _may_become(template: str, text: str) -> bool:
     if not text.startswith(first):
         return False
     position = len(first)
-    for part in middle:
-        position = text.find(part, position)
+    for known_text in middle:
+        position = text.find(known_text, position)
         if position < 0:
             return False
-        position += len(part)
+        position += len(known_text)
     return text.removesuffix("\n")[position:].endswith(last)

@@ -1,11 +1,16 @@
-"""Make the entries of one group of hosts from the steps of a plan's document. Text, Markdown and `show` all use this.
+"""Write the paragraphs of one group of hosts from the steps of a plan's document. Text, Markdown and `show` use this.
 
-An entry has a sign, a resource and its task, as in `~ path /etc/motd  [Greet]`, with its details below. With -v, each
-step gets one, in full. Otherwise `_brief_lines` leaves out and joins what a reader does not need.
+A paragraph is a title with its details below it. The title has a sign, a resource and its task:
 
-A step is *settled* if no earlier step can affect its prediction, *undecided* if it depends on a value that only the
-apply will know, and *contingent* if it runs only after a failure. It is *harmless* if it is known to change nothing,
-*quiet* if that is only expected, and *standing* if it is just as in the last apply.
+    ~ path /etc/motd  [Greet]
+        mode: 0644 -> 0600
+
+The output and the manual call that an "entry". With -v, each step is shown in full. Otherwise `_brief_lines` leaves out
+and joins what a reader does not need. It goes by these keys of a step:
+
+- `harmless`: it counts as no change, even if it runs, like an undecided `stat`.
+- `quiet`: it is expected to change nothing, although that is not certain, like a correct file after a command.
+- `standing`: it is just as in the last apply.
 """
 
 from __future__ import annotations
@@ -57,17 +62,18 @@ _MAX_ARGUMENT = 1000  # characters, without -v
 _WIDTH = 150  # of a line that lists packages or arguments
 
 
-class Entries:
-    """The entries of one group of hosts, for `output`. The kinds of step that they use are added to `used_signs`."""
+class Paragraphs:
+    """The paragraphs of one group of hosts, for `output`. The kinds of step that they use are added to `used_signs`."""
 
     def __init__(self, output: Output, used_signs: set[str]) -> None:
-        self._output, self._used_signs = output, used_signs
+        self._output = output
+        self._used_signs = used_signs
         self._is_brief = not output.verbosity
-        self._told = set[str]()  # the reasons that an earlier entry has given
-        self._details: dict[Line, list[Line]] = {}  # by title, those of the last entry that has it
+        self._given_reasons = set[str]()  # the reasons that an earlier paragraph has given
+        self._details: dict[Line, list[Line]] = {}  # by title, the details of the last paragraph with that title
 
     def of_group(self, group: JsonObject) -> Iterator[Line]:
-        """Yield the entries of `group`. If its hosts were not planned to the end, show what stopped them."""
+        """Yield the paragraphs of `group`. If its hosts were not planned to the end, show what stopped them."""
         steps: list[JsonObject] = list(group["steps"])
         # Only the last failure can have stopped the host. It has gone on after the others, so they were tolerated.
         failures = [position for position, step in enumerate(steps) if step["verdict"] == "failure"]
@@ -82,12 +88,12 @@ class Entries:
             yield from self._step_lines(steps[fatal])
 
     def title(self, kind: str, subject: str, task_label: str = "") -> Line:
-        """Return the first line of an entry."""
+        """Return the first line of a paragraph."""
         sign, colour, _ = SIGNS[kind]
         self._used_signs.add(kind)
         return title(sign, subject, colour, task_label)
 
-    # -- which steps get an entry --------------------------------------------------------------------------------
+    # -- which steps get a paragraph --------------------------------------------------------------------------------
 
     def _steps_lines(self, steps: Sequence[JsonObject]) -> Iterator[Line]:
         if self._is_brief:
@@ -97,39 +103,46 @@ class Entries:
                 yield from self._step_lines(step)
 
     def _brief_lines(self, steps: Sequence[JsonObject]) -> Iterator[Line]:
+        """Yield the paragraphs without -v. Standing steps, and those expected to do nothing, are only counted."""
         standing = [step for step in steps if step.get("standing") and _is_listed(step)]
         steps = [step for step in steps if step.get("quiet") or not step.get("standing")]
         uses_temporary = any(
             TEMPORARY_PATH in f"{step['subject']} {step.get('arguments')}" for step in steps if _is_listed(step)
         )
-        listed, rechecked = counted_at_causes(
-            steps, lambda step: _is_listed(step) or (uses_temporary and _fills_temporary_file(step))
-        )
-        doubts = {step["reason"] for step in listed if step["verdict"] in ("none", "change")}
-        for condition, stretch in by_shared_condition(folded(joined_edits(listed))):
+
+        def gets_paragraph(step: JsonObject) -> bool:
+            return _is_listed(step) or (uses_temporary and _fills_temporary_file(step))
+
+        listed, rechecked = counted_at_causes(steps, gets_paragraph)
+        unsettled_reasons = {step["reason"] for step in listed if step["verdict"] in ("none", "change")}
+        shortened = folded(joined_edits(listed))
+        for condition, group in by_shared_condition(shortened):
             if condition:
-                yield self._condition_title(condition, stretch)
-            for is_contingent, adjacent in groupby(stretch, _is_only_named):
+                yield self._condition_title(condition, group)
+            for is_contingent, adjacent in groupby(group, _is_only_named):
                 if is_contingent:
                     names = ", ".join(dict.fromkeys(step["task"] for step in adjacent))
                     yield self.title("contingent", f"if something above fails: {names}")
                     continue
                 for step in adjacent:
                     yield from self._unless_repeated(list(self._step_lines(step)))
-                    yield from self._consequence_lines(step, doubts)
+                    yield from self._consequence_lines(step, unsettled_reasons)
         if standing:
             yield self._standing_title(standing)
         if rechecked:
             yield self.title("none", _rechecked_text(rechecked))
 
-    def _unless_repeated(self, entry: list[Line]) -> list[Line]:
-        """Return `entry`, or only its title if its last namesake had the same details, as in a role that runs twice."""
-        head, *below = entry
+    def _unless_repeated(self, paragraph: list[Line]) -> list[Line]:
+        """Return `paragraph`, without its details if the last one with the same title had the same.
+
+        That happens in a role that runs twice.
+        """
+        head, *below = paragraph
         details = [line for line in below if not line.text.startswith(f"{INDENT}depends on ")]
         is_repeated = bool(details) and self._details.get(head) == details
         self._details[head] = details
-        if not is_repeated or any(line.exact for line in entry):
-            return entry
+        if not is_repeated or any(line.exact for line in paragraph):
+            return paragraph
         return [head._replace(text=f"{head.text}, as above"), *(line for line in below if line not in details)]
 
     def _condition_title(self, condition: str, steps: Sequence[JsonObject]) -> Line:
@@ -138,14 +151,15 @@ class Entries:
             text += "; as the host is now, they run"
         return self.title("undecided", text)
 
-    def _consequence_lines(self, step: JsonObject, doubts: set[str]) -> Iterator[Line]:
-        """Yield what `step` means for later ones. `doubts` are the reasons why listed steps are not settled."""
-        own_doubts = {f"what '{task}' does" for task in step.get("tasks", [step["task"]])}
-        if (own_doubts & doubts) - self._told:
+    def _consequence_lines(self, step: JsonObject, unsettled_reasons: set[str]) -> Iterator[Line]:
+        """Yield what `step` means for later ones. `unsettled_reasons` say why listed steps are not settled."""
+        # The `reason` that a later step has if this one unsettles it. Joined edits have several `tasks`.
+        own_reasons = {f"what '{task}' does" for task in step.get("tasks", [step["task"]])}
+        if (own_reasons & unsettled_reasons) - self._given_reasons:
             yield remark("later entries are shown as the host is now; this task may change them first")
         if step["rechecked"]:
             yield remark(f"after it, {_rechecked_text(step['rechecked'])}")
-        self._told |= own_doubts
+        self._given_reasons |= own_reasons
 
     def _standing_title(self, steps: Sequence[JsonObject]) -> Line:
         actions = sum(step["verdict"] == "action" or is_expected_handler(step) for step in steps)
@@ -153,13 +167,14 @@ class Entries:
         what = " and ".join(f"{count:,} {noun}{'s' * (count > 1)}" for noun, count in counts.items() if count)
         return self.title("action" if actions else "undecided", f"{what} as in the last apply; -v lists them")
 
-    # -- the entry of one step -----------------------------------------------------------------------------------
+    # -- the paragraph of one step -----------------------------------------------------------------------------------
 
     def _step_lines(self, step: JsonObject) -> Iterator[Line]:
-        verdict, task_label = step["verdict"], _task_label(step)
+        verdict = step["verdict"]
+        task_label = _task_label(step)
         subject = f"{short_name(step['module'])} {step['subject']}".strip()
-        if self._is_brief and (outlook := _only_remark(step)):
-            yield self.title("action" if is_expected_handler(step) else verdict, subject + outlook, task_label)
+        if self._is_brief and (suffix := _one_line_suffix(step)):
+            yield self.title("action" if is_expected_handler(step) else verdict, subject + suffix, task_label)
             yield from self._argument_lines(step)
             return
         resources = self._shown_resources(step)
@@ -176,9 +191,12 @@ class Entries:
                 yield detail(f"cannot be undone: {NO_WAY_BACK}")
         edits = (", ".join(self._argument_texts(arguments)) for arguments in step.get("edits", ()))
         yield from map(detail, dict.fromkeys(edits))
-        # A part is in the file that its task creates with it, so the diff can only be about that one.
-        files = {resource["id"].partition("#")[0] for resource in resources if not resource["implied"]}
-        yield from diff_lines(step["diff"], len(files) if self._is_brief else len(resources), is_brief=self._is_brief)
+        if self._is_brief:
+            # A task that creates a file to put a part in it has two resources, but its diff is about one file.
+            files = {resource["id"].partition("#")[0] for resource in resources if not resource["implied"]}
+            yield from diff_lines(step["diff"], len(files), is_brief=True)
+        else:
+            yield from diff_lines(step["diff"], len(resources))
         if step["replacement"]:
             yield from self._replacement_lines(step["replacement"])
         yield from map(remark, self._remarks(step))
@@ -210,17 +228,24 @@ class Entries:
 
     def _without_dependencies(self, resources: list[JsonObject]) -> tuple[list[JsonObject], list[JsonObject]]:
         """Split `resources` into those that get a line each, and the new packages that these pull in."""
-        own, pulled_in = list["JsonObject"](), list["JsonObject"]()
+        own: list[JsonObject] = []
+        pulled_in: list[JsonObject] = []
         for each in resources:
             is_dependency = each["kind"] == "package" and each["implied"] and each["change"] == "create"
-            (pulled_in if is_dependency and self._is_brief else own).append(each)
-        return (own, pulled_in) if own else (resources, [])
+            if is_dependency and self._is_brief:
+                pulled_in.append(each)
+            else:
+                own.append(each)
+        if not own:
+            return resources, []
+        return own, pulled_in
 
     def _argument_lines(self, step: JsonObject, without: Sequence[str] = ()) -> list[Line]:
         arguments = {name: value for name, value in step.get("arguments", {}).items() if name not in without}
         texts = self._argument_texts(arguments)
-        is_open = step["verdict"] in ("undecided", "none")
-        return list(map(detail, _packed(texts) if self._is_brief and is_open else texts))
+        if self._is_brief and step["verdict"] in ("undecided", "none"):
+            texts = _packed(texts)
+        return list(map(detail, texts))
 
     def _argument_texts(self, arguments: JsonObject) -> Iterator[str]:
         for name, value in arguments.items():
@@ -231,13 +256,14 @@ class Entries:
 
     def _undecided_lines(self, step: JsonObject) -> Iterator[Line]:
         """Yield what an undecided step waits for, and what it would change if it ran now."""
-        outlook = [f"when: {step['condition']}"] if step.get("condition") else []
+        texts = [f"when: {step['condition']}"] if step.get("condition") else []
         if step.get("expected") == "skipped":
-            outlook.append("as the host is now, it is skipped")
+            texts.append("as the host is now, it is skipped")
         elif step.get("expected") == "runs" and "condition" in step and not step.get("is_said_to_run"):
-            outlook.append("as the host is now, it runs")
-        if outlook:
-            yield from map(detail, ["; ".join(outlook)] if self._is_brief else outlook)
+            texts.append("as the host is now, it runs")
+        if texts and self._is_brief:
+            texts = ["; ".join(texts)]
+        yield from map(detail, texts)
         changing = [resource for resource in step.get("preview", ()) if resource["change"] != "none"]
         if "preview" in step and not changing:
             yield detail("if it ran now, it would change nothing")
@@ -264,7 +290,8 @@ class Entries:
         reason = step["reason"]
         if step["verdict"] in ("failure", "tolerated"):
             yield plain_message(reason)
-            if f"({step['place'].partition(':')[0]}:" not in reason:
+            task_file = step["place"].partition(":")[0]
+            if f"({task_file}:" not in reason:  # the message does not name the file already
                 yield f"at {step['place']}"
         elif reason:
             yield from self._reason_remarks(step)
@@ -280,15 +307,15 @@ class Entries:
         reason: str = step["reason"]
         cause, _, error = reason.partition(_CURRENTLY)
         is_assumed = step.get("assumed") and ("expected" in step or "preview" in step)
-        if not self._is_brief or cause not in self._told:
+        if not self._is_brief or cause not in self._given_reasons:
             yield f"depends on {reason}" + ("; shown with present values" if is_assumed else "")
-        elif error and reason not in self._told:
+        elif error and reason not in self._given_reasons:
             yield f"currently: {error}"
-        self._told |= {cause, reason}
+        self._given_reasons |= {cause, reason}
 
 
 def _is_listed(step: JsonObject) -> bool:
-    """Whether `step` gets an entry of its own without -v, if it is new."""
+    """Whether `step` gets a paragraph of its own without -v, unless it is standing."""
     if step["replacement"]:
         return True
     traits = traits_of(step["module"])
@@ -323,7 +350,7 @@ def _task_label(step: JsonObject) -> str:
     return label
 
 
-def _only_remark(step: JsonObject) -> str:
+def _one_line_suffix(step: JsonObject) -> str:
     """If one line can say all about the undecided `step`, return what follows its subject there. Otherwise ""."""
     would_change = any(resource["change"] != "none" for resource in step.get("preview", ()))
     has_details = would_change or any(step.get(key) for key in ("may_remove", "diff", "replacement", "open_ended"))
@@ -341,7 +368,9 @@ def _dependency_lines(packages: Sequence[JsonObject]) -> list[Line]:
     if not packages:
         return []
     architectures = {package["id"].partition(":")[2] for package in packages}
-    names = (package["id"].partition(":")[0] if len(architectures) == 1 else package["id"] for package in packages)
+    names = [package["id"] for package in packages]
+    if len(architectures) == 1:
+        names = [name.partition(":")[0] for name in names]
     text = f"pulls in {len(packages)}: {', '.join(names)}"
     return list(map(detail, textwrap.wrap(text, _WIDTH, break_on_hyphens=False, break_long_words=False)))
 

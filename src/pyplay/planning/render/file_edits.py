@@ -1,8 +1,8 @@
-"""Join the entries that edit one file, so that a reader gets one diff for it.
+"""Join the steps that edit one file, so that a reader gets one diff for it.
 
 Each `lineinfile` is probed against the file as it is now. So five of them give five diffs of the same old text, each
-with its own lines of context. `joined_edits` lays them over each other. An edit that touches the same line as an
-earlier one keeps an entry of its own. The input and the output are steps of the plan's document (see `document`).
+with its own lines of context. `joined_edits` combines them into one. An edit that touches the same line as an
+earlier one is shown by itself. The input and the output are steps of the plan's document.
 """
 
 from __future__ import annotations
@@ -39,20 +39,21 @@ class _Patch(NamedTuple):
 
 def joined_edits(steps: Sequence[JsonObject]) -> list[JsonObject]:
     """Return `steps`, with one step in place of the edits of each file. It stands where the first edit does."""
-    entries: list[JsonObject | _EditedFile] = []
+    joined: list[JsonObject | _EditedFile] = []
     open_files: dict[tuple[str, str], _EditedFile] = {}  # by machine and path: those that may take further edits
     for step in steps:
         path = _edited_path(step)
         if not path:
-            entries.append(step)
+            joined.append(step)
             for resource in _changing(step):  # later edits start from what this step writes
                 open_files.pop((step["scope"], resource["id"]), None)
             continue
         file = open_files.get((step["scope"], path))
-        if file is None or not file.take(step):
-            file = open_files[step["scope"], path] = _EditedFile(path, step)
-            entries.append(file)
-    return [entry.as_step() if isinstance(entry, _EditedFile) else entry for entry in entries]
+        if file is None or not file.try_to_add(step):
+            file = _EditedFile(path, step)
+            open_files[step["scope"], path] = file
+            joined.append(file)
+    return [each.as_step() if isinstance(each, _EditedFile) else each for each in joined]
 
 
 def _changing(step: JsonObject) -> list[JsonObject]:
@@ -61,7 +62,7 @@ def _changing(step: JsonObject) -> list[JsonObject]:
 
 
 def _edited_path(step: JsonObject) -> str:
-    """Return the file of which `step` changes a part, or "" if it does anything else than that and create the file."""
+    """Return the file of which `step` changes a part, and which it may create. Return "" if it does anything else."""
     if step["verdict"] not in ("change", "undecided") or step["replacement"] or step.get("private"):
         return ""
     resources = _changing(step)
@@ -72,8 +73,9 @@ def _edited_path(step: JsonObject) -> str:
     others = (resource for resource in resources if resource is not edits[0])
     if not has_selector or any(resource["change"] != "create" or resource["id"] != path for resource in others):
         return ""
-    is_told = _patch_of(step["diff"]) is not None if step["diff"] else bool(step.get("arguments"))
-    return path if is_told else ""
+    if step["diff"]:
+        return "" if _patch_of(step["diff"]) is None else path
+    return path if step.get("arguments") else ""  # without a diff, only its arguments can show the edit
 
 
 def _patch_of(diff: str) -> _Patch | None:
@@ -82,10 +84,13 @@ def _patch_of(diff: str) -> _Patch | None:
     lines = re.split(r"\n(?!\\)", diff.rstrip("\n"))
     if len(lines) < 3 or not lines[0].startswith("--- before") or not _HUNK.fullmatch(lines[2]):
         return None
-    patch, number = _Patch({}, set(), {}), 0  # the number of the last old line so far
+    patch = _Patch({}, set(), {})
+    number = 0  # of the last old line so far
     for line in lines[2:]:
         if hunk := _HUNK.fullmatch(line):
-            number = int(hunk[1]) if hunk[2] == "0" else int(hunk[1]) - 1
+            # A hunk starts at the line that it names. One without old lines names the line before it.
+            has_old_lines = hunk[2] != "0"
+            number = int(hunk[1]) - 1 if has_old_lines else int(hunk[1])
         elif line.startswith("+"):
             patch.added.setdefault(number, []).append(line[1:])
         elif line.startswith((" ", "-")):
@@ -99,7 +104,7 @@ def _patch_of(diff: str) -> _Patch | None:
 
 
 class _EditedFile:
-    """The edits of the file `path` that share an entry, beginning with the step `first`."""
+    """The edits of the file `path` that share a paragraph, beginning with the step `first`."""
 
     def __init__(self, path: str, first: JsonObject) -> None:
         self._path = path
@@ -107,10 +112,10 @@ class _EditedFile:
         self._old: dict[int, str] = {}
         self._deleted = set[int]()
         self._added: defaultdict[int, list[list[str]]] = defaultdict(list)  # the new lines of each edit
-        self.take(first)
+        self.try_to_add(first)
 
-    def take(self, step: JsonObject) -> bool:
-        """Add the edit `step` if it is as certain as the others, and does not touch their lines. Return whether."""
+    def try_to_add(self, step: JsonObject) -> bool:
+        """Add the edit `step` and return True, if it is as certain as the others and does not touch their lines."""
         if self._steps and _certainty(step) != _certainty(self._steps[0]):
             return False
         patch = _patch_of(step["diff"]) or _Patch({}, set(), {})
@@ -161,26 +166,38 @@ class _EditedFile:
         }
 
     def _diff_lines(self) -> Iterator[str]:
-        hunks: list[tuple[int, list[str]]] = []  # each after the number of the old line before it
+        """Yield the unified diff of all edits together."""
+        growth = 0  # how many lines the earlier hunks have added, less those that they have deleted
+        for line_before, lines in self._hunks():
+            old_count = sum(not line.startswith("+") for line in lines)
+            new_count = sum(not line.startswith("-") for line in lines)
+            # Each side of a header names its first line or, if it has none, the line before.
+            old_start = line_before + bool(old_count)
+            new_start = line_before + growth + bool(new_count)
+            yield f"@@ -{old_start},{old_count} +{new_start},{new_count} @@\n"
+            yield from (f"{line}\n" for line in lines)
+            growth += new_count - old_count
+
+    def _hunks(self) -> list[tuple[int, list[str]]]:
+        """Return the number of the old line before each hunk, and the hunk's lines with their signs."""
+        hunks: list[tuple[int, list[str]]] = []
         end = -1  # the last old line of the last hunk
         for number in sorted({*self._old, *self._added}):
-            before = number - 1 if number in self._old else number
-            if before != end:
-                hunks.append((before, []))
+            line_before = number - 1 if number in self._old else number
+            if line_before != end:  # there is a gap
+                hunks.append((line_before, []))
             _, lines = hunks[-1]
             if number in self._old:
-                lines.append(("-" if number in self._deleted else " ") + self._old[number])
-            lines += [f"+{line}" for block in self._added.get(number, ()) for line in block]
+                sign = "-" if number in self._deleted else " "
+                lines.append(sign + self._old[number])
+            for block in self._added.get(number, ()):
+                lines += [f"+{line}" for line in block]
             end = number
-        growth = 0
-        for before, lines in hunks:
-            old, new = (sum(not line.startswith(sign) for line in lines) for sign in "+-")
-            yield f"@@ -{before + bool(old)},{old} +{before + growth + bool(new)},{new} @@\n"
-            yield from (f"{line}\n" for line in lines)
-            growth += new - old
+        return hunks
 
 
 def _certainty(step: JsonObject) -> tuple[object, ...]:
+    """Return a value that is equal for edits which run under the same circumstances, and so may share a title."""
     if step["verdict"] != "undecided":
         return (step["handler"],)
     return step["handler"], step["reason"], step.get("condition"), step.get("expected"), step.get("uncompared")

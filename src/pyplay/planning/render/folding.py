@@ -1,9 +1,9 @@
-"""Fold the similar entries of one task into one, so that a tree of files does not fill a plan's text.
+"""Show the many similar resources of one task as one, so that a tree of files does not fill a plan's text.
 
-Entries are similar if they make the same change with the same attributes and, unless they create a file, the same diff
-and arguments. Removals are never folded. The input and the output are steps of the plan's document (see `document`).
+Copying 300 new files gives one line: `+ path /srv/www/… (300 alike; -v lists them)`.
 
-Copying 300 new files gives one entry: `+ path /srv/www/… (300 alike; -v lists them)`.
+Resources are similar if they get the same change with the same attributes. Unless they are new files, they also need
+the same diff and arguments. Removals are never folded. The input and the output are steps of the plan's document.
 """
 
 from __future__ import annotations
@@ -15,10 +15,10 @@ from collections import defaultdict
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.base.source.shapes import JsonObject
-
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.base.source.shapes import JsonObject
 
 MAX_UNFOLDED = 10
 _FILE_HEADER = re.compile(r"^(?=--- before.*\n\+\+\+ after)", re.MULTILINE)
@@ -29,7 +29,7 @@ class _SplitStep(NamedTuple):
     """A step, taken apart by resource."""
 
     step: JsonObject
-    resources: list[tuple[str, JsonObject]]  # each after its `_similarity_key`
+    resources: list[tuple[str, JsonObject]]  # pairs of a `_similarity_key` and a resource
     diffs: Mapping[str, Sequence[str]]  # by the id of the resource
 
 
@@ -42,8 +42,8 @@ def folded(steps: Sequence[JsonObject]) -> Iterator[JsonObject]:
             for key, resource in split.resources:
                 similar[key].append(resource)
         large_sets = {key: resources for key, resources in similar.items() if key and len(resources) > MAX_UNFOLDED}
-        remaining = [step for split in split_steps if (step := _fold(split, large_sets))]
-        yield from _without_repeated_errors(remaining)
+        folded_steps = [_fold(split, large_sets) for split in split_steps]
+        yield from _without_repeated_errors([step for step in folded_steps if step])
 
 
 def _split(step: JsonObject) -> _SplitStep:
@@ -90,7 +90,8 @@ def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> 
     folded_resources = [resource for key, resource in split.resources if key in large_sets]
     if not folded_resources:
         return split.step
-    resources, diffs = list[JsonObject](), list[str]()
+    resources: list[JsonObject] = []
+    diffs: list[str] = []
     for key, resource in split.resources:
         if key not in large_sets:
             resources.append(resource)
@@ -100,10 +101,14 @@ def _fold(split: _SplitStep, large_sets: Mapping[str, Sequence[JsonObject]]) -> 
             resources.append({**resource, "id": _common_name(large_sets[key]), "attributes": attributes})
             if resource["change"] != "create":
                 diffs += split.diffs.get(resource["id"], ())
+    if not resources:
+        return None
     folds_new_files = any(resource["change"] == "create" for resource in folded_resources)
-    diffs += (text for text in split.diffs.get("", ()) if not (folds_new_files and _NEW_FILE.match(text)))
+    for text in split.diffs.get("", ()):
+        if not (folds_new_files and _NEW_FILE.match(text)):
+            diffs.append(text)
     arguments: JsonObject = {} if folds_new_files else split.step.get("arguments", {})  # each has its own source
-    return {**split.step, "resources": resources, "arguments": arguments, "diff": "".join(diffs)} if resources else None
+    return {**split.step, "resources": resources, "arguments": arguments, "diff": "".join(diffs)}
 
 
 def _common_name(resources: Sequence[JsonObject]) -> str:

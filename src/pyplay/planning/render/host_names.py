@@ -19,7 +19,10 @@ _NUMBER = re.compile(r"([0-9]{1,18})")
 
 
 def host_groups(hosts: Iterable[str], inventory: Inventory, mask: Callable[[str], str]) -> dict[str, Any]:
-    """Return the optional key of a document with the groups that are worth naming, and have no others than `hosts`."""
+    """Return the key `host_groups` of a document: the larger inventory groups that consist only of `hosts`.
+
+    Return an empty dict if there are none.
+    """
     known = set(hosts)
     groups = {
         mask(group): list(map(mask, members))
@@ -51,7 +54,8 @@ class HostNames:
         ranges = _ranges(hosts)
         for group in self._groups_of.get(hosts[0], ()):  # the smallest comes first
             members = self._members[group]
-            if len(members) < 2 * len(hosts) and members.issuperset(hosts):
+            are_most_of_group = len(members) < 2 * len(hosts)
+            if are_most_of_group and members.issuperset(hosts):
                 missing = _ranges(members.difference(hosts))
                 if not missing:
                     return group
@@ -75,9 +79,10 @@ def _ranges(hosts: Collection[str]) -> list[str]:
     """Return `hosts` in order, with consecutive names written as a range, as in an inventory."""
     remaining = set(hosts)
     ranges: list[str] = []
-    for host in sorted(hosts, key=lambda host: _NUMBER.sub(lambda number: number[0].zfill(18), host)):
+    for host in sorted(hosts, key=_in_numeric_order):
         if host not in remaining:
             continue
+        # A name such as `rack1-web01` has several numbers. Take the one that gives the longest range.
         starts = (_Numbered(host[: each.start()], each[0], host[each.end() :]) for each in _NUMBER.finditer(host))
         run = max((_run_from(start, remaining) for start in starts), key=len, default=list[_Numbered]())
         if len(run) < _MAX_LISTED:
@@ -88,7 +93,13 @@ def _ranges(hosts: Collection[str]) -> list[str]:
     return ranges
 
 
+def _in_numeric_order(host: str) -> str:
+    """Return a sort key by which `web2` comes before `web10`."""
+    return _NUMBER.sub(lambda number: number[0].zfill(18), host)
+
+
 def _run_from(start: _Numbered, hosts: Collection[str]) -> list[_Numbered]:
+    """Return `start` and the `hosts` whose numbers follow it without a gap."""
     run = [start]
     while "".join(following := start.plus(len(run))) in hosts:
         run.append(following)

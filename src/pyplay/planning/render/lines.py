@@ -1,6 +1,7 @@
-"""The lines of a plan, a drift report or a list of removals, before those of several hosts are merged.
+"""The lines of a plan, of drift or of a list of removals, before those of several hosts are merged.
 
-An *entry* is a title, such as `~ path /etc/motd  [Greet]`, with the lines below it.
+They form paragraphs: a title, such as `~ path /etc/motd  [Greet]`, with its details and remarks below it. Each line
+knows its `Kind`, by which `merging` and `sections` decide what they may join or leave out.
 """
 
 from __future__ import annotations
@@ -46,24 +47,24 @@ class Line(NamedTuple):
 
 
 def title(sign: str, subject: str, colour: str, task: str = "") -> Line:
-    """Return the first line of an entry. Whatever is removed is named exactly."""
+    """Return the first line of a paragraph. The title of a removal is `exact`."""
     return Line(f"{sign:>5} {subject}", Kind.TITLE, colour, task, exact="-" in sign)
 
 
 def detail(text: str) -> Line:
-    """Return a line that says what an entry changes."""
+    """Return a line that says what a paragraph changes."""
     return Line(INDENT + text)
 
 
 def remark(text: str) -> Line:
-    """Return a line that explains an entry."""
+    """Return a line that explains a paragraph."""
     return Line(INDENT + text, Kind.CONTEXT)
 
 
 def diff_lines(text: str, resources: int = 1, *, is_brief: bool = False) -> Iterator[Line]:
-    """Yield the lines of a unified diff, which stands below the titles of so many `resources`.
+    """Yield the lines of a unified diff. `resources` is the number of titles above it.
 
-    If it `is_brief`, a file that is new or was empty has only its text.
+    If `is_brief` is true, a file that is new or was empty is shown without its `@@` line.
     """
     lines = text.rstrip("\n").split("\n") if text.strip() else []
     file_count = sum(line.startswith("--- before") for line in lines)

@@ -1,4 +1,4 @@
-"""Write a plan or a drift report as Markdown that fits one comment on a pull request.
+"""Write a plan or a list of drift as Markdown that fits one comment on a pull request.
 
 The summary comes first. The details are the lines of the text output, in folded code blocks. Names and diffs come from
 hosts, so they appear only in code blocks or as escaped HTML, where they cannot add links, images or mentions.
@@ -26,32 +26,35 @@ MAX_BYTES = 60_000
 
 _MAX_BLOCKS = 50
 _MAX_OVERVIEW = 10_000  # bytes
-_MAX_TITLE, _MAX_LINE = 200, 500
+_MAX_TITLE = 200  # characters
+_MAX_LINE = 500
 _BLOCK_OVERHEAD = 200  # bytes for a block's tags and its remark about omitted lines
 
 
 def write_plan(document: JsonObject, output: Output) -> None:
     """Write the document of a plan."""
-    _write(output, lambda plain: plan_text.PlanText(plain).write_entries(document), "`pyplay show` or `pyplay plan`")
+    _write(output, lambda plain: plan_text.PlanText(plain).write_paragraphs(document), "`pyplay show` or `pyplay plan`")
 
 
 def write_drift(document: JsonObject, output: Output) -> None:
-    """Write a drift report."""
+    """Write the document of `pyplay drift`."""
     _write(output, lambda plain: drift_text.write_entries(document, plain), "`pyplay drift`")
 
 
 def _write(output: Output, write_as_text: Callable[[Output], list[str]], command: str) -> None:
     """Capture what `write_as_text` writes, and write it as Markdown. `command` shows what does not fit.
 
-    It returns the lines that sum up the text. They come first, and are not folded.
+    `write_as_text` returns the lines that sum up its text. They come first, and are not folded.
     """
-    parts: list[str] = []
-    *overview, summary = map(output.mask, write_as_text(replace(output, out=parts.append, colour=False)))
+    captured: list[str] = []
+    closing_lines = write_as_text(replace(output, out=captured.append, colour=False))
+    *overview, summary = map(output.mask, closing_lines)
     overview = _shortened([line for line in overview if line], _MAX_OVERVIEW)
-    all_blocks = _blocks("".join(parts).split("\n"))
+    all_blocks = _blocks("".join(captured).split("\n"))
     if len(all_blocks) > _MAX_BLOCKS:
         all_blocks = _by_importance(all_blocks)
-    blocks, omitted = all_blocks[:_MAX_BLOCKS], all_blocks[_MAX_BLOCKS:]
+    blocks = all_blocks[:_MAX_BLOCKS]
+    omitted = all_blocks[_MAX_BLOCKS:]
     titles = [f"<code>{html.escape(_clipped(title, _MAX_TITLE))}</code>" if title else "Notes" for title, _ in blocks]
     room = MAX_BYTES - _size([summary, *overview, *titles]) - _BLOCK_OVERHEAD * (len(blocks) + 2)
     bodies = [body for _, body in blocks]
@@ -71,7 +74,8 @@ def _write(output: Output, write_as_text: Callable[[Output], list[str]], command
 
 def _blocks(lines: Sequence[str]) -> list[tuple[str, list[str]]]:
     """Split the text into the blocks of hosts, and a last one without a title that holds all other lines."""
-    blocks, notes = list[tuple[str, list[str]]](), list[str]()
+    blocks: list[tuple[str, list[str]]] = []
+    notes: list[str] = []
     current = notes
     for line in lines:
         if not line:
@@ -96,7 +100,7 @@ def _fitted(bodies: Sequence[list[str]], room: int) -> list[list[str]]:
     """Return `bodies`, shortened to `room` bytes in all. The larger ones share what the smaller ones do not need."""
     fitted = list(bodies)
     smallest_first = sorted(range(len(bodies)), key=lambda number: _size(bodies[number]))
-    for done, number in enumerate(smallest_first):
+    for done, number in enumerate(smallest_first):  # each gets an equal share of the room that is left
         share = room // (len(bodies) - done)
         fitted[number] = _shortened(bodies[number], share)
         room -= _size(fitted[number]) + 2 * len(_fence(fitted[number]))
@@ -104,12 +108,12 @@ def _fitted(bodies: Sequence[list[str]], room: int) -> list[list[str]]:
 
 
 def _shortened(lines: Sequence[str], room: int) -> list[str]:
-    """Return as much of a block as fits `room` bytes. Its entries matter more than their diffs and attributes."""
+    """Return as much of a block as fits `room` bytes. Its paragraphs matter more than their diffs and attributes."""
     lines = [_clipped(line, _MAX_LINE) for line in lines]
     room -= 2 * len(_fence(lines))
     if _size(lines) <= room:
         return lines
-    kept = set[int]()
+    kept = set[int]()  # the numbers of the lines that fit, taken in the order of their importance
     for number in sorted(range(len(lines)), key=lambda number: _rank(lines[number])):
         room -= _size([lines[number]])
         if room < 0:
@@ -119,7 +123,7 @@ def _shortened(lines: Sequence[str], room: int) -> list[str]:
 
 
 def _rank(line: str) -> int:
-    """Rank removals and failures first, then the other entries and the lines of odd hosts, then all details."""
+    """Return 0 for a removal or failure, 1 for another title or a line that only a few hosts have, and 2 otherwise."""
     if line.startswith(INDENT):
         return 1 if f"{ARROW}only " in line else 2
     return 0 if line.lstrip().startswith(("-", "+/-", "x ")) else 1
@@ -140,8 +144,10 @@ def _fence(lines: Sequence[str]) -> str:
 
 def _clipped(text: str, length: int) -> str:
     """Return `text` without its middle if it is too long. The end of a line names its task and its hosts."""
+    if len(text) <= length:
+        return text
     end = length // 4
-    return text if len(text) <= length else f"{text[: length - end - 1]}…{text[-end:]}"
+    return f"{text[: length - end - 1]}…{text[-end:]}"
 
 
 def _size(lines: Sequence[str]) -> int:

@@ -44,8 +44,8 @@ if TYPE_CHECKING:
 _CHANGES_BY_SEVERITY = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 
 
-class _Variant(NamedTuple):
-    """The `hosts` of `group`, which have equal variables, that also have the same planned steps."""
+class _AlikeHosts(NamedTuple):
+    """Those `hosts` of `group` that have the same `planned` steps. The hosts of a group have equal variables."""
 
     group: HostGroup
     planned: HostPlan
@@ -57,8 +57,8 @@ def pictures(
 ) -> list[Picture]:
     """Return the graphs of all plays, plus the graphs of the resources that `plan` would remove as orphans.
 
-    An orphan is a resource that no task manages any more. If `only` is given, the result covers just that host. If the
-    loader `auditing` is given, it loads the plays' includes, and the graphs are audited (see `scheduler.graph.audit`).
+    If `only` is given, the result covers just that host. If the loader `auditing` is given, it loads the plays'
+    includes, and the graphs are audited (see `scheduler.graph.audit`).
     """
     # By host, the symbolic and hard links that the plays so far create. If one play links `/srv/current` to `/srv/v2`,
     # the audit of a later play must know that tasks which use these two paths touch the same files.
@@ -106,7 +106,7 @@ def _play_pictures(
     unexpanded = [task for task in analysis.tasks if task in expanded.unexpanded] if expanded else []
     title = str(play.name or ",".join(map(str, flattened(play.hosts))))
     by_graph: dict[Hashable, Picture] = {}
-    for group, planned, hosts in _variants(analysis, plan, only):
+    for group, planned, hosts in _alike_hosts(analysis, plan, only):
         dependencies = [*flushes.notifications, *analysis.dependencies(group)]
         steps_by_task = _steps_by_task(analysis.tasks, planned)
         draft = Draft(units, dependencies, {task: _items_of(task, steps) for task, steps in steps_by_task.items()})
@@ -138,19 +138,19 @@ def _resources_of(steps: Iterable[Step]) -> list[Resource]:
     return [resource for step in steps for resource in step.resources]
 
 
-def _variants(analysis: Analysis, plan: Plan | None, only: str | None) -> Iterator[_Variant]:
+def _alike_hosts(analysis: Analysis, plan: Plan | None, only: str | None) -> Iterator[_AlikeHosts]:
     """Split the hosts into sets that have equal variables and the same planned steps."""
     for group in analysis.groups():
-        variants: dict[Hashable, _Variant] = {}
+        by_steps: dict[Hashable, _AlikeHosts] = {}
         for host in group.hosts:
             if only not in (None, host):
                 continue
             planned = plan.hosts.get(host or "", HostPlan()) if plan else HostPlan()
             step_ids = tuple(map(id, planned.steps))  # hosts with equal steps share the objects
-            variant = variants.setdefault(step_ids, _Variant(group, planned, []))
+            alike = by_steps.setdefault(step_ids, _AlikeHosts(group, planned, []))
             if host:
-                variant.hosts.append(host)
-        yield from variants.values()
+                alike.hosts.append(host)
+        yield from by_steps.values()
 
 
 class _HandlerInserter:
@@ -169,7 +169,9 @@ class _HandlerInserter:
         handlers = [
             self._handler_node(handler) for handler in tasks_of([self._handlers.block]) if handler in self._notifiers
         ]
-        return handlers if handlers and task.implicit else [task, *handlers]
+        if handlers and task.implicit:  # the playbook does not have this flush, so its handlers stand for it
+            return handlers
+        return [task, *handlers]
 
     def _handler_node(self, handler: Task) -> Task:
         node = replace(handler, kind=TaskKind.HANDLER)  # copied, because the handler may run at several flushes
@@ -207,8 +209,13 @@ def _items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
     """Return what is planned for each item of `task`, or for each task that it includes."""
     if is_include(task):
         return tuple(Item(f"> {step.name}{step.key}", _change(step)) for step in steps)
-    items = tuple(Item(step.key if step.key.strip("[]") else f"#{step.item + 1}", _change(step)) for step in steps)
-    return tuple(dict.fromkeys(items)) if task.kind is TaskKind.HANDLER else items
+    items: list[Item] = []
+    for step in steps:
+        label = step.key if step.key.strip("[]") else f"#{step.item + 1}"
+        items.append(Item(label, _change(step)))
+    if task.kind is TaskKind.HANDLER:  # it may run at several flushes
+        return tuple(dict.fromkeys(items))
+    return tuple(items)
 
 
 def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
@@ -217,7 +224,7 @@ def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
     # such as `package nginx`, or an alias if the resource's name is secret
     names = {removal.key: f"{removal.key.kind} {removal.entry.label}" for removal in plan.orphans.removals}
     for removal in plan.orphans.removals:
-        is_managed_or_absent = removal.disposition is Disposition.RELEASE  # only a task's record is dropped
+        is_managed_or_absent = removal.disposition is Disposition.RELEASE  # only a claim is dropped
         if not is_managed_or_absent:
             needed = (Key(removal.key.scope, *need) for need in removal.entry.needs)
             needs = tuple(names[key] for key in needed if key in names)

@@ -2,7 +2,7 @@
 
 A plan is only useful if somebody reads it. So each change is printed once for all its hosts (`sections`), and without
 -v the steps that are expected to change nothing, or are as in the last apply, are only counted (`entries`). This module
-puts those parts together, and sums them up.
+puts the text together, and writes the summary at its end.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.planning.render.entries import SIGNS, Entries
+from pyplay.planning.render.entries import SIGNS, Paragraphs
 from pyplay.planning.render.lines import INDENT
 from pyplay.planning.render.merging import HostLines
 from pyplay.planning.render.quiet_steps import shown_totals, step_totals
@@ -44,10 +44,10 @@ class PlanText:
 
     def write(self, document: JsonObject) -> None:
         """Write the plan: each change once, under its hosts, and then the totals."""
-        for line in self.write_entries(document):
+        for line in self.write_paragraphs(document):
             self._output.line(line)
 
-    def write_entries(self, document: JsonObject) -> list[str]:
+    def write_paragraphs(self, document: JsonObject) -> list[str]:
         """Write the plan without the lines that sum it up, and return those."""
         orphans = {**document["orphans"], "host_groups": document.get("host_groups", {})}
         heading = "" if document.get("destroy") else "Orphans on "
@@ -55,22 +55,16 @@ class PlanText:
         sections = Sections(self._output, document)
         self._write_hosts(sections, document["groups"])
         for play in document["undecided_plays"]:
-            title = Entries(self._output, self._used_signs).title("undecided", f"play {play['address']}")
+            title = Paragraphs(self._output, self._used_signs).title("undecided", f"play {play['address']}")
             self._output.line(title.printed(self._output))
             self._output.line(one_line(f"{INDENT}depends on {play['reason']}"))
             self._output.line(f"{INDENT}anything not shown above runs as in a plain run\n")
         if unreached := document.get("unreached"):
             reason = "a failure ended the plan before the remaining plays"
             sections.write_section(unreached, [f"      not reached: {reason}"])
-        legend = {sign: word for kind, (sign, _, word) in SIGNS.items() if kind in self._used_signs}
-        if legend:
-            self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
-        if sections.counts_new_text:
-            self._output.line("New files of more than a few lines are shown without their text; -v shows it.")
-        if document.get("hides_old_text"):
-            self._output.line(HOW_TO_REVEAL)
+        self._write_legend(sections, document)
         all_steps = [step for group in document["groups"] if group["status"] == "planned" for step in group["steps"]]
-        # Of the standing steps, the plan of the last apply has said all that follows.
+        # For the standing steps, the plan of the last apply has already given the advice and warnings below.
         steps = [step for step in all_steps if self._output.verbosity or not step.get("standing")]
         lists_undecided = any(step["verdict"] == "undecided" and step.get("new") for step in steps)
         for line in _advice_lines(all_steps if lists_undecided else steps):
@@ -79,22 +73,34 @@ class PlanText:
         causes = [*owed_lines(document.get("owed", ())), *cause_lines(self._output, orphans)]
         return [*table, *sections.odd_host_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
+    def _write_legend(self, sections: Sections, document: JsonObject) -> None:
+        """Explain the signs that were used, and say which text of files was left out."""
+        legend = {sign: word for kind, (sign, _, word) in SIGNS.items() if kind in self._used_signs}
+        if legend:
+            self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
+        if sections.counts_new_text:
+            self._output.line("New files of more than a few lines are shown without their text; -v shows it.")
+        if document.get("hides_old_text"):
+            self._output.line(HOW_TO_REVEAL)
+
     def _write_hosts(self, sections: Sections, groups: Sequence[JsonObject]) -> None:
-        """Write the entries of all hosts. Those that apply skips come last, and share no entry with the others."""
+        """Write the paragraphs of all hosts. Those that the apply skips come last, apart from the others."""
         texts: dict[str, list[HostLines]] = {"planned": [], "failed": [], "unreachable": []}
         for group in groups:
-            lines = Entries(self._output, self._used_signs).of_group(group)
+            lines = Paragraphs(self._output, self._used_signs).of_group(group)
             texts[group["status"]].append(HostLines(group["hosts"], list(lines)))
         sections.write(texts.pop("planned"))
         for status, skipped in texts.items():
             sections.write(skipped, closing=f"      {status}: apply skips it")
-            if without_failure := [host for text in skipped if not text.lines for host in text.hosts]:
+            without_failure = [host for text in skipped if not text.lines for host in text.hosts]
+            if without_failure:
                 sections.write_section(without_failure, [f"      {status} because of another host: apply skips it"])
 
 
 def _irreversible_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
     """Yield a line with the tasks whose work no undo takes back, if there are any."""
-    if tasks := list(dict.fromkeys(step["task"] for step in steps if step.get("irreversible"))):
+    tasks = list(dict.fromkeys(step["task"] for step in steps if step.get("irreversible")))
+    if tasks:
         yield one_line(f"No undo takes back the work of: {join_names(tasks)}.")
 
 
@@ -137,19 +143,25 @@ def _role_table(document: JsonObject) -> list[str]:
     totals: defaultdict[str, Counter[str]] = defaultdict(Counter)
     hosts: defaultdict[str, set[str]] = defaultdict(set)
     for group in document["groups"]:
-        for step in group["steps"] if group["status"] == "planned" else ():
+        if group["status"] != "planned":
+            continue
+        for step in group["steps"]:
+            role = step.get("role", "")
             for name, count in step_totals(step).items():
                 if name in _COLUMNS:
-                    totals[step.get("role", "")][name] += count * len(group["hosts"])
-                    hosts[step.get("role", "")].update(group["hosts"])
-    if not any(totals):
+                    totals[role][name] += count * len(group["hosts"])
+                    hosts[role].update(group["hosts"])
+    if not any(totals):  # no role has a name
         return []
     columns = [name for name in _COLUMNS if any(counts[name] for counts in totals.values())]
     rows = [["role", "hosts", *(_COLUMNS[name] for name in columns)]]
     for role, counts in totals.items():
         rows.append([one_line(role) or "(no role)", str(len(hosts[role])), *(str(counts[name]) for name in columns)])
-    first_width, *widths = (max(map(len, column)) for column in zip(*rows, strict=True))
-    lines = ["  ".join((first.ljust(first_width), *map(str.rjust, others, widths))) for first, *others in rows]
+    role_width, *count_widths = (max(map(len, column)) for column in zip(*rows, strict=True))
+    lines: list[str] = []
+    for role, *numbers in rows:
+        cells = [role.ljust(role_width), *map(str.rjust, numbers, count_widths)]
+        lines.append("  ".join(cells))
     return ["", *lines, ""]
 
 
@@ -178,12 +190,11 @@ def _advice_lines(steps: Sequence[JsonObject]) -> Iterator[str]:
     """Yield a hint if the plan would be more complete if it were allowed to run certain tasks."""
     if all(step["settled"] or step["harmless"] for step in steps):
         return
-    if declarations := list(dict.fromkeys(one_line(step["declaration"]) for step in steps if "declaration" in step)):
-        which = (
-            "this task only reads, plans can run it"
-            if len(declarations) == 1
-            else "these tasks only read, plans can run them"
-        )
+    declarations = list(dict.fromkeys(one_line(step["declaration"]) for step in steps if "declaration" in step))
+    if declarations:
+        which = "these tasks only read, plans can run them"
+        if len(declarations) == 1:
+            which = "this task only reads, plans can run it"
         yield f"If {which}. Set or extend this under [pyplay] in ansible.cfg."
         yield f"read_only_tasks = {declarations[0]}"
         yield from (f"    {line}" for line in declarations[1:])

@@ -1,13 +1,11 @@
-"""Leave out of a plan's text the steps that are expected to do nothing, and count them at their cause.
-
-Such a step is *quiet*. It is uncertain only because of an earlier task, usually a command, so that task's entry says
-once how many follow it. The input and the output are steps of the plan's document (see `document`).
+"""Leave out of a plan's text the steps that are expected to do nothing, and count them under the task that causes them.
 
 Say that a command is followed by 40 files that are right as they are. The command could change any of them, but 40
-entries with "may change" would bury the real changes. The text has one line under the command instead.
+lines with "may change" would bury the real changes. The text has one line under the command instead: `after it, apply
+checks again 40 resources and tasks that need nothing now`.
 
-A step is *settled* if no earlier task can affect it, *undecided* if it depends on a value that only the apply will
-know, and *contingent* if it runs only after a failure. Its *preview* is what it would change if it ran now.
+The input and the output are steps of the plan's document. Those that are left out have the key `quiet`, and `follows`
+names the earlier task. The summary must agree with the text, so this module also counts the totals anew.
 """
 
 from __future__ import annotations
@@ -27,12 +25,13 @@ if TYPE_CHECKING:
 def counted_at_causes(
     steps: Sequence[JsonObject], is_listed: Callable[[JsonObject], bool]
 ) -> tuple[list[JsonObject], int]:
-    """Return the listed steps, with the number of quiet resources that follow from each under the key `rechecked`.
+    """Return the listed steps, and the number of left-out resources that none of them causes.
 
-    Also return the number of those that follow from no listed step, but from the task of another host, for example.
+    Each listed step gets the key `rechecked`: the number of left-out resources that are uncertain because of it. The
+    others are uncertain because of the task of another host, for example.
     """
     listed: list[JsonObject] = []
-    causes: dict[str, int | None] = {}  # by task, the position in `listed` of the entry that stands for it
+    causes: dict[str, int | None] = {}  # by task, the position in `listed` of the step under which it is counted
     counts: Counter[int | None] = Counter()  # by position in `listed`, or None for no listed step
     for step in steps:
         if is_listed(step):
@@ -41,7 +40,7 @@ def counted_at_causes(
             listed.append(step)
         elif step.get("quiet"):
             cause = causes.get(step.get("follows", ""))
-            causes.setdefault(step["task"], cause)  # what follows from a quiet step follows from its cause
+            causes.setdefault(step["task"], cause)  # what a left-out step causes is counted under its own cause
             counts[cause] += _totals_of(step).total()
     counted: list[JsonObject] = [{**step, "rechecked": counts[position]} for position, step in enumerate(listed)]
     return counted, counts[None]
@@ -54,13 +53,13 @@ def is_expected_handler(step: JsonObject) -> bool:
 
 
 def shown_totals(document: JsonObject) -> Counter[str]:
-    """Return the totals of `document` as its text shows the steps. The quiet ones count as `rechecked`."""
+    """Return the totals of `document` as its text shows the steps. Those left out count as `rechecked`."""
     totals = Counter[str](document["totals"])
     for group in document["groups"]:
         if group["status"] != "planned":
             continue
         for step in group["steps"]:
-            # Move the step from the totals that the document counts it in to those that the text does.
+            # Take the step out of the document's counters, and add it to those that match its text.
             difference = _shown_totals_of(step)
             difference.subtract(_totals_of(step))
             totals.update({name: count * len(group["hosts"]) for name, count in difference.items()})
@@ -77,11 +76,11 @@ def step_totals(step: JsonObject) -> Counter[str]:
         totals = Counter(actions=1)
     else:
         totals = Counter(total_of(Change(resource["change"]), settled=True) for resource in step["resources"])
-    return +totals
+    return +totals  # without the counts that are zero
 
 
 def previewed_resources(step: JsonObject) -> list[JsonObject]:
-    """Return the resources of `step` as in its preview, which has the content that they only call unknown."""
+    """Return the resources of `step` as its preview has them. That may have content which is otherwise unknown."""
     previews = {(resource["kind"], resource["id"]): resource for resource in step.get("preview", ())}
     return [{**previews.get((each["kind"], each["id"]), each), "cause": each["cause"]} for each in step["resources"]]
 
@@ -101,7 +100,11 @@ def _shown_totals_of(step: JsonObject) -> Counter[str]:
 
 
 def _totals_of(step: JsonObject, *, as_signs: bool = False) -> Counter[str]:
-    """Return what a `step` that is not settled adds to the totals of the document, or with `as_signs`, of its text."""
+    """Return what `step` adds to the totals of the document, if it is not settled.
+
+    The document counts its creations and updates as "unsettled". With `as_signs`, they count as "create" and "update",
+    like the signs `+` and `~` in the text.
+    """
     if step["harmless"] or step["settled"] or step["verdict"] in ("read", "failure"):
         return Counter()
     if step["verdict"] == "undecided":

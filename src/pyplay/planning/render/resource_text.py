@@ -19,13 +19,13 @@ if TYPE_CHECKING:
 
 def described(resource: JsonObject, step: JsonObject, *, is_brief: bool) -> tuple[str, list[Line]]:
     """Return what follows the sign of `resource`, and the lines below that."""
-    endpoint = resource["endpoint"] and f"at {resource['endpoint']}"
+    endpoint = f"at {resource['endpoint']}" if resource["endpoint"] else ""
     name = " ".join(filter(None, (resource["kind"], resource["id"], endpoint)))
     has_text = bool(step["diff"] or "content" in step.get("arguments", ()))
     attributes = [each for each in resource["attributes"] if each["name"] != "content" or not has_text]
     lines = list(_loss_lines(resource))
     if is_brief and resource["change"] == "create":
-        attributes = [each for each in attributes if _tells_of_new(each, has_text=has_text)]
+        attributes = [each for each in attributes if _is_worth_showing(each, has_text=has_text)]
         if attributes and resource["kind"] in ("path", "package"):
             return f"{name} ({', '.join(map(_in_few_words, attributes))})", lines
     return name, [*lines, *(detail(_format_attribute(each)) for each in attributes)]
@@ -46,7 +46,7 @@ def format_loss(loss: JsonObject) -> str:
     return f"{what}; {'can' if loss['undoable'] else 'cannot'} be undone"
 
 
-def _tells_of_new(attribute: JsonObject, *, has_text: bool) -> bool:
+def _is_worth_showing(attribute: JsonObject, *, has_text: bool) -> bool:
     """Whether an attribute of a new resource tells a reader anything. That its uid is unknown does not."""
     if attribute["name"] == "content":
         return attribute["unknown"]

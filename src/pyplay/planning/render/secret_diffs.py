@@ -1,4 +1,8 @@
-"""Find the files with secrets among those that a plan writes. Unlike a plain run, it can look ahead."""
+"""Find the files with secrets among those that a plan writes, so that their diffs do not show the old text.
+
+Say that one task edits a line of `app.conf`, and a later one writes a password to that file. A plain run learns of the
+password only at the second task. A plan has all steps before it shows any, so it can protect the first diff, too.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +26,12 @@ def note_secret_files(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> 
     if ledger is not None:
         scopes = (step.scope or name for name, host in plan.hosts.items() for step in host.steps if _shows_old(step))
         files.add_recorded(ledger, scopes)
-    for step in {id(step): step for host in plan.hosts.values() for step in host.steps}.values():
+    distinct_steps = {id(step): step for host in plan.hosts.values() for step in host.steps}
+    for step in distinct_steps.values():
         if step.private:
             files.add(file_names(step))
         elif step.diffs:
-            _marked(step, files)
+            _marked(step, files)  # only for what `files` learns from it
         else:
             files.add(resource.id.file for resource in step.resources if SECRET_TEXT in resource.secret)
 
@@ -36,7 +41,8 @@ def with_secret_diffs_marked(plan: Plan, files: SecretFiles, ledger: Ledger | No
 
     Hosts keep sharing equal steps.
     """
-    if not (steps := {id(step): step for host in plan.hosts.values() for step in host.steps if _shows_old(step)}):
+    steps = {id(step): step for host in plan.hosts.values() for step in host.steps if _shows_old(step)}
+    if not steps:
         return plan
     note_secret_files(plan, files, ledger)
     marked = {key: _with_attributes_marked(_marked(step, files), files) for key, step in steps.items()}
@@ -48,6 +54,7 @@ def with_secret_diffs_marked(plan: Plan, files: SecretFiles, ledger: Ledger | No
 
 
 def _shows_old(step: Step) -> bool:
+    """Whether a plan shows old text or old attributes for `step`."""
     return bool(step.diffs) or any(each.changes and each.before for each in (*step.resources, *step.preview))
 
 
@@ -68,10 +75,15 @@ def _with_attributes_marked(step: Step, files: SecretFiles) -> Step:
 
 
 def _marked(step: Step, files: SecretFiles) -> Step:
+    """Return `step` with `HAD_SECRET` in the diffs of files that have secrets."""
     # Where a step writes several files, only the header of a diff says which one it is about.
     is_one_file = sum(isinstance(diff.get("after"), str) for diff in step.diffs) == 1 and len(step.calls) <= 1
-    names = file_names(step) if is_one_file else []
-    sources = [path for each in (*step.resources, *step.preview) if is_one_file for path in (*each.writes, *each.reads)]
+    names: list[str] = []
+    sources: list[str] = []
+    if is_one_file:
+        names = file_names(step)
+        for resource in (*step.resources, *step.preview):
+            sources += (*resource.writes, *resource.reads)
     diffs = tuple({**diff, HAD_SECRET: True} if files.covers(diff, names, sources) else diff for diff in step.diffs)
     return step if diffs == step.diffs else replace(step, diffs=diffs)
 
