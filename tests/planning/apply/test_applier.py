@@ -330,8 +330,8 @@ def test_an_unchecked_task_is_named_if_it_has_done_other_than_was_shown(done, li
     ("r < 2", {}, {}, "read by 'Look': r was 1 in the plan, but is now 2"),
     ("r > nothing", {}, {}, ""),
     ("r > 1", {}, {"status": HostStatus.FAILED}, ""),
-    ("r > 1", {"is_own": True}, {}, ""),
-    ("r > 1", {"is_own": True}, {"strict": True}, "the playbook itself"),
+    ("r > 1", {"is_caused_by_playbook": True}, {}, ""),
+    ("r > 1", {"is_caused_by_playbook": True}, {"strict": True}, "the playbook itself"),
 ])  # fmt: skip
 def test_a_meta_task_stops_its_host_if_its_condition_has_flipped(condition, read, options, message):
     state, task = AfterChangedRead(1, 2, **read), task_at_a(f"{{meta: end_host, when: {condition}}}")

@@ -8,7 +8,7 @@ from bench import make_task
 from pyplay.planning.apply.changed_reads import (
     ChangedRead,
     Difference,
-    are_own,
+    are_caused_by_playbook,
     both_values,
     differences_of,
     differing_paths,
@@ -16,7 +16,14 @@ from pyplay.planning.apply.changed_reads import (
     relevant,
 )
 from pyplay.planning.apply.deviations import difference_line
-from pyplay.planning.apply.rereads import completed, pinned, reads_clock, registered_versions, repeats, reread_of
+from pyplay.planning.apply.rereads import (
+    completed,
+    reads_clock,
+    registered_versions,
+    repeats,
+    reread_of,
+    with_planned_volatile_values,
+)
 from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.model.values import Pending
 
@@ -91,9 +98,9 @@ def test_an_argument_is_shown_only_where_a_plan_shows_it(name, mask, line):
     assert difference_line(name, 1, 2, mask) == line
 
 
-def read(*paths, host="h", is_hidden=False, is_own=False):
+def read(*paths, host="h", is_hidden=False, is_caused_by_playbook=False):
     differences = tuple(Difference(path, "1", "2", is_volatile=path == ".date") for path in paths)
-    return ChangedRead("Look", host, "r", differences, True, is_hidden, True, is_own)  # noqa: FBT003
+    return ChangedRead("Look", host, "r", differences, True, is_hidden, True, is_caused_by_playbook)  # noqa: FBT003
 
 
 @pytest.mark.parametrize(
@@ -111,8 +118,8 @@ def test_the_differences_that_a_task_mentions_are_the_relevant_ones(reads, sourc
 
 @pytest.mark.parametrize(("source", "expected"), [("r.a", True), ("r.b", False), ("r", False)])
 def test_a_difference_is_the_playbooks_own_if_all_relevant_reads_are(source, expected):
-    assert are_own([read(".a", is_own=True), read(".b")], source) is expected
-    assert not are_own([], source)
+    assert are_caused_by_playbook([read(".a", is_caused_by_playbook=True), read(".b")], source) is expected
+    assert not are_caused_by_playbook([], source)
 
 
 @pytest.mark.parametrize(
@@ -172,8 +179,8 @@ def test_the_apply_fills_in_what_the_plan_did_not_know(planned, now, result):
         ({"a": {}, "b": 1, "c": [], "d": 1}, *[{"a": 1, "b": {"x": 1}, "c": 1, "d": [1]}] * 2),
     ],
 )
-def test_only_volatile_values_are_pinned(planned, now, stored):
-    assert pinned(planned, now) == stored
+def test_only_volatile_values_come_from_the_plan(planned, now, stored):
+    assert with_planned_volatile_values(planned, now) == stored
 
 
 @pytest.mark.parametrize(("now", "expected"), [({"rc": 0, "end": 2, "more": 1}, True), ({"rc": 1}, False), ({}, False)])

@@ -7,7 +7,7 @@ from bench import make_task
 from plan_steps import AfterChangedRead, step
 
 from pyplay.base.dataclass import replace
-from pyplay.planning.apply.changed_reads import ReadTrail
+from pyplay.planning.apply.changed_reads import ReadTracker
 from pyplay.planning.apply.deviations import DeviationCheck
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.steps import WHOLE_TASK, HostPlan, Plan
@@ -17,11 +17,11 @@ from pyplay.tasks.loops import evaluate_loop, has_loop
 
 def checked(text, state, *steps, unknown=(), is_hidden=False):
     """Return the check of the task `text`, and the lines of its deviation."""
-    task, trail = replace(make_task(text), address="a"), ReadTrail(state.store)
-    base = trail.watching(state.templar("h", state.play, task))
+    task, tracker = replace(make_task(text), address="a"), ReadTracker(state.store)
+    base = tracker.watching(state.templar("h", state.play, task))
     plan = Plan(hosts={"h": HostPlan(steps=steps)}, unknown_variables={"a": unknown})
     run = SimpleNamespace(task=task, host="h", base=base, context=SimpleNamespace(names=state.names))
-    check = DeviationCheck(run, trail, Approvals(plan))
+    check = DeviationCheck(run, tracker, Approvals(plan))
     found = check.find(list(evaluate_loop(task, base).variables()) if has_loop(task) else [{}], lambda: is_hidden)
     return check, found.lines if found else []
 
@@ -105,7 +105,7 @@ def test_hidden_values_are_not_shown():
     (EACH + ", when: item == 'a'", ["b"], ["item 1: " + flips("item == 'a'", to=False)]),
     (EACH, ["a", "b"], [LONGER]),
 ])  # fmt: skip
-def test_conditions_see_fresh_values_where_arguments_see_pinned_ones(task, fresh, lines):
+def test_conditions_see_fresh_values_where_arguments_see_planned_ones(task, fresh, lines):
     assert checked(f"{{{task}}}", AfterChangedRead(["a"], ["a"], fresh=fresh))[1] == lines
 
 

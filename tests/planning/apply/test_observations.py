@@ -3,7 +3,7 @@
 import pytest
 from plan_steps import resource, step
 
-from pyplay.planning.apply.observations import Observation, inventory_of, may_write_anywhere, observations_of
+from pyplay.planning.apply.observations import Observation, may_write_anywhere, observations_of, planned_contents_of
 from pyplay.planning.model.steps import HostPlan
 
 FILE, DIRECTORY = {"type": "file"}, {"type": "directory"}
@@ -77,7 +77,7 @@ def test_how_the_present_state_differs(seen, now, terms, line):
     ],
 )
 def test_what_a_directory_may_hold_when_it_is_removed(removed, inventory):
-    assert inventory_of(removed, 5) == inventory
+    assert planned_contents_of(removed, 5) == inventory
 
 
 @pytest.mark.parametrize(

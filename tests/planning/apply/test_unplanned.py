@@ -90,5 +90,5 @@ def test_the_handlers_of_an_unguarded_task_are_unplanned(unplanned, open_ended):
 
 
 def test_a_released_host_runs_unguarded(unplanned):
-    unplanned.release("g")
+    unplanned.stop_checking("g")
     assert exempt(unplanned) == {"g": (False, {ANY_VARIABLE}), "h": (False, set())}

@@ -1,11 +1,17 @@
-"""Carry out a plan, and decide for each host whether it still matches. Start reading at `applying`.
+"""Carry out a plan, and stop each host that no longer matches it. Start reading at `applying`.
 
-An apply runs the playbooks again, from the inputs that the plan saved, and compares what it finds with the plan:
+An apply runs the playbooks again, from the plan's snapshot. Suppose that the plan has a `stat`, and then a `copy` to
+`/etc/motd` whose `when` tests the result:
 
-1. before a host's first task, every resource that the plan saw (`first_check`);
-2. before each task, whatever follows from a read that now has another result (`deviations`);
-3. at each module call, its arguments (`applied_item`) and the state of its resources (`applied_calls`).
+1. `with_ledger` locks the host and refuses a stale plan. `applying` starts the run, and `applier` observes it.
+2. Before the first task, `first_check` has a worker read `/etc/motd` again (`comparing`, `observations`). If somebody
+   has edited it, the host stops untouched.
+3. In the worker, `apply_mode` makes each task an `applied_task`. The `stat` runs again. If its result differs from the
+   plan's, `rereads` keeps both.
+4. `deviations` stops the host if the `copy` would now be skipped, and `changed_reads` names the `stat` as the cause.
+5. `applied_item` finds the step of the `copy` and compares the arguments. `intents` tells the ledger of the change.
+6. `applied_calls` sends the planned state along with the call, and the host writes only if it finds that state.
 
-Each check comes before the change that it guards, and a difference stops the host. What the plan could not know, and
-what the playbook itself has brought about since, runs as in a plain run. The summary names it (`applier`, `unplanned`).
+Each check comes before its change. What the plan could not know, and what the playbook itself has caused since, runs as
+in a plain run (`unplanned`). The summary names those changes.
 """

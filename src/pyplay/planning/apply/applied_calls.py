@@ -1,7 +1,7 @@
 """Send each module call of an item together with its planned call, so that the host can compare the two.
 
 The plan may say that a `copy` takes `/etc/motd` from content A to B. The host looks before it writes. If it finds C, it
-changes nothing and reports a *contradiction*, which stops the host. Most items make one call, but copying a tree makes
+changes nothing and reports a contradiction, which stops the host. Most items make one call, but copying a tree makes
 one for each path. A call that the plan does not have is sent without a comparison, but see `unlisted_removals`.
 """
 
@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.planning.apply.intents import IntentWriter
-from pyplay.planning.apply.observations import inventory_of, may_write_anywhere
-from pyplay.planning.apply.task_checks import OWN_WORK, TaskChecks, contradiction
+from pyplay.planning.apply.observations import may_write_anywhere, planned_contents_of
+from pyplay.planning.apply.task_checks import CAUSED_BY_PLAYBOOK, TaskChecks, contradiction
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.forecast import Forecast
 from pyplay.planning.model.steps import Call, Step, Verdict
-from pyplay.planning.predict.probes import without_stale_values
+from pyplay.planning.predict.probes import without_uncertain_values
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, has_same_state
 
 if TYPE_CHECKING:
@@ -34,19 +34,24 @@ class AppliedCalls:
     """The module calls of the item of `recorder`, which collects them for the ledger.
 
     Attributes:
-        step: The item's entry in the plan, once `expect` has been called.
+        step: The item's step in the plan, once `expect` has been called.
         settled: Whether the state before a change must match the plan. It need not if an earlier task may have
             affected it; then only the known values of the outcome must match.
-        is_guess: Whether it need not match because of an earlier task that the plan took to write nothing.
+        may_be_changed_by_playbook: Whether it need not match because an earlier task may have written something,
+            although the plan took it to write nothing. An example is a command with `changed_when: false`.
         is_in_ledger: Whether the ledger already has `step`. None until a call has gone as planned.
     """
 
     def __init__(self, recorder: ItemRecorder, checks: TaskChecks) -> None:
-        self._recorder, self._item, self._checks = recorder, recorder.item, checks
-        self._approvals, self._apply_options = checks.approvals, checks.options
+        self._recorder = recorder
+        self._item = recorder.item
+        self._checks = checks
+        self._approvals = checks.approvals
+        self._apply_options = checks.options
         self._intents = IntentWriter(recorder)  # tells the ledger of a change beforehand, in case of a crash
         self.step: Step | None = None
-        self.settled, self.is_guess = True, False
+        self.settled = True
+        self.may_be_changed_by_playbook = False
         self.is_in_ledger: bool | None = None
         self._planned_calls: dict[tuple[str, str], Call] = {}  # those not made yet, by `_call_key`
         self._last_planned_call: Call | None = None
@@ -62,7 +67,8 @@ class AppliedCalls:
         finding = await self._recorder.send(call, self._examine)
         if self._checks.removals:
             self._checks.removals.note(self._recorder, call, finding)
-        step, ledger_view = self.step, self._recorder.ledger_view
+        step = self.step
+        ledger_view = self._recorder.ledger_view
         if step and ledger_view and finding.is_as_approved and self.is_in_ledger is None:
             host = str.__str__(self._item.host)
             self.is_in_ledger = self._has_identity_of(step) and ledger_view.is_recorded(host, step)
@@ -86,7 +92,7 @@ class AppliedCalls:
         # A template file may turn out to use a variable that the plan could not know. The task then runs unchecked.
         key = _call_key(call.name, call.args)
         has_other_arguments = key in self._planned_calls and self._planned_calls[key].args != call.args
-        if self._checks.exemption.granted or (has_other_arguments and self._checks.excuses()):
+        if self._checks.exemption.granted or (has_other_arguments and self._checks.may_differ()):
             self._planned_calls.clear()
         approved = self._planned_calls.pop(key, None)
         # An async job reports a contradiction in a later status call.
@@ -97,13 +103,18 @@ class AppliedCalls:
             await self._refuse_unlisted_removal(call)
             await self._intents.announce_unplanned(call)
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
+        compared = approved
+        if approved and self.may_be_changed_by_playbook and not brief:
+            compared = _as_unsettled(approved)
         terms = Terms(
             job=self._recorder.job,
-            approved=_as_unsettled(approved) if approved and self.is_guess and not brief else approved,
+            approved=compared,
             settled=self.settled,
             allow_newer=self._apply_options.allow_newer,
             brief=brief,
-            inventories=self._inventories(approved) if approved is not None and approved.changed else None,
+            inventories=self._planned_directory_contents(approved)
+            if approved is not None and approved.changed
+            else None,
         )
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
         if finding.contradicted:
@@ -118,24 +129,26 @@ class AppliedCalls:
             self._halt = contradiction([objection])
             raise self._halt
 
-    def own_work(self, step: Step) -> list[str]:
-        """Return the line that tells why `--strict` has stopped at `step`, if no change from outside has."""
-        return [OWN_WORK] if self._apply_options.strict and self._approvals.is_own_work(self._item.host, step) else []
+    def strict_lines(self, step: Step) -> list[str]:
+        """Return a line that says so, if the host stops at `step` only because of the playbook and `--strict`."""
+        if self._apply_options.strict and self._approvals.is_own_work(self._item.host, step):
+            return [CAUSED_BY_PLAYBOOK]
+        return []
 
     def _earlier_steps(self) -> Iterator[Step]:
         return takewhile(lambda step: step is not self.step, self._approvals.host(self._item.host).steps)
 
-    def _inventories(self, planned: Call) -> dict[ResourceId, Mapping[str, Any]]:
+    def _planned_directory_contents(self, planned: Call) -> dict[ResourceId, Mapping[str, Any]]:
         """Return what the directories held that the call removes, unless an earlier task may have added to them."""
         is_settled = self.settled and self.step is not None and self.step.settled
         if not is_settled:
             return {}
         inventories: dict[ResourceId, Mapping[str, Any]] = {}
         for resource in planned.resources:
-            if inventory := inventory_of(resource, self._apply_options.planned_at):
+            if inventory := planned_contents_of(resource, self._apply_options.planned_at):
                 inventories[resource.id] = inventory
-        # If an earlier step may have edited the files, only their names must match. `first_check` has compared their
-        # versions before that step ran.
+        # If an earlier step may have edited the files, only their names must match. `first_check` has looked for edits
+        # before that step ran.
         if inventories and any(map(may_write_anywhere, self._earlier_steps())):
             return {key: {**inventory, "versions": None} for key, inventory in inventories.items()}
         return inventories
@@ -145,7 +158,8 @@ class AppliedCalls:
 
         That requires a settled step that changes nothing. The call must have exactly the planned arguments.
         """
-        step, task = self.step, self._item.task
+        step = self.step
+        task = self._item.task
         if step is None or step.verdict is not Verdict.NONE or not step.settled:
             return False
         if task.async_seconds or task.lifecycle or step.lifecycle or self._recorder.is_check_mode:
@@ -165,12 +179,12 @@ class AppliedCalls:
             lines += edited_lines(step, finding.result.get("diff"), self._item.base.environment.secrets)
         if not (self.settled and is_edited):
             lines += self._checks.causes()
-        return lines + self.own_work(step) if step else lines
+        return lines + self.strict_lines(step) if step else lines
 
 
 def _as_unsettled(planned: Call) -> Call:
     """Return `planned` without the values that its probe has worked out from the host's state."""
-    resources = (without_stale_values(each, Forecast(), unsure=False) for each in planned.resources)
+    resources = (without_uncertain_values(each, Forecast(), unsure=False) for each in planned.resources)
     return replace(planned, resources=tuple(resources))
 
 

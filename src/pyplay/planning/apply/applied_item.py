@@ -1,14 +1,14 @@
 """Find the planned step of one task or loop item in an apply, and run the item as far as that step allows.
 
-An item without a step, or with other arguments, is a *contradiction*, which stops the host. Otherwise, in `_act`:
+An item without a step, or with other arguments, is a contradiction, which stops the host. Otherwise, in `_act`:
 
 - A read, such as `stat`, is repeated. If its result differs from the plan's, both are kept for later checks.
 - A task that failed in the plan is not run. It fails in the same way, unless it would now succeed.
 - Any other task runs, and `applied_calls` has the host compare each module call with the planned one. The state before
-  the change must match only if the step is *settled*, which means that no earlier task may affect it.
+  the change must match only if the step is settled.
 
-With *look-ahead*, a task starts before the host's earlier tasks have ended. `refuse_ahead()` marks the work that must
-not be done so early. A task that is ahead gives up there, and runs in its turn.
+`refuse_ahead()` marks the work that look-ahead must not do early. A task that was started early gives up there, and
+runs again in its turn.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from pyplay.planning.apply.applied_calls import AppliedCalls
 from pyplay.planning.apply.changed_reads import differing_paths
 from pyplay.planning.apply.deviations import difference_line
 from pyplay.planning.apply.device_commands import DeviceCheck
-from pyplay.planning.apply.observations import is_forced
+from pyplay.planning.apply.observations import is_removed_by_force
 from pyplay.planning.apply.rereads import Reread, reads_clock, reread_of
 from pyplay.planning.apply.task_checks import TaskChecks, contradiction
 from pyplay.planning.apply.transfers import transfer_differences
@@ -67,16 +67,25 @@ class AppliedItem:
     """The item of `recorder` in an apply. It has `rules` if its task has lifecycle rules or replaces a resource."""
 
     def __init__(self, recorder: ItemRecorder, checks: TaskChecks, rules: ItemRules | None) -> None:
-        self._recorder, self._item, self._checks, self._rules = recorder, recorder.item, checks, rules
-        self._approvals, self._apply_options, self._exemption = checks.approvals, checks.options, checks.exemption
+        self._recorder = recorder
+        self._item = recorder.item
+        self._checks = checks
+        self._rules = rules
+        self._approvals = checks.approvals
+        self._apply_options = checks.options
+        self._exemption = checks.exemption
         self._calls = AppliedCalls(recorder, checks)
-        self._reference: Step | None = None  # the step with whose result the item's result is compared
-        self._call: ActionCall | None = None  # that of `_reference`
+        self._compared_step: Step | None = None  # the step whose result the item's result is compared with
+        self._compared_call: ActionCall | None = None  # the call that has produced the item's result
         self._transfer: Transfer | None = None
         self._attempted = False  # only the first attempt of a task with `until` has a planned step
         self._may_have_acted = rules is not None  # rules remove and trigger things outside the item's own action
-        strict, allows_more = checks.options.strict, checks.options.allow_unplanned_commands
-        self._device = DeviceCheck(recorder, checks.exemption, strict=strict, allows_more=allows_more)
+        self._device = DeviceCheck(
+            recorder,
+            checks.exemption,
+            strict=checks.options.strict,
+            allows_more=checks.options.allow_unplanned_commands,
+        )
 
     async def run(self) -> ItemOutcome:
         """Run the item. `ignore_errors` does not apply to a contradiction."""
@@ -86,14 +95,15 @@ class AppliedItem:
             action_options=self._recorder.note_options,
             around_action=(
                 self._mark_owed,
-                self._mark_renewed if self._rules else self._note_effect,
+                self._mark_replaced_as_changed if self._rules else self._note_effect,
                 self._act,
                 self._device.act,
             ),
             around_call=(self._device.call, self._calls.call),
             find_unchanged=find_unchanged,
         )
-        parts = self._rules.around(parts) if self._rules else parts
+        if self._rules:
+            parts = self._rules.around(parts)
         item_outcome = await self._recorder.run(self._recorder.following_ids(parts), self._steps)
         if item_outcome.halts:
             item_outcome.ignore_errors = False
@@ -104,13 +114,14 @@ class AppliedItem:
         # The ledger has already recorded this step, so a minimal step is enough.
         if self._calls.is_in_ledger and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
             return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
-        steps, planned = self._recorder.steps(), self._calls.step
+        steps = self._recorder.steps()
+        planned = self._calls.step
         if self._transfer is not None and self._transfer.changes:
             steps = tuple(replace(step, transfer=self._transfer) for step in steps)
         if not self._may_have_acted:
             steps = tuple(replace(step, inert=True) for step in steps)
         elif planned is not None and planned.verdict is Verdict.ACTION and not self._item.task.changed_when:
-            # A request reports no change, although it has been sent.
+            # `uri`, for example, reports no change although it has sent its request.
             steps = tuple(
                 replace(step, verdict=Verdict.ACTION) if step.verdict is Verdict.NONE else step for step in steps
             )
@@ -123,14 +134,15 @@ class AppliedItem:
             answer = await proceed(call)
             return answer
         finally:
-            self._may_have_acted |= not self._is_inert(answer)
+            self._may_have_acted |= not self._has_changed_nothing(answer)
 
-    def _is_inert(self, answer: Result | None) -> bool:
+    def _has_changed_nothing(self, answer: Result | None) -> bool:
         """Whether there is evidence that the last attempt has changed nothing. `answer` is None if it has raised."""
-        item, step = self._item, self._reference
+        item = self._item
+        step = self._compared_step
         action_traits = traits_of(item.task.resolved_action)
-        is_harmless = step is not None and step.harmless and step.expected is Expectation.UNCHANGED
-        if is_harmless or (step is not None and step.verdict is Verdict.READ):
+        is_planned_as_no_change = step is not None and step.harmless and step.expected is Expectation.UNCHANGED
+        if is_planned_as_no_change or (step is not None and step.verdict is Verdict.READ):
             return True  # the plan itself was allowed to run it
         if self._device.has_failed_probe:  # so the real call to the network device was never made
             return True
@@ -145,20 +157,22 @@ class AppliedItem:
     async def _compare_result(self, proceed: RunAttempts, attempts: int) -> Result:
         """Run the attempts. If their result differs from the plan's, keep both for later checks (see `rereads`)."""
         result = await proceed(attempts)
-        step = self._reference
+        step = self._compared_step
         if step is None or self._item.outcome.halts or result.get("unreachable"):
             return result
-        private, mask = self._item.outcome.private, self._item.base.environment.secrets.mask
+        private = self._item.outcome.private
+        mask = self._item.base.environment.secrets.mask
         reread = reread_of(self._item.task, self._item.host, step, result, private=private, mask=mask)
         if reread is None:
             return result
-        is_awaited = self._approvals.awaits(self._item.host, self._item.task.attempt)
+        # A block that is retried until something changes is meant to read another value in the end.
+        is_in_waiting_block = self._approvals.awaits(self._item.host, self._item.task.attempt)
         if (
-            is_awaited
+            is_in_waiting_block
             or self._approvals.is_own_work(self._item.host, step)
             or await self._changes_by_itself(step, reread)
         ):
-            reread = replace(reread, read=reread.read._replace(is_own=True))
+            reread = replace(reread, read=reread.read._replace(is_caused_by_playbook=True))
         self._checks.rereads[self._recorder.position] = reread
         self._store_facts(reread)
         return dict(reread.stored)
@@ -166,11 +180,11 @@ class AppliedItem:
     async def _changes_by_itself(self, step: Step, reread: Reread) -> bool:
         """Whether all that differs from the plan differs again a second later, as a time or a random name does."""
         paths = differing_paths(reread.planned, reread.stored)
-        if not paths or self._call is None or (step.answer is None and reread.read.is_builtin):
+        if not paths or self._compared_call is None or (step.answer is None and reread.read.is_builtin):
             return False
         if reads_clock(reread.fresh):
             return True
-        call = self._checking(self._call, check_mode=not step.ran)
+        call = self._extra_call(self._compared_call, check_mode=not step.ran)
         await asyncio.sleep(1)
         with suppress(ActionFailed):
             again = await action_of(call.task.resolved_action)(call)
@@ -178,7 +192,7 @@ class AppliedItem:
         return False
 
     def _store_facts(self, reread: Reread) -> None:
-        """Store the facts that differ from the plan's, along with their planned and fresh versions."""
+        """Store the facts that differ from the plan's, each with the plan's value and the one that was just read."""
         facts = list(reread.of_facts())
         if not facts:
             return
@@ -190,7 +204,7 @@ class AppliedItem:
     async def _mark_owed(self, proceed: RunAction, call: ActionCall) -> Result:
         return self._recorder.with_owed_change(await proceed(call))
 
-    async def _mark_renewed(self, proceed: RunAction, call: ActionCall) -> Result:
+    async def _mark_replaced_as_changed(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action. If it replaces its resource, it counts as changed whatever the module says."""
         answer = await proceed(call)
         is_renewed = self._rules is not None and self._rules.is_renewed
@@ -200,7 +214,9 @@ class AppliedItem:
         """Find the item's step, and run the action as far as the step asks for it."""
         is_retry = self._attempted
         self._attempted = True
-        step = None if is_retry or not contacts_host(call.task) else self._find_planned_step(call.args)
+        step = None
+        if contacts_host(call.task) and not is_retry:
+            step = self._find_planned_step(call.args)
         if step is None:
             if self._apply_options.strict and contacts_host(call.task) and self._is_on_added_host():
                 await self._refuse_change(call)
@@ -210,7 +226,8 @@ class AppliedItem:
         # The plan keeps an `answer` for a read and for a failure. A read is repeated with plain, unchecked calls, and
         # `_compare_result` looks at what it finds now.
         if step.answer is not None and (step.verdict is Verdict.READ or traits.is_harmless(call.task, call.args)):
-            self._reference, self._call = step, call
+            self._compared_step = step
+            self._compared_call = call
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
         self._item.unexpected_facts.update(step.unexpected_facts)  # these must not replace the user's variables
         if step.answer is not None:
@@ -226,11 +243,18 @@ class AppliedItem:
             await self._check_transfer(call, step)
         elif changes_nothing and self._calls.settled and not step.calls:
             return await self._verify_unchanged(call, step)
-        self._reference, self._call = step, call
+        self._compared_step = step
+        self._compared_call = call
         self._calls.expect(step)
         answer = await proceed(call)
-        if self._calls.is_guess and step.settled and bool(answer.get("changed")) == changes_nothing:
-            self._exemption.granted = True  # the plan has taken its result, and its handlers, to be known
+        planned_as_changed = not changes_nothing
+        if (
+            self._calls.may_be_changed_by_playbook
+            and step.settled
+            and bool(answer.get("changed")) != planned_as_changed
+        ):
+            # The plan took this result to be known. So it is wrong about the task's handlers and variables, too.
+            self._exemption.granted = True
         return answer
 
     def _is_on_added_host(self) -> bool:
@@ -267,7 +291,10 @@ class AppliedItem:
         """
         refuse_ahead()
         rules = self._rules
-        if rules is None or (removed := await begin_replacement(self._recorder, rules, step)) is None:
+        if rules is None:
+            return step
+        removed = await begin_replacement(self._recorder, rules, step)
+        if removed is None:
             return step
         if removed.status is Status.LEFT:
             raise contradiction([removed.reason])
@@ -278,7 +305,7 @@ class AppliedItem:
 
     async def _check_transfer(self, call: ActionCall, step: Step) -> None:
         """Note what rsync is about to do. Raises HaltError if `step` does not allow that."""
-        answer, now = await dry_run(step.action, self._checking(call))
+        answer, now = await dry_run(step.action, self._extra_call(call))
         if answer.get("failed") and step.transfer and step.transfer.is_source_final:
             raise ActionFailed(**{"msg": "", **answer})  # the real call might delete what nobody has seen
         if lines := transfer_differences(step, now, is_exact=self._apply_options.strict):
@@ -292,9 +319,8 @@ class AppliedItem:
         """
         answer = await self._in_check_mode(call)
         if answer.get("changed"):
-            raise contradiction(
-                [f"{call.task.action}: the plan has no change, but the host needs one", *self._calls.own_work(step)]
-            )
+            line = f"{call.task.action}: the plan has no change, but the host needs one"
+            raise contradiction([line, *self._calls.strict_lines(step)])
         return answer
 
     async def _verify_failure(self, call: ActionCall, step: Step, lacks: Sequence[str] | None) -> None:
@@ -304,7 +330,8 @@ class AppliedItem:
         """
         if lacks:
             refuse_ahead()
-            remote, missing = self._item.context.remote(self._recorder.probe_request()), ResourceId(*lacks)
+            remote = self._item.context.remote(self._recorder.probe_request())
+            missing = ResourceId(*lacks)
             finding = await examine(remote, *observing_call([missing], {missing: {"content": False}}), Terms())
             if any(resource.before is not None for resource in finding.resources):
                 raise contradiction([f"the {missing.kind} {missing.identity} was missing in the plan, but now exists"])
@@ -314,9 +341,10 @@ class AppliedItem:
                 raise contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
 
     async def _in_check_mode(self, call: ActionCall) -> dict[str, Any]:
-        return await action_of(call.task.resolved_action)(self._checking(call))
+        return await action_of(call.task.resolved_action)(self._extra_call(call))
 
-    def _checking(self, call: ActionCall, *, check_mode: bool = True) -> ActionCall:
+    def _extra_call(self, call: ActionCall, *, check_mode: bool = True) -> ActionCall:
+        """Return a copy of `call` for an extra run of the action, which is neither recorded nor compared."""
         refuse_ahead()  # the call bypasses look-ahead, so that no later task starts on the strength of its success
         remote = self._item.context.remote(
             replace(self._recorder.probe_request(), diff=call.diff, check_mode=check_mode)
@@ -336,10 +364,10 @@ class AppliedItem:
             raise HaltError(make_result(f"The host is skipped, because the plan lists it as {status}."))
         actual = to_stored(args)
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
-        self._device.steps = matching  # a network device gets only their commands, even if the task is exempt
+        self._device.steps = matching  # a network device gets only their commands, even if the task is not checked
         if self._exemption.granted or self._is_on_added_host():  # it follows from what the plan could not know
             return None
-        if not matching and self._checks.excuses():
+        if not matching and self._checks.may_differ():
             return None
         if not steps:
             causes = self._checks.causes(volatile=True)
@@ -350,9 +378,9 @@ class AppliedItem:
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         is_strict = self._apply_options.strict
-        self._calls.is_guess = not is_strict and self._approvals.is_own_work(self._item.host, step)
-        self._calls.settled = is_strict or (step.settled and not self._calls.is_guess)
-        if step.lifecycle and any(is_forced(step, resource) for resource in step.resources):
+        self._calls.may_be_changed_by_playbook = not is_strict and self._approvals.is_own_work(self._item.host, step)
+        self._calls.settled = is_strict or (step.settled and not self._calls.may_be_changed_by_playbook)
+        if step.lifecycle and any(is_removed_by_force(step, resource) for resource in step.resources):
             self._calls.settled = False  # `force_destroy` removes a path whatever it holds by now
         return step
 
@@ -388,7 +416,9 @@ def _temporary_names(done: Step, planned: Step) -> Iterator[str]:
     """Yield the random names that `tempfile` has chosen for the paths among the arguments."""
     for option, value in (planned.arguments or {}).items():
         if isinstance(value, Pending) and value.text.partition("/")[0] == TEMPORARY_PATH:
-            path, below = str((done.arguments or {}).get(option)), value.text.removeprefix(TEMPORARY_PATH)
+            # If the plan has `(temporary path)/key` and the apply `/tmp/ansible.x1/key`, the name is `ansible.x1`.
+            path = str((done.arguments or {}).get(option))
+            below = value.text.removeprefix(TEMPORARY_PATH)
             if path.endswith(below) and (name := posixpath.basename(path.removesuffix(below))):
                 yield name
 
@@ -397,10 +427,12 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
     """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none.
 
     As in Terraform, the old resource is removed first. Under `create_before_destroy` it stays for now, and `applying`
-    removes it after all tasks. A replacement that comes from `replace_triggered_by` *watches* other tasks, and happens
-    only if one of them has really changed something in this apply.
+    removes it after all tasks. A replacement that comes from `replace_triggered_by` happens only if one of the tasks
+    that it names, its `watches`, has really changed something in this apply.
     """
-    replacement, ledger_view, item = step.replacement, recorder.ledger_view, recorder.item
+    replacement = step.replacement
+    ledger_view = recorder.ledger_view
+    item = recorder.item
     if SPREAD_FROM in step.lifecycle:  # the task has `create_before_destroy` only because another task has it
         recorder.rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
     if WATCHES in step.lifecycle:

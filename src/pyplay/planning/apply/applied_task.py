@@ -1,17 +1,15 @@
 """Run one task of an apply on one host, and stop the host if the task would not do what the plan showed.
 
-An apply repeats the tasks that only read, such as `stat`, and they may find something else now. That is harmless unless
-it changes what a later task does. So there are three stages:
+An apply repeats the tasks that only read, such as `stat`, and they may find something else now. That matters only if it
+changes what a later task does. So there are three stages:
 
 1. If a read has changed since the plan, `deviations` checks that the task still does what the plan showed.
 2. `applied_item` runs each item, and checks it against its planned step.
-3. If the task's own result differs from the plan's, its variables keep three *versions*. The first stage of later tasks
-   compares those.
+3. If the task's own result differs from the plan's, the variables that it sets keep the plan's value beside the new
+   one, in a `Versions` (see `rereads`). The first stage of later tasks compares the two.
 
-The *planned* version is the plan's value, and the *fresh* one is what was just read. Conditions see the fresh one.
-Arguments see the *stored* one: it is fresh too, but *volatile* parts, such as the time of day, keep the plan's values.
-
-A task that the plan could not predict is *exempt* from the checks (see `unplanned`).
+A task that the plan could not predict, such as one in an include with an unknown name, skips these checks. Its
+`exemption` says so (see `unplanned`).
 """
 
 from __future__ import annotations
@@ -23,7 +21,7 @@ from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.language.variables.versions import VERSIONS, Versions
 from pyplay.planning.apply.applied_item import AppliedItem
-from pyplay.planning.apply.changed_reads import ReadTrail
+from pyplay.planning.apply.changed_reads import ReadTracker
 from pyplay.planning.apply.deviations import DeviationCheck
 from pyplay.planning.apply.rereads import registered_versions
 from pyplay.planning.apply.task_checks import ApplyOptions, TaskChecks
@@ -68,19 +66,22 @@ class AppliedTask(TaskHooks):
         action_run: TaskRunFactory | None,
         removals: RemovalCheck | None,
     ) -> None:
-        self._run, self._recorder, self._action_run = run, TaskRecorder(run, ledger_view), action_run
+        self._run = run
+        self._recorder = TaskRecorder(run, ledger_view)
+        self._action_run = action_run
         store: Store | None = getattr(run.context.variables, "store", None)  # a trigger's action has none
-        # The trail finds the changed reads on which the task depends. Until a variable has versions, there are none.
-        trail = ReadTrail(store) if store is not None and VERSIONS in store.used else None
-        # Both the exemption and the trail depend on which variables the task's templates read.
+        # Until a variable has `Versions`, no read has changed, so there is nothing to track.
+        tracker = ReadTracker(store) if store is not None and VERSIONS in store.used else None
+        # Both the exemption and the tracker depend on which variables the task's templates read.
         run.base = exemption.watching(run.base)
-        run.base = trail.watching(run.base) if trail else run.base
+        if tracker:
+            run.base = tracker.watching(run.base)
         # Each item whose result differs from the plan's adds it to `rereads`.
-        self._checks = TaskChecks(run, approvals, options, exemption, trail, rereads={}, removals=removals)
-        self._deviations = DeviationCheck(run, trail, approvals) if trail else None
+        self._checks = TaskChecks(run, approvals, options, exemption, tracker, rereads={}, removals=removals)
+        self._deviations = DeviationCheck(run, tracker, approvals) if tracker else None
 
     async def run(self) -> TaskResult:
-        """Run the task, and add the versions of its variables to its result."""
+        """Run the task, and add the `Versions` of its variables to its result."""
         # Lookups return what they returned in the plan.
         with self._recorder.replay_key(), self._watching_sources():
             if skipped := self.skipped():
@@ -97,7 +98,7 @@ class AppliedTask(TaskHooks):
     def skipped(self) -> TaskResult | None:
         """Return the result of a task that `when` skips, if the plan has skipped it, too.
 
-        Otherwise return None, so that the task takes the long way and `evaluate_loop` reports the deviation.
+        Otherwise return None. The task then goes on to `evaluate_loop`, which reports the difference.
         """
         with self._watching_sources():
             result = self._recorder.skipped()
@@ -106,7 +107,7 @@ class AppliedTask(TaskHooks):
         try:
             # `[{}]` is a single item without loop variables.
             deviates = self._deviations is not None and without_blocking(self._deviation_lines, [{}])
-        except BlockingLookup:  # only the long way can wait for a lookup
+        except BlockingLookup:  # only `evaluate_loop` can wait for a lookup
             return None
         return None if deviates else self._mark_if_exempt(result)
 
@@ -119,24 +120,29 @@ class AppliedTask(TaskHooks):
         items: list[Variables] = list(loop.variables()) if loop else []
         if not loop and not has_loop(run.task):
             items = [{}]  # the task itself is its only item
-        if not (lines := await run.context.evaluator.run(self._deviation_lines, items)):
+        lines = await run.context.evaluator.run(self._deviation_lines, items)
+        if not lines:
             return loop
-        private, action = run.is_private_without_items(), run.task.resolved_action
+        private = run.is_private_without_items()
+        action = run.task.resolved_action
         run.outcomes[:] = [ItemOutcome(halting_result(lines), private=private, action=action, halts=True)]
         return None
 
     def _deviation_lines(self, items: Sequence[Variables]) -> list[str]:
         """Return how the task deviates and why, or [] if it matches the plan or is allowed to deviate."""
-        checks, host = self._checks, self._run.host
+        checks = self._checks
         deviation = self._deviations.find(items, checks.hides_values) if self._deviations else None
-        if not deviation or not checks.approvals.binds(host, self._run.play.address) or checks.excuses():
+        if not deviation:
+            return []
+        is_play_planned = checks.approvals.binds(self._run.host, self._run.play.address)
+        if not is_play_planned or checks.may_differ():
             return []
         return deviation.lines + checks.causes(volatile=deviation.by_condition)
 
     # -- 2. its items --------------------------------------------------------------------------------------------
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
-        """Apply `item`. If the loop is over a changed read, its conditions get the fresh version of the loop item."""
+        """Apply `item`. If the loop is over a changed read, its conditions get the loop item as it was just read."""
         recorder = self._recorder.recorder_of(item)
         item.overrides = self._deviations.fresh_variables(recorder.position) if self._deviations else None
         rules = ItemRules(recorder, self._action_run, replaces=True) if self._action_run else None
@@ -145,14 +151,14 @@ class AppliedTask(TaskHooks):
     # -- 3. its result -------------------------------------------------------------------------------------------
 
     def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
-        """If the task was not checked, add a marker step. The controller then exempts the users of its variables."""
+        """If the task was not checked, add a step that says so. Tasks that use its variables are then exempt, too."""
         if not self._checks.exemption.granted:
             return result
         mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)
         return replace(result, attachments=Attachments((*steps_of(result), mark), notes_of(result)))
 
     def _with_versions(self, finished: TaskResult) -> TaskResult:
-        """Add the versions of what the task sets or registers to `finished`. Its items have added those of facts."""
+        """Add `Versions` for what the task sets or registers to `finished`. Its items have added those for facts."""
         host = self._run.host
         variables: list[Versions] = []
         if self._deviations:
@@ -167,8 +173,9 @@ class AppliedTask(TaskHooks):
         return replace(finished, store={**finished.store, VERSIONS: by_host})
 
     def _registered_versions(self, finished: TaskResult) -> Iterator[Versions]:
-        """If the result differs from the plan's, yield the versions of the variables that `register` makes of it."""
-        rereads, looped = self._checks.rereads, finished.looped
+        """If the result differs from the plan's, yield `Versions` for the variables that `register` makes of it."""
+        rereads = self._checks.rereads
+        looped = finished.looped
         if not rereads or finished.halts or (looped and "results" not in finished.result):
             return
         stored = without_internal_keys(finished.result)

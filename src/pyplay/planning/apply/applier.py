@@ -1,14 +1,14 @@
-"""Observe an apply (the run that carries out a plan) in the controller, and count what it does on each host.
+"""Observe an apply in the controller, and count what it does on each host.
 
 An apply is an ordinary run with `Applier` as its observer. Afterwards, `applying` reads the applier to print the
 summary and to decide which replaced resources may be removed.
 
 The applier also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
-the conditions of `meta` tasks. And it knows whether anything may have changed, which uses up a saved plan.
+the conditions of `meta` tasks. And it knows whether anything may have changed. If so, a saved plan cannot be applied
+again.
 
-The plan holds the predicted steps, and each result brings the actual ones. They are matched by *address*, a name for a
-task that stays the same between runs. A step either changes resources or is an *action*, such as a command, whose
-effect is not known.
+The plan holds the predicted steps, and each result brings the actual ones. They are matched by address. A planned
+change without an actual one is reported as "not applied", and an actual change without a planned one as "not shown".
 """
 
 from __future__ import annotations
@@ -26,9 +26,15 @@ from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change, ResourceId
-from pyplay.planning.apply.changed_reads import ReadTrail, are_own, explanation, flipped, source_of
+from pyplay.planning.apply.changed_reads import (
+    ReadTracker,
+    are_caused_by_playbook,
+    changed_condition_line,
+    explanation,
+    source_of,
+)
 from pyplay.planning.apply.first_check import FirstCheck
-from pyplay.planning.apply.task_checks import OWN_WORK, ApplyOptions
+from pyplay.planning.apply.task_checks import CAUSED_BY_PLAYBOOK, ApplyOptions
 from pyplay.planning.apply.transfers import unlisted_deletions, unlisted_files
 from pyplay.planning.apply.unplanned import UnplannedTasks
 from pyplay.planning.model.approvals import Approvals
@@ -98,7 +104,9 @@ class Applier(Observer):
     """
 
     def __init__(self, plan: Plan, store: Store, options: ApplyOptions) -> None:
-        self.plan, self._store, self._is_strict = plan, store, options.strict
+        self.plan = plan
+        self._store = store
+        self._is_strict = options.strict
         self._approvals = Approvals(plan)  # finds the planned steps of a task
         self._first_check = FirstCheck(plan, no_refresh=options.no_refresh)
         self.unplanned = UnplannedTasks(plan)
@@ -108,7 +116,8 @@ class Applier(Observer):
 
         # For the summary.
         self.changes: Counter[Change] = Counter()
-        self.actions = self.failed_actions = 0
+        self.actions = 0
+        self.failed_actions = 0
         self.failed_steps: set[tuple[str, str]] = set()  # host and address
         self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
         self.contradicted: dict[str, TaskResult] = {}
@@ -125,17 +134,20 @@ class Applier(Observer):
     @property
     def may_have_acted(self) -> bool:
         """Whether any task may have changed something so far. One whose answer is missing may have."""
-        return self._has_acted or not all(self._is_inert(host, task) for (host, _), task in self._unanswered.items())
+        if self._has_acted:
+            return True
+        return not all(self._has_changed_nothing(host, task) for (host, _), task in self._unanswered.items())
 
-    def _is_inert(self, host: str, task: Task) -> bool:
+    def _has_changed_nothing(self, host: str, task: Task) -> bool:
         """Whether there is evidence that `task` has changed nothing on `host`, although it has not answered."""
-        traits, address = traits_of(task.resolved_action), stable_address(task.address)
+        traits = traits_of(task.resolved_action)
+        address = stable_address(task.address)
         steps = [step for step in self._approvals.host(host).steps if stable_address(step.address) == address]
         if traits.is_third_party or traits.writes_here or task.lifecycle or any(step.replacement for step in steps):
             return False  # it can act outside its own calls to the host
         if (host, task.id) in self._unsent:
             return True
-        # A host refuses a call that would change something, if its settled step does not. Retries are not checked.
+        # If a settled step changes nothing, the host refuses a call that would. But retries are not checked.
         if not steps or task.until or task.retries or self.unplanned.may_deviate(task, host):
             return False
         return all(
@@ -143,7 +155,7 @@ class Applier(Observer):
         )
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
-        """Note the tasks of which nothing had been sent, as while their host was still being connected."""
+        """Note the tasks that had sent nothing yet, for example because their host was still being connected."""
         self._unsent.update((task.host, task.task_id) for task in stopped if task.begun == 0)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
@@ -155,7 +167,8 @@ class Applier(Observer):
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
         """Remember the answer, for the handlers of a prune."""
-        answer = self.answers[play.address, str(entry["name"])] = ask()
+        answer = ask()
+        self.answers[play.address, str(entry["name"])] = answer
         return answer
 
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
@@ -176,22 +189,24 @@ class Applier(Observer):
             or self.unplanned.may_deviate(task, host)
         ):
             return None
-        trail = ReadTrail(self._store)
-        templar = trail.watching(variables.templar(host, play, task, connected=False))
+        tracker = ReadTracker(self._store)
+        templar = tracker.watching(variables.templar(host, play, task, connected=False))
         try:
-            planned = _rehearsed(templar, task, View.PLANNED)
-            now = _rehearsed(templar, task, View.FRESH)
+            planned = _evaluate_when(templar, task, View.PLANNED)
+            now = _evaluate_when(templar, task, View.FRESH)
         except (AuthorError, UnrecordedQuestion):
             return None
         if planned.holds == now.holds:
             return None
-        is_own = are_own(trail.reads(volatile=False), source_of(task))
-        if is_own and not self._is_strict:
-            self.unplanned.release(host)
+        is_caused_by_playbook = are_caused_by_playbook(tracker.reads(volatile=False), source_of(task))
+        if is_caused_by_playbook and not self._is_strict:
+            self.unplanned.stop_checking(host)
             return None
         false_condition = planned.condition if now.holds else now.condition
-        lines = [flipped(false_condition, holds_now=now.holds)]
-        lines += explanation(trail.reads(), host, source_of(task), volatile=True, hidden=False) + [OWN_WORK] * is_own
+        lines = [changed_condition_line(false_condition, holds_now=now.holds)]
+        lines += explanation(tracker.reads(), host, source_of(task), volatile=True, hidden=False)
+        if is_caused_by_playbook:
+            lines.append(CAUSED_BY_PLAYBOOK)
         return TaskResult(
             host=host,
             task_id=task.id,
@@ -240,15 +255,16 @@ class Applier(Observer):
         for step in steps_of(result):
             self._count_changes(result.host, step)
             self._count_actions(task, result, step)
-            # An open-ended step only marks the task as unchecked, so it stands for no planned step.
-            has_run = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
+            if step.verdict is Verdict.FAILURE:
+                has_run = result.ignored
+                self.failed_steps.add((result.host, stable_address(step.address)))
+            else:
+                has_run = not step.open_ended  # such a step only says that the task was not checked
             if has_failed_trigger and not has_run:  # the trigger has run, and so has the task if it made its change
                 has_run = _is_failed_trigger(task, step) or any(resource.changes for resource in step.resources)
-            if step.verdict is Verdict.FAILURE:
-                self.failed_steps.add((result.host, stable_address(step.address)))
             if has_run:
                 self._done[result.host][stable_address(step.address)] += 1
-                if step.arguments is not None:  # only a step that the ledger had already has none
+                if step.arguments is not None:  # `AppliedItem` leaves them out if the ledger already has the step
                     self._items_run[result.host, step.address].add(step.item)
 
     def has_run(self, host: str, planned: Step) -> bool:
@@ -284,17 +300,18 @@ class Applier(Observer):
             return
         is_unplanned = any(step.open_ended for step in steps)
         for step in steps:
-            if (
-                step.transfer
-                or _is_performed_action(task, result, step)
-                or any(each.changes for each in step.resources)
-            ):
-                planned = self._approvals.own_steps(result.host, step.address, step.item)
-                if is_unplanned:  # nothing has checked the values that the plan has shown
-                    planned = [each for each in planned if has_come_true(each, step)]
-                name = task.titled(result.name) if result.name and step.address == task.address else step.name
-                name += f", {task_place(step)}" if step.private else ""
-                self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
+            is_action = _is_performed_action(task, result, step)
+            if not (step.transfer or is_action or any(each.changes for each in step.resources)):
+                continue
+            planned = self._approvals.own_steps(result.host, step.address, step.item)
+            if is_unplanned:  # nothing has checked the values that the plan has shown
+                planned = [each for each in planned if has_come_true(each, step)]
+            name = step.name
+            if result.name and step.address == task.address:
+                name = task.titled(result.name)
+            if step.private:
+                name += f", {task_place(step)}"
+            self.unshown[result.host] += (f"{line}  [{name}]" for line in unshown_changes(step, planned))
 
     def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:
         """Whether another host has already reported this change in the same task.
@@ -362,8 +379,9 @@ def _is_performed_action(task: Task, result: TaskResult, step: Step) -> bool:
     """Whether `step` is an action that its host has carried out. Check mode and `changed_when` only report a change."""
     if step.verdict is not Verdict.ACTION or result.check_mode:
         return False
-    is_declared = task.changed_when and step.address == task.address and traits_of(task.resolved_action).may_manage
-    return not is_declared or any(call.changed for call in step.calls)
+    if task.changed_when and step.address == task.address and traits_of(task.resolved_action).may_manage:
+        return any(call.changed for call in step.calls)  # the module itself must have reported a change
+    return True
 
 
 def _outcome_of(step: Step, resource: Resource) -> Change:
@@ -377,8 +395,8 @@ def _is_failed_trigger(task: Task, step: Step) -> bool:
     return bool(task.lifecycle) and step.verdict is Verdict.FAILURE and step.address != task.address
 
 
-def _rehearsed(templar: Templar, task: Task, view: View) -> ConditionResult:
-    """Evaluate the `when` of `task` with the planned or the fresh values, without running any lookup again."""
+def _evaluate_when(templar: Templar, task: Task, view: View) -> ConditionResult:
+    """Evaluate the `when` of `task` with the plan's values or those just read, without running any lookup again."""
     with Rehearsal(), viewing(view):
         return templar.check(task.when)
 
@@ -406,13 +424,13 @@ def _may_have_acted(task: Task, result: TaskResult) -> bool:
 def has_come_true(planned: Step, done: Step) -> bool:
     """Whether the resources of `done` have all the values that `planned` has shown for them."""
     results = {each.id: each.after or {} for each in done.resources}
-    return all(
-        results[each.id].get(name) == value
-        for each in planned.resources
-        if each.id in results
-        for name, value in (each.after or {}).items()
-        if name not in each.unknown
-    )
+    for resource in planned.resources:
+        if resource.id not in results:
+            continue
+        for name, value in (resource.after or {}).items():
+            if name not in resource.unknown and results[resource.id].get(name) != value:
+                return False
+    return True
 
 
 def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
@@ -433,11 +451,14 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
     changed = [each for each in done.resources if each.changes]
     shown = _shown_as_changing(announced, {each.id for each in changed if each.change is Change.REMOVE})
     written = [path for each in changed if each.id in shown for path in each.writes]
-    paths, trees = map(PurePosixPath, written), tuple(path for path in written if path.endswith("/"))
-    parents = {str(each) for path in paths for each in (path, *path.parents)} if len(changed) > len(shown) else ()
+    trees = tuple(path for path in written if path.endswith("/"))
+    parents = set[str]()
+    if len(changed) > len(shown):
+        for path in map(PurePosixPath, written):
+            parents.update(map(str, (path, *path.parents)))
     for resource in changed:
         may_have_new_id = resource.endpoint and shown  # the id of a new cloud resource is known only now
-        # The parents of what the plan has shown come with it, and so do the members of an archive.
+        # The parents of what the plan has shown come with it, and so do the files of an archive.
         comes_along = resource.implied and (resource.id.identity in parents or resource.id.identity.startswith(trees))
         if resource.id not in shown and not may_have_new_id and not comes_along:
             identity = HIDDEN if done.private else resource.id.identity
@@ -457,7 +478,7 @@ def _unlisted(done: Transfer, planned: Transfer | None, *, is_private: bool) -> 
 def _shown_as_changing(steps: Sequence[Step], removed: set[ResourceId]) -> set[ResourceId]:
     """Return the resources for which the planned `steps` show a change, whether certain or only expected.
 
-    "May change" does not cover one that the plan has as staying, but that the apply has `removed`.
+    `removed` are those that the apply has removed. If the plan showed one as staying, "may change" does not cover that.
     """
     shown: set[ResourceId] = set()
     for step in steps:

@@ -2,10 +2,10 @@
 
 - An ordinary task runs as an `AppliedTask`, which stops the host if it would not do what the plan showed.
 - A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw (`comparing`).
-- An `OpenEndedRound` says that the host has tasks which the plan could not predict, so this one may be exempt from the
-  checks (`unplanned`).
+- An `OpenEndedRound` says that the host has tasks which the plan could not predict. If this task is one of them, or
+  reads their variables, it runs without the checks (`unplanned`).
 
-A *round* is the controller's message that gives one task to some hosts. `begin` gets it before `task_run` is called.
+`begin` gets each round first, and keeps those two kinds for `task_run`.
 """
 
 from __future__ import annotations
@@ -45,7 +45,10 @@ class ApplyMode(RunMode):
     def __init__(
         self, plan: Plan, options: ApplyOptions, tasks: Iterable[Task] = (), ledger_view: LedgerView | None = None
     ) -> None:
-        self._plan, self._options, self._tasks, self.ledger_view = plan, options, list(tasks), ledger_view
+        self._plan = plan
+        self._options = options
+        self._tasks = list(tasks)
+        self.ledger_view = ledger_view
         # The rounds that `begin` keeps for `task_run`, by host and task id.
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
         self._open_ended_rounds: dict[tuple[str, int], OpenEndedRound] = {}
@@ -59,15 +62,20 @@ class ApplyMode(RunMode):
         return RemovalCheck(self._approvals) if self._options.strict else None
 
     def read(self, call: Call, compute: Callable[[], Any]) -> Any:
-        """Return the plan's result of `call`. If it has none, compare a fresh one with what it has assumed."""
-        fresh: list[Any] = []
+        """Return the plan's result of `call`, which is a lookup, filter or test.
+
+        If the plan has none that holds, compute it. The task then runs unchecked if the plan has assumed another.
+        """
+        fresh: list[Any] = []  # holds the result if it was computed now
 
         def compute_fresh() -> Any:
             fresh.append(compute())
             return fresh[0]
 
-        is_outdated = call.effects.is_direct and is_record_outdated(call.question)
-        result = compute_fresh() if is_outdated else super().read(call, compute_fresh)
+        if call.effects.is_direct and is_record_outdated(call.question):
+            result = compute_fresh()
+        else:
+            result = super().read(call, compute_fresh)
         if fresh and call.effects.is_direct:
             note_result(call.question, result)
         return result
@@ -130,5 +138,5 @@ class ApplyMode(RunMode):
         )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:
-        """Return the run of a task's `action_trigger`. It is outside the plan if the task is."""
+        """Return the run of a task's `action_trigger`. It runs unchecked if the task does."""
         return self._checked(TaskRun(context, action, host), None, PlanExemption(unplanned=exemption.granted))

@@ -1,7 +1,7 @@
 """Apply a plan: run its playbooks, record the changes in the ledger, remove old resources, and print a summary.
 
-Handlers that were notified but did not run are *pending*. The ledger keeps them for the next apply. A host is
-*contradicted* if its state no longer matches the plan.
+`apply_plan` does those in order. `ApplyProgress` saves the pending handlers and other debts as the run goes on, so that
+the next apply can run them. A host that stops at a contradiction makes the exit code `CONTRADICTED`.
 
 Removals come last, and only after tasks that have succeeded, so that a failed apply leaves the old resources in place.
 If only the last handlers have failed, a prune goes ahead and runs them again (see `failures`).
@@ -25,7 +25,7 @@ from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
 from pyplay.planning.apply.debts import ApplyDebts
 from pyplay.planning.apply.failures import Failures
-from pyplay.planning.apply.task_checks import OWN_WORK
+from pyplay.planning.apply.task_checks import CAUSED_BY_PLAYBOOK
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.basis import planned_hosts
@@ -125,7 +125,7 @@ def apply_plan(
                 )
             finally:
                 progress.write()  # the pending handlers must survive an error, too
-            code = code if code == INTERRUPTED or _check_logins(guard, recording, plan) else code or FAILED
+            code = _check_logins(guard, recording, plan, code)
         except LedgerError as error:
             console.write_note("The ledger has stopped the apply. A task that was running may have finished since.\n")
             _write_summary(project, console, applier, error.exit_code)
@@ -140,7 +140,7 @@ def apply_plan(
 
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
         # If the apply has changed nothing, the mark is taken back, and the plan can be used again.
-        is_carried_out = code == 0 and plan.has_work  # that uses it up in any case: its removals are still to come
+        is_carried_out = code == 0 and plan.has_work  # the mark then stays, since its removals are still to come
         if recording is not None and not applier.may_have_acted and not is_carried_out:
             recording.release_plan()
         if recording is not None and recording.recorder.changed:
@@ -165,8 +165,7 @@ def apply_plan(
 
 
 def _prepare_recorder(recording: ApplyRecording, project: Project, plan: Plan, progress: ApplyProgress) -> None:
-    # An *intent* announces a change in the ledger. After a crash, an open one also stands for its task's
-    # handlers, so those must be saved before it is closed.
+    # After a crash, an open intent also stands for its task's handlers. So those must be saved before it is closed.
     recording.recorder.before_closing = progress.write
     recording.recorder.ledger_view.loads = loads_among(plan.debts)
     recording.recorder.is_partial = bool(restricting_option(project))
@@ -178,19 +177,27 @@ def _has_removals(plan: Plan) -> bool:
     return any(plan.replacements) or plan.orphans.has_work
 
 
-def _check_logins(guard: LoginGuard, recording: ApplyRecording | None, plan: Plan) -> bool:
-    """Have `guard` check the logins, and take the last reading before it lets go. Return whether to go on.
+def _check_logins(guard: LoginGuard, recording: ApplyRecording | None, plan: Plan, code: int) -> int:
+    """Have `guard` check that the logins still work, after tasks that ended with `code`. Return the new exit code.
 
-    Removals log in anew and change the hosts once more, so with those the reading has to wait.
+    The ledger's readings are taken while `guard` still has its connections. But removals log in anew and change the
+    hosts once more, so if the plan has any, the readings are taken after them.
     """
+    if code == INTERRUPTED:
+        return code
     if recording is None or _has_removals(plan):
-        return guard.check()
-    return guard.check(partial(recording.last_reading.read_in, may_read=guard.may_read))
+        may_go_on = guard.check()
+    else:
+        may_go_on = guard.check(partial(recording.last_reading.read_in, may_read=guard.may_read))
+    if code == 0 and not may_go_on:
+        return FAILED
+    return code
 
 
 def _hosts_to_retry(applier: Applier, progress: ApplyProgress, guard: LoginGuard, code: int) -> Collection[str]:
     """Return the hosts whose failed handlers run again after the prune. There are none if anything else has failed."""
-    plan, failed = applier.plan, progress.unfinished
+    plan = applier.plan
+    failed = progress.unfinished
     if code != FAILED or not failed <= progress.failures.after_all_tasks:
         return ()
     if not failed <= _pruned_hosts(plan):  # then the orphans are not the cause
@@ -222,7 +229,9 @@ def _end_recording(
     outcome: TaskOutcome,
 ) -> int:
     """Remove the replaced resources and then the orphans, and record how that leaves the rest. Return the exit code."""
-    replacer, pruner, reading = new_remover(), new_remover(), recording.last_reading
+    replacer = new_remover()
+    pruner = new_remover()
+    reading = recording.last_reading
     if any(applier.plan.replacements):
         code = _remove_old_resources(replacer, applier, recording.stack, recording.run, code=outcome.code)
         outcome = replace(outcome, code=code)
@@ -250,16 +259,23 @@ def _write_summary(project: Project, console: Console, applier: Applier, code: i
 
 def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     """Yield the summary: what was not applied or not planned, and the counts."""
-    is_complete, hosts_by_tasks = True, dict[str, list[str]]()
+    is_complete = True
+    hosts_by_tasks: dict[str, list[str]] = {}
     for host, planned in applier.plan.hosts.items():
-        if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
-            if cut_off := applier.cut_off(host):
-                is_complete = False
-                yield f"Perhaps partly applied on {host}: {_format_task_names(cut_off)}; a new plan shows what is left"
-            begun = {step.address for step in cut_off}
-            if steps := [step for step in steps if step.address not in begun]:
-                failed = [step for step in steps if (host, stable_address(step.address)) in applier.failed_steps]
-                hosts_by_tasks.setdefault(_format_task_names(steps, failed), []).append(host)
+        if planned.status is not HostStatus.PLANNED:
+            continue
+        not_applied = applier.not_applied(host)
+        if not not_applied:
+            continue
+        cut_off = applier.cut_off(host)
+        if cut_off:
+            is_complete = False
+            yield f"Perhaps partly applied on {host}: {_format_task_names(cut_off)}; a new plan shows what is left"
+        begun = {step.address for step in cut_off}
+        others = [step for step in not_applied if step.address not in begun]
+        if others:
+            failed = [step for step in others if (host, stable_address(step.address)) in applier.failed_steps]
+            hosts_by_tasks.setdefault(_format_task_names(others, failed), []).append(host)
     yield from (f"Not applied on {', '.join(hosts)}: {tasks}" for tasks, hosts in hosts_by_tasks.items())
     yield from _unshown_lines(applier)
     heading = "Applied" if is_complete else "Applied apart from that"
@@ -290,7 +306,7 @@ def _advice_lines(project: Project, applier: Applier) -> Iterator[str]:
             yield f"The callback {plugin} has set values that it did not set for the plan: {', '.join(sorted(names))}."
         yield "If it needs a program or a connection for that, name it in the setting plan_callbacks."
         yield "A task that uses a value which differs each time needs a plain run."
-    elif all(OWN_WORK in _reasons_of(result) for result in applier.contradicted.values()):
+    elif all(CAUSED_BY_PLAYBOOK in _reasons_of(result) for result in applier.contradicted.values()):
         yield "A new plan would stop there, too. Apply it without --strict."
     else:
         yield "Make a new plan."
@@ -322,9 +338,14 @@ def _unshown_lines(applier: Applier) -> Iterator[str]:
 
 
 def _format_task_names(steps: Sequence[Step], failed: Sequence[Step] = ()) -> str:
-    marked = {step.address for step in failed}
-    names = list(dict.fromkeys((step.title or step.name) + " (failed)" * (step.address in marked) for step in steps))
-    shown, others = ", ".join(names[:_MAX_NAMED_TASKS]), names[_MAX_NAMED_TASKS:]
+    failed_addresses = {step.address for step in failed}
+    names: list[str] = []
+    for step in steps:
+        name = step.title or step.name
+        names.append(f"{name} (failed)" if step.address in failed_addresses else name)
+    names = list(dict.fromkeys(names))
+    shown = ", ".join(names[:_MAX_NAMED_TASKS])
+    others = names[_MAX_NAMED_TASKS:]
     return f"{shown} and {pluralize(len(others), 'more task')}" if others else shown
 
 
@@ -365,7 +386,7 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
 
 
 def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:
-    """Mark resources as *tainted* if they were due for replacement, but their host stopped before reaching the task.
+    """Mark resources as tainted if they were due for replacement, but their host stopped before reaching the task.
 
     Their `replace_triggered_by` trigger has fired and will not fire again. The next apply replaces a tainted resource
     even without a trigger.
@@ -389,8 +410,8 @@ def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Transaction:
 class ApplyProgress(PendingNotifications):
     """Keeps the pending handlers of an apply, and tells the history of them and of its hosts.
 
-    A handler is *pending* if it was notified but has not run. The next apply runs it, and `pyplay status` shows both. A
-    plain run keeps the same records in `run.resume.journal`. An apply cannot be resumed, so it needs only this part.
+    The next apply runs the pending handlers, and `pyplay status` shows them and the hosts. A plain run keeps the same
+    records in `run.resume.journal`, along with its checkpoint. An apply cannot be resumed, so it needs no checkpoint.
 
     Make it before the apply can fail, so that an early error counts for its hosts.
     """
@@ -404,7 +425,10 @@ class ApplyProgress(PendingNotifications):
         plan: Plan,
     ) -> None:
         super().__init__(observer, plan.owed, self._store, on_run=self._has_run, warn=console.warn)
-        self.playbooks, self._project, self._console, self._plan = playbooks, project, console, plan
+        self.playbooks = playbooks
+        self._project = project
+        self._console = console
+        self._plan = plan
         # `unfinished_hosts` reads how far the run has got from `playbooks` and these three.
         self.plays: list[tuple[Play, Sequence[str]]] = []
         self.batch: Batch | None = None
@@ -419,7 +443,8 @@ class ApplyProgress(PendingNotifications):
 
     def begin(self, recording: Recording | None) -> None:
         """Take over the pending handlers. Without a ledger, they are kept where plain runs keep theirs."""
-        ledger, stack = (recording.ledger, recording.stack) if recording else (None, "")
+        ledger = recording.ledger if recording else None
+        stack = recording.stack if recording else ""
         self._stored = stored_handlers(self._project, self._console, ledger, stack)
         self._stored.adopt(self._plan.owed)
         self._debts = ApplyDebts(self._project, self._plan, recording, self._stored) if recording else None
@@ -459,7 +484,7 @@ class ApplyProgress(PendingNotifications):
             self._history.concluded(self.unfinished)
 
     def removals_ended(self) -> None:
-        """Record that the hosts with removals are through, unless one of those has failed."""
+        """Record that the hosts with removals have succeeded, unless a removal has failed."""
         if self._history is not None:
             self._history.attempts.release()
 
@@ -478,7 +503,8 @@ class ApplyProgress(PendingNotifications):
         path = next(name for name, plays in self.playbooks if _contains(plays, play))
         self._stored.playbook = playbook_name(self._project, path)
         self.plays.append((play, hosts))
-        self.batch, self.batched = None, set()
+        self.batch = None
+        self.batched = set()
         super().play_began(play, hosts)
 
     def batch_made(self, batch: object) -> None:

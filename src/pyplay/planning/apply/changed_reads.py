@@ -1,11 +1,11 @@
-"""Tell the user which *changed read* has made a task differ from its plan.
+"""Tell the user which read has changed since the plan, and so has made a later task differ from it.
 
 An apply gathers facts and runs `stat` again. If a later task then stops its host, the message names the cause:
 `read by 'Look': found.stat.exists was false in the plan, but is now true`. This module finds the values that differ,
 picks those that the stopped task uses, and puts them into words.
 
-A *volatile* value differs at every read, like `ansible_date_time`, so it is seldom the cause. `rereads` *pins* such
-values, that is, it puts the planned ones in their place.
+A volatile value, such as `ansible_date_time`, always differs, so it is seldom the cause. It is named only if a
+condition has changed, because arguments still get the plan's value for it (see `rereads`).
 """
 
 from __future__ import annotations
@@ -28,9 +28,11 @@ if TYPE_CHECKING:
     from pyplay.language.templating.templar import Templar
     from pyplay.language.variables.store import Store
 
-_IDENTIFYING_KEYS = ("path", "mount")  # of the members of a list, such as the files that `find` returns
+_IDENTIFYING_KEYS = ("path", "mount")  # of the elements of a list, such as the files that `find` returns
 _MAX_PATH = 200
-_MAX_DIFFERENCES, _MAX_SHOWN, _WIDTH = 50, 4, 120  # kept per read, lines in a message, characters per value
+_MAX_DIFFERENCES = 50  # kept for each read
+_MAX_SHOWN = 4  # lines in a message
+_WIDTH = 120  # characters for each value
 
 
 class Difference(NamedTuple):
@@ -54,8 +56,8 @@ class ChangedRead(NamedTuple):
         is_hidden: Whether messages must not show its values.
         only_reads: False for a task that manages a resource and found nothing to change. Its planned result comes from
             check mode, so it may differ in ways that mean nothing.
-        is_own: Whether the playbook itself has brought the difference about: an earlier task, or the task's own clock
-            or chance.
+        is_caused_by_playbook: Whether the playbook itself has caused the difference. Either an earlier task has, or
+            the task reads the time or a random value.
     """
 
     task: str
@@ -65,22 +67,22 @@ class ChangedRead(NamedTuple):
     is_builtin: bool
     is_hidden: bool
     only_reads: bool
-    is_own: bool = False
+    is_caused_by_playbook: bool = False
 
 
-def identity_of(member: Any) -> str:
-    """Return the value by which a member of a list is recognized in another read, such as its path, or ""."""
-    if is_map(member):
+def identity_of(element: Any) -> str:
+    """Return the value by which an element of a list is recognized in another read, such as its path, or ""."""
+    if is_map(element):
         for key in _IDENTIFYING_KEYS:
-            if key in member:
-                return str(member[key])
+            if key in element:
+                return str(element[key])
     return ""
 
 
 def differences_of(
     planned: object, stored: object, fresh: object, mask: Callable[[str], str]
 ) -> tuple[Difference, ...]:
-    """Return how a result or a fact differs from the plan. `stored` is `fresh` with its volatile values pinned."""
+    """Return how a result or a fact differs from the plan. `stored` is `fresh` with the plan's volatile values."""
 
     def between(first: object, second: object, *, is_volatile: bool) -> Iterator[Difference]:
         for path, old, new in islice(_differing(first, second, ""), _MAX_DIFFERENCES):
@@ -91,11 +93,17 @@ def differences_of(
 
 
 def differing_paths(one: object, other: object) -> set[str]:
-    """Return the paths of the innermost values in which two results differ, and in a text those of the words."""
+    """Return the paths of the innermost values in which two results differ, such as `.stat.size`.
+
+    In a text, each word has a path of its own: `.stdout 2` is the third word of the output.
+    """
     paths: set[str] = set()
     for path, old, new in _differing(one, other, ""):
-        words = zip_longest(old.split(), new.split()) if isinstance(old, str) and isinstance(new, str) else ()
-        paths.update([f"{path} {number}" for number, (first, second) in enumerate(words) if first != second] or [path])
+        word_paths: list[str] = []
+        if isinstance(old, str) and isinstance(new, str):
+            word_pairs = enumerate(zip_longest(old.split(), new.split()))
+            word_paths = [f"{path} {number}" for number, (first, second) in word_pairs if first != second]
+        paths.update(word_paths or [path])
     return paths
 
 
@@ -107,16 +115,18 @@ def _differing(planned: Any, now: Any, path: str) -> Iterator[tuple[str, Any, An
         for key in planned:
             if key not in now or key in ("stdout_lines", "stderr_lines"):  # these repeat `stdout` and `stderr`
                 continue
-            old, new = planned[key], now[key]
+            old = planned[key]
+            new = now[key]
             if key == "content" and now.get("encoding") == "base64":  # as `slurp` returns it
-                old, new = _decoded(old), _decoded(new)
+                old = _decoded(old)
+                new = _decoded(new)
             yield from _differing(old, new, f"{path}.{key}")
         for key in sorted(planned.keys() ^ now.keys()):
             yield f"{path}.{key}", planned.get(key), now.get(key)
     elif is_list(planned) and is_list(now) and list(map(identity_of, planned)) == list(map(identity_of, now)):
         for index, (old, new) in enumerate(zip(planned, now, strict=True)):
             yield from _differing(old, new, f"{path}[{index}]")
-    elif is_list(planned) and is_list(now):  # the lists have other members, so show just their names
+    elif is_list(planned) and is_list(now):  # the lists have other elements, so show just their names
         yield path, [identity_of(each) or each for each in planned], [identity_of(each) or each for each in now]
     else:
         yield path, planned, now
@@ -130,9 +140,12 @@ def _decoded(content: Any) -> Any:
 
 def _shown(planned: Any, now: Any, mask: Callable[[str], str]) -> tuple[str, str]:
     """Return both values as masked JSON. Long values are cut to where the difference begins and ends."""
-    old, new = _masked_json(planned, mask), _masked_json(now, mask)
+    old = _masked_json(planned, mask)
+    new = _masked_json(now, mask)
     prefix_length = len(commonprefix((old, new)))  # noqa: RUF071  # texts, not paths
-    start = max(0, prefix_length - _WIDTH // 2) if max(len(old), len(new)) > _WIDTH else 0
+    start = 0
+    if max(len(old), len(new)) > _WIDTH:
+        start = max(0, prefix_length - _WIDTH // 2)  # shortly before the first difference
 
     suffix_length = len(commonprefix((old[prefix_length:][::-1], new[prefix_length:][::-1])))  # noqa: RUF071
 
@@ -161,7 +174,7 @@ def both_values(planned: object, now: object, mask: Callable[[str], str]) -> str
     return "was {} in the plan, but is now {}".format(*_shown(planned, now, mask))
 
 
-def flipped(condition: object, *, holds_now: bool) -> str:
+def changed_condition_line(condition: object, *, holds_now: bool) -> str:
     """Return a line that says that `condition` no longer has its planned value."""
     return f"its condition `{condition}` {both_values(not holds_now, holds_now, str)}"
 
@@ -171,7 +184,7 @@ def source_of(task: Task) -> str:
     return f"{task.when} {task.loop} {task.delegate_to} {task.args} {task.vars}"
 
 
-class ReadTrail:
+class ReadTracker:
     """Finds the changed reads on which the templates of one task depend. `store` holds the run's variables."""
 
     def __init__(self, store: Store) -> None:
@@ -183,9 +196,10 @@ class ReadTrail:
         return watched(base, lambda scope, name, _raw: self._names.setdefault((host_of(scope), name)))
 
     def reads(self, *, volatile: bool = True) -> list[ChangedRead]:
-        """Return the changed reads behind the variables so far. Those that are only `volatile` can be left out."""
+        """Return the changed reads that set the variables used so far. Unless `volatile`, omit the purely volatile."""
         reads: list[ChangedRead] = []
-        for host in dict.fromkeys(host for host, _ in self._names):
+        hosts = dict.fromkeys(host for host, _ in self._names)
+        for host in hosts:
             for variable in self._store.versions(host):
                 is_read_as_fact = variable.layer == "facts" and (host, "ansible_facts") in self._names
                 if is_read_as_fact or (host, variable.name) in self._names:
@@ -208,9 +222,9 @@ def relevant(reads: Sequence[ChangedRead], source: str) -> Sequence[ChangedRead]
     return narrowed or reads
 
 
-def are_own(reads: Sequence[ChangedRead], source: str) -> bool:
-    """Whether there are `reads` behind the task with the text `source`, and all are the playbook's own work."""
-    return bool(reads) and all(read.is_own for read in relevant(reads, source))
+def are_caused_by_playbook(reads: Sequence[ChangedRead], source: str) -> bool:
+    """Whether the task with the text `source` depends on changed `reads`, and the playbook has caused them all."""
+    return bool(reads) and all(read.is_caused_by_playbook for read in relevant(reads, source))
 
 
 def _without_volatile(read: ChangedRead) -> ChangedRead:

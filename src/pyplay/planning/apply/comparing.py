@@ -6,8 +6,7 @@ stops before the first task instead of half-way.
 The resources are read by name, with one call for each way of logging in. A resource that cannot be read by name, such
 as a git checkout, is probed again with its planned call. Whatever cannot be probed yet is left to its task's own check.
 
-A *probe* is a module call in check mode, and an *observation* is one resource as a probe of the plan found it. A step's
-`scope` names its machine, if that is not the host itself. Its `route` has variables like `ansible_become_user`.
+A step's machine is `step.scope or host`, since `scope` is empty unless the task runs elsewhere, as on a delegate.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ from pyplay.ledger.machines import MIXED, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT, SENT_FILES
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.device_commands import changed_commands, configures_device
-from pyplay.planning.apply.observations import Observation, inventory_of, observations_of
+from pyplay.planning.apply.observations import Observation, observations_of, planned_contents_of
 from pyplay.planning.apply.rereads import repeats
 from pyplay.planning.apply.task_checks import call_of
 from pyplay.planning.apply.transfers import changed_push, is_repeatable_push
@@ -57,8 +56,8 @@ _MAX_PER_CALL = 10_000
 _MAX_DIFFS = 3
 
 
-class _Group(NamedTuple):
-    """The observations that one login on one machine can read."""
+class _Login(NamedTuple):
+    """One user's connection to one machine, with the planned resources that are read through it."""
 
     machine: str
     remote: TaskRemote
@@ -85,8 +84,12 @@ class ComparisonRun:
     """Runs the comparison that `work` asks for, in place of the placeholder task of `run`."""
 
     def __init__(self, run: TaskRun, work: ComparisonRound, terms: ComparisonTerms) -> None:
-        self._run, self._context, self._task, self._host = run, run.context, run.task, run.host
-        self._work, self._terms = work, terms
+        self._run = run
+        self._context = run.context
+        self._task = run.task
+        self._host = run.host
+        self._work = work
+        self._terms = terms
         self._mismatches: dict[tuple[str, ResourceId], Mismatch] = {}
         self._unprobed: set[str] = set()  # the machines that cannot be reached yet; a later play tries again
 
@@ -97,20 +100,21 @@ class ComparisonRun:
         """If an earlier round found mismatches, stop the host. Otherwise compare it with the plan."""
         if self._work.found:
             return replace(await self._run.finish(halting_result(self._work.found)), halts=True)
-        for group in await self._groups():
+        for login in await self._logins():
             try:
-                await self._compare(group)
+                await self._compare(login)
             except _CANNOT_PROBE:
-                self._unprobed.add(group.machine)
+                self._unprobed.add(login.machine)
         await self._confirm_answers()
         mismatches = (*self._mismatches.values(), *await self._compare_devices(), *await self._compare_pushes())
-        report = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
-        return TaskResult(host=self._host, task_id=self._task.id, result=report)
+        result = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
+        return TaskResult(host=self._host, task_id=self._task.id, result=result)
 
     async def _confirm_answers(self) -> None:
         """Repeat the reads that follow a task which the plan took to write nothing, and note those that are unchanged.
 
-        If one of those differs when its turn comes, the playbook itself is the cause.
+        Say that a `stat` follows a command with `changed_when: false`. If it finds the same now as in the plan, but
+        something else when its turn comes, then the command is the cause, and not a change from outside.
         """
         for step in self._terms.plan.hosts[self._host].steps:
             machine = step.scope or self._host
@@ -133,7 +137,7 @@ class ComparisonRun:
                     self._terms.approvals.confirm(self._host, step)
 
     async def _compare_devices(self) -> list[Mismatch]:
-        """Return the steps whose commands have changed. A network device is still as the plan found it."""
+        """Return a mismatch for each step that would send a network device other commands than planned."""
         mismatches: list[Mismatch] = []
         for step in filter(configures_device, self._terms.plan.hosts[self._host].steps):
             machine = step.scope or self._host
@@ -165,9 +169,9 @@ class ComparisonRun:
                     mismatches.append(_mismatch_of(step, lines))
         return mismatches
 
-    async def _groups(self) -> list[_Group]:
+    async def _logins(self) -> list[_Login]:
         """Return the observations to compare, grouped by where and as whom their probes ran."""
-        groups: dict[object, _Group] = {}
+        logins: dict[object, _Login] = {}
         for (machine, _variables, _route), observations in self._by_connection_settings().items():
             remote = self._remote_of(observations[0].step)
             try:
@@ -177,14 +181,14 @@ class ComparisonRun:
                 continue
             # Only the controller is reached locally. Otherwise the connection does not lead where the plan's did.
             if (connection.kind == "local") == (machine == CONTROLLER):
-                group = groups.setdefault((machine, connection, become), _Group(machine, remote, []))
-                group.observations.extend(observations)
+                login = logins.setdefault((machine, connection, become), _Login(machine, remote, []))
+                login.observations.extend(observations)
             else:
                 self._unprobed.add(machine)
-        return list(groups.values())
+        return list(logins.values())
 
     def _by_connection_settings(self) -> dict[tuple[str, str, str], list[Observation]]:
-        """Return the observations to compare, by their machine, the owner of their variables, and their route.
+        """Return the observations to compare, by machine, by the task or role whose variables apply, and by route.
 
         Working out a connection is slow, so it is done only once for each of these keys.
         """
@@ -215,7 +219,8 @@ class ComparisonRun:
 
     def _remote_of(self, step: Step, environment: Sequence[Any] = ()) -> TaskRemote:
         """Return a check-mode connection to the machine of `step`, as the user that its task has."""
-        task, machine = self._task_of(step), step.scope or self._host
+        task = self._task_of(step)
+        machine = step.scope or self._host
         target = self._host if machine == CONTROLLER and task.delegate_to is None else machine
         # Not every plan file has routes. What the login user cannot read is then left out.
         route = step.route or ({"ansible_connection": "local"} if machine == CONTROLLER else {})
@@ -227,9 +232,9 @@ class ComparisonRun:
         planned = basis.machines.get(machine) if basis else None
         return not planned or (planned.get("binding") != MIXED and is_reached(planned, machine_identity))
 
-    async def _compare(self, group: _Group) -> None:
-        """Note how the observations of `group` differ from what is there now."""
-        machine, remote, observations = group
+    async def _compare(self, login: _Login) -> None:
+        """Note how the observations of `login` differ from what is there now."""
+        machine, remote, observations = login
         # A resource with an `endpoint` is on a server or in a cloud, where only its own module can read it.
         on_machine = [observation for observation in observations if not observation.resource.endpoint]
         read_by_name, machine_identity = await self._read_by_name(remote, on_machine)
@@ -274,7 +279,7 @@ class ComparisonRun:
             request = read_requests[observation.resource.id]
             if "content" in (observation.state or ()):  # a file is hashed only if the plan has a digest to compare
                 request["content"] = True
-            if inventory := inventory_of(observation.resource, self._terms.planned_at):
+            if inventory := planned_contents_of(observation.resource, self._terms.planned_at):
                 request["inventory"] = inventory
         resource_ids = list(read_requests)
         resources: dict[ResourceId, Resource] = {}
@@ -289,19 +294,22 @@ class ComparisonRun:
     async def _probe_again(self, observation: Observation) -> Mapping[ResourceId, Resource]:
         """Repeat the planned call in check mode, and return its resources. There are none if it fails."""
         args = {name: value for name, value in observation.call.args.items() if name != SENT_FILES}
-        environment = (args.pop(ENVIRONMENT),) if ENVIRONMENT in args else self._task_of(observation.step).environment
+        environment = self._task_of(observation.step).environment
+        if ENVIRONMENT in args:
+            environment = (args.pop(ENVIRONMENT),)
         with suppress(AuthorError, BecomeError):
             finding = await examine(
                 self._remote_of(observation.step, environment), observation.call.module, args, Terms()
             )
             if not finding.result.get("failed"):
-                # Reversed, so that the first report of a resource wins.
+                # Reversed, so that the first mention of a resource wins.
                 return {resource.id: resource for resource in reversed(finding.resources)}
         return {}
 
     async def _edited_lines(self, remote: TaskRemote, observation: Observation) -> list[str]:
         """Return a diff that shows how a file has changed, if the plan has the file's text."""
-        step, resource = observation.step, observation.resource
+        step = observation.step
+        resource = observation.resource
         content = None if resource.changes else (step.arguments or {}).get("content")
         task = self._task_of(step)
         # An unchanged file has no diff in the plan, but its text may be the task's `content` argument.

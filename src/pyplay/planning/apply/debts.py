@@ -1,13 +1,23 @@
-"""Keep the debts of an apply: the tasks that are under way, and the changes that other tasks have yet to load.
+"""Keep the debts of an apply up to date, so that a failure or a crash leaves them on record. There are two kinds here.
 
-A task *loads* a change if its condition or loop reads the registered result, as `when: rules is changed` does, and it
-then does something that no undo takes back. The run's record lists the tasks whose changes were loaded. So an undo or a
-prune knows which of its own changes need that, too.
+`Owing.CUT_OFF`: a task that no undo takes back, such as a command, was sent to a host and has not answered.
+
+`Owing.LOAD`: one task has changed a resource, and a second one has yet to act on that, much as a handler would:
+
+    - template: {src: rules.j2, dest: /etc/nftables.conf}
+      register: rules
+    - command: nft -f /etc/nftables.conf  # this loads the change
+      when: rules is changed
+
+A task counts as loading a change if its condition or loop reads the registered result, and it then does something that
+no undo takes back. The run's record lists the tasks whose changes were loaded. So an undo or a prune knows which of its
+own changes need that, too.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.base.source.read_log import VARIABLE
@@ -37,39 +47,48 @@ class ApplyDebts:
     """Adds debts to `record` and ends them, as the apply of `plan` goes on. The caller saves the record."""
 
     def __init__(self, project: Project, plan: Plan, recording: Recording, record: StoredHandlers) -> None:
-        self._project, self._plan, self._recording, self._record = project, plan, recording, record
+        self._project = project
+        self._plan = plan
+        self._recording = recording
+        self._record = record
+        # By host, the keys of the debts that it had before this apply.
         self._earlier = {host: {debt.key for debt in record.debts(host)} for host in plan.hosts}
-        self._lasting: defaultdict[str, set[str]] = defaultdict(set)  # the hosts on which each task has no undo
+        self._irreversible_on: defaultdict[str, set[str]] = defaultdict(set)  # hosts, by stable address
         for host, planned in plan.hosts.items():
             for address in {step.address for step in planned.steps if step.lasting}:
-                self._lasting[stable_address(address)].add(host)
+                self._irreversible_on[stable_address(address)].add(host)
         self._ever_loaded = loaded_tasks(recording.ledger, recording.stack)
         self._loaded = tasks_to_load(plan.debts)
-        # By host and variable: the changes that it tells of, by the key of their task.
+        # By host, variable and task key: the changes that the variable holds, as `rules` does those of the `template`.
         self._changes: defaultdict[str, dict[str, dict[str, list[Debt]]]] = defaultdict(dict)
 
     def sending(self, task: Task, hosts: Iterable[str]) -> None:
         """Count `task` as cut off until it answers, so that even a crash leaves that on record."""
-        for host in self._lasting.get(stable_address(task.address), set[str]()).intersection(hosts):
+        for host in self._irreversible_on.get(stable_address(task.address), set[str]()).intersection(hosts):
             self._record.owe(host, self._cut_off(task))
 
     def interrupted(self, stopped: Iterable[StoppedTask]) -> None:
-        """Take that back for the tasks that have not begun, or have finished."""
+        """End the debts of the interrupted tasks that have not begun, or have finished."""
         for each in stopped:
             if each.begun == 0 or each.state == "finished":
                 self._answered(each.host, self._project.loader.tasks[each.task_id], has_run=each.begun != 0)
 
     def result_received(self, task: Task, result: TaskResult) -> None:
-        """Note that `task` has answered, which changes it has loaded, and which ones its variables tell of."""
+        """Note that `task` has answered, which changes it has loaded, and which ones its variables hold."""
         if not result.in_doubt:
             self._answered(result.host, task, has_run=not (result.unreachable or result.skipped))
-        reads, variables = reads_of(result), self._changes[result.host]
-        names = {read.name for read in reads.all if read.kind == VARIABLE} if variables else set[str]()
-        read = {key: debts for name in names & variables.keys() for key, debts in variables[name].items()}
-        if read and _may_load(task, result):
-            self._load(result, read)
+        reads = reads_of(result)
+        variables = self._changes[result.host]
+        read_changes: dict[str, list[Debt]] = {}
+        if variables:
+            read_names = {read.name for read in reads.all if read.kind == VARIABLE}
+            for name in read_names & variables.keys():
+                read_changes.update(variables[name])
+        if read_changes and _may_load(task, result):
+            self._load(result, read_changes)
+        # A `set_fact` passes on the changes that it has read.
         for name in result.store.get("set_facts", {}).get(result.host, ()):
-            variables[name] = read
+            variables[name] = read_changes
         if result.register:
             variables[result.register] = self._changes_in(task, result)
 
@@ -89,7 +108,7 @@ class ApplyDebts:
         return Debt(Owing.CUT_OFF, task_key(task.address), self._name_of(task))
 
     def _answered(self, host: str, task: Task, *, has_run: bool) -> None:
-        if host in self._lasting.get(stable_address(task.address), ()):
+        if host in self._irreversible_on.get(stable_address(task.address), ()):
             debt = self._cut_off(task)
             if has_run or debt.key not in self._earlier[host]:
                 self._settle(host, debt)
@@ -98,24 +117,29 @@ class ApplyDebts:
         self._record.settle(host, debt, is_told=debt.key in self._earlier.get(host, ()))
 
     def _changes_in(self, task: Task, result: TaskResult) -> dict[str, list[Debt]]:
-        """Return the changes of resources that `result` reports. Those that an earlier run has loaded become debts."""
+        """Return a possible debt for each change in `result`, under the key of `task`.
+
+        If an earlier run has loaded the task's changes, the host is owed these at once.
+        """
         key = task_key(task.address) if result.changed else ""
         if not key or task.kind is TaskKind.HANDLER:
             return {}
         changed = (step for step in steps_of(result) if any(resource.changes for resource in step.resources))
         debts = [load_debt(task.address, step.key, self._name_of(task)) for step in changed]
-        for debt in debts if key in self._ever_loaded else ():
-            self._record.owe(result.host, debt)
+        if key in self._ever_loaded:
+            for debt in debts:
+                self._record.owe(result.host, debt)
         owed = (debt for debt in self._plan.debts.get(result.host, ()) if debt.kind is Owing.LOAD)
         debts += (debt for debt in owed if debt.subject.startswith(key))
         return {key: debts} if debts else {}
 
     def _load(self, result: TaskResult, changes: dict[str, list[Debt]]) -> None:
+        """Record that the task of `result` acts on `changes`. Their debts end if it has succeeded."""
         if not self._loaded.issuperset(changes):
             self._loaded.update(changes)
             amend(self._recording.ledger, self._recording.run, loaded=sorted(self._loaded))
         has_failed = (result.failed or result.unreachable) and not result.ignored
-        for debt in (debt for debts in changes.values() for debt in debts):
+        for debt in chain.from_iterable(changes.values()):
             if has_failed or result.includes:  # the included tasks are still to come
                 self._record.owe(result.host, debt)
             else:

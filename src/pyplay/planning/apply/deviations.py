@@ -1,19 +1,19 @@
-"""Before a task of an apply runs, check that a changed read does not lead it anywhere else than the plan did.
+"""Before a task of an apply runs, check that it still does what the plan showed, although a read has changed.
 
 An apply repeats the tasks that only read. Say that `stat` found no file in the plan, and finds one now. A later task
-with `when: not file.stat.exists` would then be skipped, although the user has approved its change. That is a
-*deviation*, and it stops the host.
+with `when: not file.stat.exists` would then be skipped, although the user has approved its change. The task deviates
+from the plan, and that stops the host.
 
-A variable that has changed in this way has a version for each of three *views* (see `language.variables.versions`):
+A variable that has changed in this way has three values. `viewing(view)` selects the one that templates get:
 
-- PLANNED: the value that the plan saw.
-- FRESH: the value that was just read. Conditions see this one.
-- STORED: the fresh value, but its *volatile* parts, such as the time of day, are *pinned*: they keep the plan's values.
-  Arguments see this one.
+- `View.PLANNED`: the value that the plan saw.
+- `View.FRESH`: the value that was just read. The task's conditions get this one.
+- `View.STORED`: the same, except that volatile values, such as the time of day, are still those of the plan. The task's
+  arguments get this one.
 
-The check evaluates the task's loop, conditions, delegate and arguments once as the task will, and once in the planned
-view, and compares the two. These *rehearsals* replay the plan's lookups and run no others. What the plan left undecided
-is not compared.
+The check evaluates the task's loop, conditions, delegate and arguments twice, without running the task: as they will be
+now, and with the plan's values. Then it compares the two. Lookups return what they did in the plan, and no others run.
+What the plan left undecided is not compared.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.views import VIEW, View, viewing
 from pyplay.language.variables.versions import Versions
-from pyplay.planning.apply.changed_reads import both_values, flipped, relevant, source_of
+from pyplay.planning.apply.changed_reads import both_values, changed_condition_line, relevant, source_of
 from pyplay.planning.model.steps import WHOLE_TASK
 from pyplay.planning.model.values import differences, is_known, to_stored
 from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions, Variables
     from pyplay.language.templating.templar import Templar
-    from pyplay.planning.apply.changed_reads import ChangedRead, ReadTrail
+    from pyplay.planning.apply.changed_reads import ChangedRead, ReadTracker
     from pyplay.planning.model.approvals import Approvals
     from pyplay.tasks.task_run import TaskRun
 
@@ -57,21 +57,21 @@ _ONLY_REPORTING = frozenset({"assert", "debug", "pause", "set_stats", "validate_
 
 
 class Deviation(NamedTuple):
-    """How a task differs from the plan. `by_condition` says whether volatile values may be the cause."""
+    """How a task differs from the plan. `by_condition` says that a condition does, so volatile values may be why."""
 
     lines: list[str]
     by_condition: bool
 
 
 class _NoValue(Enum):
-    """Why an expression has no value in a rehearsal."""
+    """Why the check could not evaluate an expression."""
 
     UNRECORDED = "it needs a lookup that the plan did not record"
     ERROR = "it cannot be evaluated"
 
 
 class _Item(NamedTuple):
-    """What one loop item comes to in one view. A task without a loop has one item, without `variables`.
+    """One loop item, evaluated with the values of one `View`. A task without a loop has one item, without `variables`.
 
     Attributes:
         false_condition: The condition that skips the item, or None if it runs.
@@ -87,22 +87,27 @@ class _Item(NamedTuple):
 
 
 class FreshVariables(dict[str, Any]):
-    """Loop variables that only conditions see. They hide those that were derived from pinned values."""
+    """Loop variables that only conditions see. They hide those that were made from the plan's volatile values."""
 
     def get(self, name: str, default: Any = None, /) -> Any:
-        """Return the variable `name` in the fresh view, and `default` in the others."""
+        """Return the variable `name` under `View.FRESH`, and otherwise `default`."""
         return super().get(name, default) if VIEW.get() is View.FRESH else default
 
 
 class DeviationCheck:
-    """The check of the task of `run`. `trail` must watch its templar, to find the changed reads that it uses."""
+    """The check of the task of `run`. `tracker` must watch its templar, to find the changed reads that it uses."""
 
-    def __init__(self, run: TaskRun, trail: ReadTrail, approvals: Approvals) -> None:
-        self._task, self._host, self._base, self._names = run.task, run.host, run.base, run.context.names
-        self._trail, self._approvals = trail, approvals
+    def __init__(self, run: TaskRun, tracker: ReadTracker, approvals: Approvals) -> None:
+        self._task = run.task
+        self._host = run.host
+        self._base = run.base
+        self._names = run.context.names
+        self._tracker = tracker
+        self._approvals = approvals
         self._traits = traits_of(run.task.resolved_action)
         self._is_set_fact = self._traits.name == "set_fact"
-        self._fresh_loop: Sequence[Variables] = ()  # empty unless it has other items than the real loop, but as many
+        # The loop's items under `View.FRESH`. Empty unless they differ from the real ones, and are just as many.
+        self._fresh_loop: Sequence[Variables] = ()
         self._facts_by_view: dict[View, dict[str, Any]] = {}  # what a `set_fact` would set
 
     def find(self, loop: Sequence[Variables], is_hidden: Callable[[], bool]) -> Deviation | None:
@@ -114,15 +119,16 @@ class DeviationCheck:
         self._fresh_loop = fresh_loop if len(fresh_loop) == len(loop) and fresh_loop != loop else ()
         if self._traits.name in _ONLY_REPORTING:
             return None
-        now = self._items_in(View.STORED, loop)  # this also shows the trail which variables the task reads
-        if not self._trail.reads():
+        now = self._items_in(View.STORED, loop)  # this also shows the tracker which variables the task reads
+        if not self._tracker.reads():
             return None
         planned = self._items_in(View.PLANNED, self._loop_in(View.PLANNED, loop))
         if self._is_set_fact:  # for `versions`
             self._items_in(View.FRESH, self._fresh_loop or loop)
         if self._is_undecided(WHOLE_TASK):
             return None
-        if len(loop) == len(planned) != len(fresh_loop):  # only pinned values have kept the loop at its length
+        # The real loop may have kept its length only because it gets the plan's volatile values.
+        if len(loop) == len(planned) and len(fresh_loop) != len(planned):
             return Deviation([_resized(len(planned), len(fresh_loop))], by_condition=True)
         mask = None if is_hidden() else self._base.environment.secrets.mask
         return self._compare_loops(planned, now, mask)
@@ -132,23 +138,26 @@ class DeviationCheck:
         return FreshVariables(self._fresh_loop[position]) if 0 <= position < len(self._fresh_loop) else {}
 
     def versions(self, stored: Variables) -> Iterator[Versions]:
-        """After a `set_fact` has set the variables `stored`, yield the versions of those that differ between views."""
+        """After a `set_fact` has set the variables `stored`, yield `Versions` for those whose three values differ."""
         if View.FRESH not in self._facts_by_view:
             return
-        now, fresh, planned = (self._facts_by_view[view] for view in (View.STORED, View.FRESH, View.PLANNED))
-        reads = self._trail.reads()
+        now = self._facts_by_view[View.STORED]
+        fresh = self._facts_by_view[View.FRESH]
+        planned = self._facts_by_view[View.PLANNED]
+        reads = self._tracker.reads()
         if not any(read.is_hidden for read in reads):  # a hidden read must stay, so that later messages hide values
             reads = relevant(reads, source_of(self._task))
         causes = tuple(reads)
         for name, value in stored.items():
-            is_as_rehearsed = name in now and now[name] == value
-            fresh_value, planned_value = fresh.get(name, value), planned.get(name, value)
-            if is_as_rehearsed and (fresh_value, planned_value) != (value, value):
+            is_as_checked = name in now and now[name] == value
+            fresh_value = fresh.get(name, value)
+            planned_value = planned.get(name, value)
+            if is_as_checked and (fresh_value, planned_value) != (value, value):
                 yield Versions("set_facts", name, value, fresh_value, planned_value, causes)
 
-    # -- evaluating the task in one view -------------------------------------------------------------------------
+    # -- evaluating the task with one `View` ---------------------------------------------------------------------
 
-    def _rehearse(self, view: View, position: int | None, evaluate: Callable[[], T]) -> T | _NoValue:
+    def _evaluate(self, view: View, position: int | None, evaluate: Callable[[], T]) -> T | _NoValue:
         """Call `evaluate` with the variables of `view`, and the lookup results that the plan has for `position`."""
         replay_key = Rehearsal(replay_key_name(self._task, self._host, position), self._base.environment.state)
         try:
@@ -161,14 +170,15 @@ class DeviationCheck:
 
     def _loop_in(self, view: View, real_loop: Sequence[Variables]) -> Sequence[Variables]:
         """Return the variables of the loop's items in `view`, or `real_loop` if that is not possible."""
-        if not has_loop(self._task) or not self._trail.reads():
+        if not has_loop(self._task) or not self._tracker.reads():
             return real_loop
-        loop = self._rehearse(view, None, lambda: evaluate_loop(self._task, self._base))
+        loop = self._evaluate(view, None, lambda: evaluate_loop(self._task, self._base))
         return real_loop if isinstance(loop, _NoValue) else list(loop.variables())
 
     def _items_in(self, view: View, loop: Sequence[Variables]) -> list[_Item]:
         """Evaluate each item of `loop`. The items of a `set_fact` see what the earlier ones have set."""
-        facts = self._facts_by_view[view] = {}
+        facts: dict[str, Any] = {}
+        self._facts_by_view[view] = facts
         items: list[_Item] = []
         for position, variables in enumerate(loop):
             templar = self._base.with_vars({**facts, **variables})
@@ -180,21 +190,22 @@ class DeviationCheck:
 
     def _item_in(self, view: View, position: int, templar: Templar, variables: Variables) -> _Item:
         """Evaluate the conditions of one item in `view` and, if it runs, its delegate and arguments."""
-        task, control = self._task, self._task.loop_control
+        task = self._task
+        control = task.loop_control
         if fresh := self.fresh_variables(position):
             templar = templar.with_vars(fresh)
-        false_condition = self._rehearse(view, position, lambda: first_false(templar, task.when, "when"))
+        false_condition = self._evaluate(view, position, lambda: first_false(templar, task.when, "when"))
         continues: bool | _NoValue = True
         if control is not None and control.break_when:
-            continues = self._rehearse(view, None, lambda: first_false(templar, control.break_when, "") is not None)
+            continues = self._evaluate(view, None, lambda: first_false(templar, control.break_when, "") is not None)
         if false_condition is not None:
             return _Item(variables, false_condition, continues, delegate=None, args={})
-        delegate = task.delegate_to and self._rehearse(view, position, lambda: delegate_of(templar, task))
-        # `AppliedItem` compares the arguments of a module. Here that only serves to stop a loop before it begins.
+        delegate = task.delegate_to and self._evaluate(view, position, lambda: delegate_of(templar, task))
+        # `AppliedItem` compares the arguments of a module itself. Doing so here stops a loop before its first item.
         needs_args = has_loop(task) if contacts_host(task) else self._traits.name != "fail"
         args: ModuleOptions = {}
         if needs_args:
-            rendered = self._rehearse(view, position, lambda: render_arguments(task, templar, self._names))
+            rendered = self._evaluate(view, position, lambda: render_arguments(task, templar, self._names))
             if isinstance(rendered, dict):
                 args = rendered
         return _Item(variables, false_condition=None, continues=continues, delegate=delegate, args=args)
@@ -216,17 +227,18 @@ class DeviationCheck:
 
     def _compare_items(self, position: int, old: _Item, new: _Item, mask: Mask | None) -> Deviation | None:
         """Return how the item `new` differs from the planned item `old`. None if it does not, or if that is unknown."""
-        was_false, is_false = old.false_condition, new.false_condition
+        was_false = old.false_condition
+        is_false = new.false_condition
         if self._is_undecided(position) or isinstance(was_false, _NoValue) or is_false is _NoValue.UNRECORDED:
             return None
         if is_false is _NoValue.ERROR:
             return Deviation(["its condition can no longer be evaluated"], by_condition=True)
         if was_false is not None and is_false is None:
-            return Deviation([flipped(was_false.condition, holds_now=True)], by_condition=True)
+            return Deviation([changed_condition_line(was_false.condition, holds_now=True)], by_condition=True)
         if was_false is None and is_false is not None:
-            return Deviation([flipped(is_false.condition, holds_now=False)], by_condition=True)
+            return Deviation([changed_condition_line(is_false.condition, holds_now=False)], by_condition=True)
         if {old.continues, new.continues} == {True, False}:  # both are known, and they differ
-            return Deviation([flipped("break_when", holds_now=not new.continues)], by_condition=True)
+            return Deviation([changed_condition_line("break_when", holds_now=not new.continues)], by_condition=True)
         lines = list(self._differing_values(position, old, new, mask))
         return Deviation(lines, by_condition=False) if lines else None
 
@@ -238,11 +250,12 @@ class DeviationCheck:
             return
         if self._traits.is_include_or_meta and self._is_other_item(to_stored(old.variables), to_stored(new.variables)):
             yield f"the item {_DIFFERS}"
-        planned, now = to_stored(old.args), to_stored(new.args)
+        planned = to_stored(old.args)
+        now = to_stored(new.args)
         for name in differences(planned, now):
-            if self._is_set_fact and self._is_reviewed_variable(name, planned.get(name)):
+            if self._is_set_fact and self._must_keep_variable(name, planned.get(name)):
                 yield f"the value of {name} {_DIFFERS}"
-            elif not self._is_set_fact and self._is_reviewed_argument(position, name):
+            elif not self._is_set_fact and self._must_keep_argument(position, name):
                 yield difference_line(name, planned.get(name), now.get(name), mask)
 
     # -- what the plan has promised ------------------------------------------------------------------------------
@@ -251,28 +264,28 @@ class DeviationCheck:
         return any(step.is_uncertain for step in self._approvals.own_steps(self._host, self._task.address, position))
 
     @cached_property
-    def _lasting_reads(self) -> list[ChangedRead]:
+    def _significant_reads(self) -> list[ChangedRead]:
         """The changed reads behind the task, without volatile values and the results of tasks that manage something."""
-        return [read for read in self._trail.reads(volatile=False) if read.only_reads]
+        return [read for read in self._tracker.reads(volatile=False) if read.only_reads]
 
     def _is_other_item(self, planned: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
         """Whether an include's item differs.
 
-        A mapping that comes from a third-party module is not compared, because part of it may change on every read.
+        A mapping that comes from a third-party module is not compared, because some of it may change on every read.
         """
         loop_variable = planned.get("ansible_loop_var", "")
-        is_record = _holds_record(planned.get(loop_variable))
-        return planned != now and any(read.is_builtin or not is_record for read in self._lasting_reads)
+        has_mapping = _has_mapping(planned.get(loop_variable))
+        return planned != now and any(read.is_builtin or not has_mapping for read in self._significant_reads)
 
-    def _is_reviewed_variable(self, name: str, planned: Any) -> bool:
+    def _must_keep_variable(self, name: str, planned: Any) -> bool:
         """Whether a `set_fact` must give `name` its planned value.
 
-        A whole record, such as a file's status, need not stay the same. Its parts are compared where they are used.
+        A whole mapping, such as a file's status, need not stay the same. Its values are compared where they are used.
         """
         is_known_value = not is_template(name) and self._approvals.knew_variable(self._task.address, name)
-        return is_known_value and bool(self._lasting_reads) and not _holds_record(planned)
+        return is_known_value and bool(self._significant_reads) and not _has_mapping(planned)
 
-    def _is_reviewed_argument(self, position: int, name: str) -> bool:
+    def _must_keep_argument(self, position: int, name: str) -> bool:
         """Whether the plan knew the value of the argument `name`, which must then stay the same."""
         steps = self._approvals.own_steps(self._host, self._task.address, position)
         return all(step.arguments is not None and is_known(step.arguments.get(name)) for step in steps)
@@ -282,9 +295,9 @@ def _resized(planned: int, now: int) -> str:
     return f"the loop had {pluralize(planned, 'item')} in the plan, but now has {now}"
 
 
-def _holds_record(value: Any) -> bool:
-    """Whether `value` is a *record*, that is, a mapping, or a list that contains one."""
-    return is_map(value) or (is_list(value) and any(map(_holds_record, value)))
+def _has_mapping(value: Any) -> bool:
+    """Whether `value` is a mapping, or a list that contains one."""
+    return is_map(value) or (is_list(value) and any(map(_has_mapping, value)))
 
 
 def difference_line(name: str, planned: object, now: object, mask: Mask | None) -> str:

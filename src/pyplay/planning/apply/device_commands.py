@@ -4,13 +4,13 @@ A device's module works out its commands from the running configuration. If some
 same task may send other commands, such as an extra `no vlan 20`.
 
 There are two checks. Before a module runs, it is probed again, so that a task with other commands stops before its
-first one. While it runs, the session's *gate* lets only those commands through, since the device may change even then.
+first one. While it runs, the device's session lets only those commands through, since the device may change even then.
 
-A *probe* tries the module without changing the device. Its last diff is the *prediction*, which may have these keys:
+A probe appends one more mapping to the module's diffs. `_prediction` returns it, and it may have these keys:
 
 - REQUESTS: what the module tried to send in a dry run.
 - COMMANDS: the commands that the module itself reports.
-- DOUBT: why more requests may follow those, or "".
+- DOUBT: why the real run may send more requests than those, or "".
 - MAY_SAVE: whether the plan has announced that the configuration is saved.
 - DEVICE_STATE, REPLACED: checksums of the state that the module found, and of the diff of an HTTP PUT.
 """
@@ -69,8 +69,8 @@ def _has_prediction(step: Step) -> bool:
 
 def _is_shown_as_work(step: Step) -> bool:
     """Whether the plan has told its reader that `step` may send more than reads."""
-    is_unlisted = step.harmless or step.is_quiet
-    return not is_unlisted and step.verdict not in (Verdict.NONE, Verdict.READ, Verdict.FAILURE)
+    is_left_out = step.harmless or step.is_quiet
+    return not is_left_out and step.verdict not in (Verdict.NONE, Verdict.READ, Verdict.FAILURE)
 
 
 def _prediction(diffs: Diffs) -> Mapping[str, Any]:
@@ -91,17 +91,21 @@ class DeviceCheck:
     """
 
     def __init__(self, recorder: ItemRecorder, exemption: PlanExemption, *, strict: bool, allows_more: bool) -> None:
-        self._recorder, self._exemption, self._strict, self._allows_more = recorder, exemption, strict, allows_more
+        self._recorder = recorder
+        self._exemption = exemption
+        self._strict = strict
+        self._allows_more = allows_more  # `--allow-unplanned-commands`
         self.steps: Sequence[Step] = ()
         self._device: Device | None = None
         self._is_compared = False
         self.has_failed_probe = False  # so the call was never made, as after a wrong password
 
     async def act(self, proceed: RunAction, call: ActionCall) -> Result:
-        """Run the action behind the gate. Raises HaltError if the gate has stopped it."""
+        """Run the action, and let it send only the planned commands. Raises HaltError if it tries to send others."""
         if not (contacts_host(call.task) and traits_of(call.task.resolved_action).is_third_party):
             return await proceed(call)
-        device = self._device = cast("Device | None", await cast("TaskRemote", call.remote).device())
+        device = cast("Device | None", await cast("TaskRemote", call.remote).device())
+        self._device = device
         predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]
         is_read = not predictions and not any(map(_is_shown_as_work, self.steps))
         if device is not None and not predictions and not is_read:
@@ -147,12 +151,12 @@ class DeviceCheck:
         return await proceed(call)
 
     async def _compare(self, step: Step, device: Device, call: RemoteCall) -> None:
-        """Probe `call` again, and tell the gate what it will send. Raises HaltError if that differs from `step`."""
+        """Probe `call` again, and tell `device` what it will send. Raises HaltError if that differs from `step`."""
         if self._allows_more or device.has_uncommitted:  # a probe cannot tell its edits from those of earlier tasks
             return
         request = self._recorder.probe_request()
         now = await _probe(call.name, call.args, self._recorder.item.context, request)
-        # An exempt task, as in a further attempt of a block, may find some of its work done.
+        # A task that the plan did not predict, as in a retried block, may find some of its work done.
         is_exact = (step.settled or self._strict) and not self._exemption.granted
         if lines := _differences(step, now, request, is_exact=is_exact):
             raise HaltError(halting_result([*lines, _ALLOW]))
@@ -171,21 +175,23 @@ async def _probe(module: str, args: ModuleOptions, context: TaskContext, request
 
 def _differences(step: Step, diffs: Diffs, request: RemoteRequest, *, is_exact: bool) -> list[str]:
     """Say how `diffs` differ from those of `step`. Unless it `is_exact`, earlier tasks may have done some of it."""
-    planned, now = _prediction(step.diffs), _prediction(diffs)
-    is_newly_in_doubt = now.get(DOUBT) and not planned.get(DOUBT, True)
-    if is_newly_in_doubt and now[REQUESTS][:1] == planned[REQUESTS][:1]:
+    planned = _prediction(step.diffs)
+    now = _prediction(diffs)
+    has_become_incomplete = now.get(DOUBT) and not planned.get(DOUBT, True)
+    if has_become_incomplete and now[REQUESTS][:1] == planned[REQUESTS][:1]:
         return [f"'{step.name}' can no longer be compared with the plan: {now[DOUBT]}"]
     # A plan that has no requests of a dry run shows the commands that the module reports in check mode.
     has_requests = REQUESTS in planned and (planned[REQUESTS] or not planned[DOUBT])
     key = REQUESTS if has_requests else COMMANDS
-    old, new = planned[key], now.get(key, [])
+    old = planned[key]
+    new = now.get(key, [])
     # The plan has warned that more may follow the requests that it shows.
     if has_requests and planned[DOUBT] and new[: len(old)] == old:
         return []
     # Resource modules iterate over sets, whose order differs from one process to the next.
     has_same_state = DEVICE_STATE in now and now[DEVICE_STATE] == planned.get(DEVICE_STATE)
     is_same = old == new or (has_same_state and _words(old) == _words(new))
-    if is_same or (not is_exact and _is_part(new, old, in_any_order=DEVICE_STATE in now)):
+    if is_same or (not is_exact and _are_among(new, old, in_any_order=DEVICE_STATE in now)):
         has_effect = _has_planned_effect(step.diffs, diffs, is_exact=is_exact)
         return [] if has_effect else [f"'{step.name}' would not make the planned changes to the device"]
     return _describe_commands(step, old, new, _masker(request, is_private=step.private))
@@ -208,7 +214,8 @@ def _describe_commands(step: Step, old: Sequence[str], new: Sequence[str], mask:
 
 def _has_planned_effect(planned: Diffs, now: Diffs, *, is_exact: bool) -> bool:
     """Whether the planned requests still do what was shown. A NETCONF edit or a PUT replaces whatever it finds."""
-    old_prediction, new_prediction = _prediction(planned), _prediction(now)
+    old_prediction = _prediction(planned)
+    new_prediction = _prediction(now)
     if not new_prediction.get(REQUESTS):
         return True
     # `prepared` is Ansible's key for a diff that is already text.
@@ -217,7 +224,8 @@ def _has_planned_effect(planned: Diffs, now: Diffs, *, is_exact: bool) -> bool:
     if is_exact and REPLACED in old_prediction:
         return old_prediction[REPLACED] == new_prediction.get(REPLACED)
     # The module's own diffs, which precede the prediction, must change no line that those of the plan did not.
-    old, new = _changed_lines(planned[:-1]), _changed_lines(now[:-1])
+    old = _changed_lines(planned[:-1])
+    new = _changed_lines(now[:-1])
     return not old or new <= old
 
 
@@ -236,7 +244,7 @@ def _changed_lines(diffs: Diffs) -> Counter[str]:
     return lines
 
 
-def _is_part(commands: Sequence[str], planned: Sequence[str], *, in_any_order: bool) -> bool:
+def _are_among(commands: Sequence[str], planned: Sequence[str], *, in_any_order: bool) -> bool:
     """Whether all `commands` are among the `planned` ones. `shutdown` is another command for each interface."""
     remaining = _with_sections(planned)
     if in_any_order:

@@ -1,4 +1,4 @@
-"""Note where the hosts of an apply fail. A prune may mend a failure that comes after all tasks.
+"""Note where the hosts of an apply fail. A prune may fix a failure that comes after all tasks.
 
 Say that `gzip.conf` is renamed to `compress.conf`. Until the prune, the host has both, and the handler's `nginx -t`
 refuses that. If a failed handler always stopped the prune, no apply could ever succeed.
@@ -51,8 +51,9 @@ class Failures:
 def _is_in_last_handlers(iterator: PlayIterator, host: str) -> bool:
     """Whether `host` runs handlers, has no task left in its play, and has not failed before."""
     state = iterator.state(host)
-    if not state.in_handlers or state.guarded:
+    if not state.in_handlers or state.guarded:  # `guarded`: a `rescue` would handle the failure
         return False
+    # Step a copy of the host's state past the handlers, and past the tasks that pyplay itself has added.
     outside_handlers = takewhile(lambda frame: frame.phase is not Phase.HANDLERS, state.frames)
     state, task = iterator.step(replace(state, frames=tuple(outside_handlers)))
     while task is not None and task.implicit:

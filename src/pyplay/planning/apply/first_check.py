@@ -3,12 +3,12 @@
 Each task checks its own resources, too, but by then the host would be half changed. This module runs in the controller
 and decides what is compared when. Workers make the comparison in `comparing`.
 
-The apply's own work must not count as a difference. Say that web1 and web2 run one after the other under `serial`, and
-both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is left out. To make up for
-that, web2's resources on the load balancer are also compared earlier, before web1 begins.
+What the apply itself has changed must not count as a difference. Say that web1 and web2 run one after the other under
+`serial`, and both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is left out. To
+make up for that, web2's resources on the load balancer are also compared earlier, before web1 begins.
 
-One machine may have several inventory names. They all have the same *place*. A *round* is a message that gives a
-task to the workers, and a step's `scope` names its machine, if that is not the host itself.
+A step's machine is `step.scope or host`. One machine may have several such names, so this module keeps track of it by
+`_machine_id`, which is the same for all of them.
 """
 
 from __future__ import annotations
@@ -48,34 +48,35 @@ class FirstCheck:
     """Compares the hosts of `plan`. `no_refresh` leaves out the settled steps that change nothing."""
 
     def __init__(self, plan: Plan, *, no_refresh: bool) -> None:
-        self._plan, self._no_refresh = plan, no_refresh
-        self._places = _places(plan)
+        self._plan = plan
+        self._no_refresh = no_refresh
+        self._machine_ids = _machine_ids(plan)
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting: dict[str, set[str]] = {}
         for name, host in planned_hosts(plan):
             probed = (step for step in host.steps if step.calls or step.probes or step.transfer or step.guessed)
             self._waiting[name] = {step.scope or name for step in probed}
-        self._awaited: set[str] = set()  # the places of those machines
-        self._exposed: set[str] = set()  # the places that a batch may have changed
-        self._effects: defaultdict[str, Forecast] = defaultdict(Forecast)  # by place: what the apply has done
-        self._handled: set[tuple[str, ResourceId]] = set()  # by place: the resources that tasks have reported
+        self._waiting_ids: set[str] = set()  # the ids of those machines
+        self._touched_ids: set[str] = set()  # the ids of the machines that a batch may have changed
+        self._effects: defaultdict[str, Forecast] = defaultdict(Forecast)  # by machine id: what the apply has done
+        self._handled: set[tuple[str, ResourceId]] = set()  # what tasks have reported, with its machine id or endpoint
         # By host, the lines of each mismatch. The inner dict is an ordered set.
         self._mismatches: defaultdict[str, dict[tuple[str, ...], None]] = defaultdict(dict)
         self._has_begun = False  # whether a task has run that may write something
         self._task: Task | None = None  # the placeholder task of the latest batch
 
-    def _place(self, machine: str) -> str:
-        return self._places.get(machine, machine)
+    def _machine_id(self, machine: str) -> str:
+        return self._machine_ids.get(machine, machine)
 
     def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
         """Compare those of a batch's `hosts` that are new, and give those that differ a first task that stops them."""
         new_hosts = {host: self._waiting.pop(host) for host in hosts if host in self._waiting}
         if not new_hosts:
             return
-        exposed = self._places_changed_by(new_hosts) - self._exposed
-        self._exposed |= exposed
+        newly_touched = self._machines_changed_by(new_hosts) - self._touched_ids
+        self._touched_ids |= newly_touched
         # Later hosts are compared now on the machines that this batch is about to change.
-        later_hosts = self._waiting_at(exposed, context) if exposed else {}
+        later_hosts = self._waiting_at(newly_touched, context) if newly_touched else {}
         # A round needs a task. This one is a placeholder: the worker runs `ComparisonRun` instead of `ping`.
         task = self._task = context.loader.make_task(
             play, "ansible.builtin.ping", {}, name=NAME, any_errors_fatal=play.keywords.get("any_errors_fatal")
@@ -85,25 +86,27 @@ class FirstCheck:
         machines_by_host = new_hosts | later_hosts
         requests = (self._request(task, host, machines, position) for host, machines in machines_by_host.items())
         for host, result in run_quietly(context, (work for work in requests if work.machines)):
-            if comparison := _NOT_COMPARED if LOST in result else result.get(COMPARISON):
+            comparison = _NOT_COMPARED if LOST in result else result.get(COMPARISON)
+            if comparison:
                 self._note_comparison(host, comparison, new_hosts)
-        self._awaited = {self._place(machine) for machines in self._waiting.values() for machine in machines}
-        if differing := [host for host in hosts if self._mismatches.get(host)]:
+        self._waiting_ids = {self._machine_id(machine) for machines in self._waiting.values() for machine in machines}
+        differing = [host for host in hosts if self._mismatches.get(host)]
+        if differing:
             iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))  # each runs the block's task 0
 
-    def _places_changed_by(self, hosts: Iterable[str]) -> set[str]:
-        """Return the places at which the plan has work for `hosts`."""
-        places: set[str] = set()
+    def _machines_changed_by(self, hosts: Iterable[str]) -> set[str]:
+        """Return the ids of the machines on which the plan has work for `hosts`."""
+        ids: set[str] = set()
         for host in hosts:
-            places.update(self._place(step.scope or host) for step in self._plan.hosts[host].steps if step.is_work)
-        return places
+            ids.update(self._machine_id(step.scope or host) for step in self._plan.hosts[host].steps if step.is_work)
+        return ids
 
-    def _waiting_at(self, places: set[str], context: RunContext) -> dict[str, set[str]]:
-        """Return, for each waiting host that is in the inventory by now, its machines at `places`."""
+    def _waiting_at(self, ids: set[str], context: RunContext) -> dict[str, set[str]]:
+        """Return, for each waiting host that is in the inventory by now, its machines that have one of `ids`."""
         machines_by_host: dict[str, set[str]] = {}
         for host, machines in self._waiting.items():
             if context.inventory.get_host(host):
-                machines_by_host[host] = {machine for machine in machines if self._place(machine) in places}
+                machines_by_host[host] = {machine for machine in machines if self._machine_id(machine) in ids}
         return machines_by_host
 
     def _note_comparison(self, host: str, comparison: Comparison, new_hosts: Iterable[str]) -> None:
@@ -122,8 +125,8 @@ class FirstCheck:
 
     def _request(self, task: Task, host: str, machines: Iterable[str], position: int) -> ComparisonRound:
         """Return the round that compares `host` on `machines`, without what the apply may have changed by now."""
-        effects_by_machine = {machine: self._effects.get(self._place(machine)) for machine in machines}
-        # After an opaque task, such as a command, any difference on its machine may be the apply's own work.
+        effects_by_machine = {machine: self._effects.get(self._machine_id(machine)) for machine in machines}
+        # After a task that may change anything, such as a command, the apply itself may have caused any difference.
         comparable_machines = frozenset(
             machine
             for machine, effects in effects_by_machine.items()
@@ -136,8 +139,8 @@ class FirstCheck:
             for step, _call, resource in observations_of(self._plan.hosts[host], no_refresh=self._no_refresh):
                 machine = step.scope or host
                 effects = effects_by_machine.get(machine)
-                place = resource.endpoint or self._place(machine)
-                if (place, resource.id) in self._handled or (effects and effects.disturbs(resource)):
+                scope = resource.endpoint or self._machine_id(machine)
+                if (scope, resource.id) in self._handled or (effects and effects.may_affect(resource)):
                     left_out.add((machine, resource.id))
         return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out))
 
@@ -154,7 +157,9 @@ class FirstCheck:
     def _lines_of(self, host: str) -> tuple[str, ...]:
         mismatches = list(self._mismatches[host])
         lines = tuple(line for mismatch in mismatches[:_MAX_SHOWN] for line in mismatch)
-        return (*lines, f"… and {len(mismatches) - _MAX_SHOWN} more") if len(mismatches) > _MAX_SHOWN else lines
+        if len(mismatches) > _MAX_SHOWN:
+            return (*lines, f"… and {len(mismatches) - _MAX_SHOWN} more")
+        return lines
 
     def result_received(self, task: Task, result: TaskResult) -> None:
         """Note what `task` has done, as far as that concerns the hosts that are still to be compared."""
@@ -162,23 +167,22 @@ class FirstCheck:
         if not self._waiting:
             return
         for step in steps_of(result):
-            place = self._place(step.scope or result.host)
+            machine_id = self._machine_id(step.scope or result.host)
             managed = [resource for resource in step.resources if resource.change is not Change.READ]
             changed = tuple(resource for resource in managed if resource.changes)
             may_have_acted = step.verdict is Verdict.ACTION or (step.verdict is Verdict.FAILURE and not result.halts)
-            # An *opaque* step may have changed anything on its machine.
-            is_opaque = any(resource.opaque for resource in changed) or (may_have_acted and not changed)
-            # Hosts with a local connection usually stand for different things, so their commands do not meet.
-            keeps_to_itself = step.scope == CONTROLLER and not result.delegate and result.host not in LOCALHOST_NAMES
-            if place in self._awaited:
-                marks = (OPAQUE,) if is_opaque and not keeps_to_itself else ()
-                self._effects[place].add(Effect(task=task.label, resources=changed, marks=marks))
-                self._handled.update((place, resource.id) for resource in step.resources)
+            may_change_anything = any(resource.opaque for resource in changed) or (may_have_acted and not changed)
+            # Hosts with a local connection usually stand for different things, and do not affect each other.
+            is_local_host = step.scope == CONTROLLER and not result.delegate and result.host not in LOCALHOST_NAMES
+            if machine_id in self._waiting_ids:
+                marks = (OPAQUE,) if may_change_anything and not is_local_host else ()
+                self._effects[machine_id].add(Effect(task=task.label, resources=changed, marks=marks))
+                self._handled.update((machine_id, resource.id) for resource in step.resources)
             self._handled.update((resource.endpoint, resource.id) for resource in managed if resource.endpoint)
 
 
-def _places(plan: Plan) -> Mapping[str, str]:
-    """Return a *place* for each machine whose identity is known. The names of one machine have the same place."""
+def _machine_ids(plan: Plan) -> Mapping[str, str]:
+    """Return an id for each name of a machine: its machine id, or else a digest of an SSH address that it shares."""
     identities: Mapping[str, Mapping[str, Any]] = plan.ledger.machines if plan.ledger else {}
     machine_ids = {name: identity["id"] for name, identity in identities.items() if identity.get("id")}
     return {**plan.locations, **machine_ids}

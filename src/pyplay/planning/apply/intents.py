@@ -1,14 +1,14 @@
-"""Write the *intents* of an item's module calls: ledger entries that announce a change before it is made.
+"""Write the *intents* of an item's module calls, which announce a change in the ledger before it is made.
 
 If the controller crashes just after a host has created a user, no result tells the ledger of that user. The next run
 finds the open intent, and asks the host what has happened. So an intent must be on disk before its call is sent.
-Recovery takes a resource that matches an intent for pyplay's own work. So a call that is never sent must have none.
+If a resource matches an intent, that run takes it to be made by pyplay. So a call that is never sent must have none.
 
 The intents for planned changes are taken from the plan. Any other call is first run in check mode, to learn what it
 will change.
 
-With *look-ahead*, a call is sent before the host's earlier tasks have ended, and may never be carried out. That is
-allowed only where the host will show afterwards whether it was.
+With look-ahead, a call is sent before the host's earlier tasks have ended, and may never be carried out. That is
+allowed only where the host will show afterwards whether it was, as with a file that gets a known, new content.
 """
 
 from __future__ import annotations
@@ -45,7 +45,8 @@ class IntentWriter:
     """Writes the intents of the item of `recorder`. Without a ledger, it does nothing."""
 
     def __init__(self, recorder: ItemRecorder) -> None:
-        self._recorder, self._item = recorder, recorder.item
+        self._recorder = recorder
+        self._item = recorder.item
         self._announced: dict[int, Awaitable[None]] = {}  # by the id of a planned call, the write of its intents
 
     async def announce_planned(self, call: RemoteCall, step: Step, planned: Call, later: Iterable[Call]) -> None:
@@ -92,7 +93,8 @@ class IntentWriter:
 
     async def announce_unplanned(self, call: RemoteCall) -> None:
         """Write the intents of a call that has no counterpart in the plan."""
-        recorder, ledger_view = self._recorder, self._recorder.ledger_view
+        recorder = self._recorder
+        ledger_view = recorder.ledger_view
         if (
             ledger_view is None
             or recorder.is_check_mode
@@ -146,12 +148,14 @@ async def _probe(context: TaskContext, call: RemoteCall) -> Finding | None:
 
 
 def _announce(ledger_view: LedgerView, recorder: ItemRecorder, step: Step) -> Awaitable[None]:
-    """Write the intents of `step`, a task's predicted changes, unless its machine may be an impostor.
+    """Write the intents of `step`, a task's predicted changes, unless its machine may not be the recorded one.
 
     Raises LedgerError.
     """
-    host, step = str.__str__(recorder.item.host), replace(step, tainted=recorder.taints_if_unfinished)
-    ledger, machine = ledger_view.ledger, step.scope or host
+    host = str.__str__(recorder.item.host)
+    step = replace(step, tainted=recorder.taints_if_unfinished)
+    ledger = ledger_view.ledger
+    machine = step.scope or host
     # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
     for identity in ledger_view.machines.unreported.get(machine, ()):
         update(ledger, partial(recording_batch, ledger, {machine: identity}, replaces=False))

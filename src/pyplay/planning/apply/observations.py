@@ -1,11 +1,9 @@
 """What a plan saw on the hosts, and how that differs from their present state.
 
-A plan runs modules in check mode. Each such *probe* reports the state in which it found its resources, such as a file's
-mode and digest. That is an *observation*. The user has approved changes to that state, so an apply reads the resources
-again before a host's first task (`comparing`). This module says which observations count, and puts their differences
-into words.
-
-A step of the plan is *settled* if no earlier step can affect what its probe saw.
+Each probe of a plan has observed the state of its resources: `/etc/motd` had the mode 0644 and a certain digest, for
+example. The user has approved changes to that state, so an apply reads the resources again before a host's first task
+(`comparing`). This module says which of them must still be the same, and puts their differences into words: `path
+/etc/motd: mode was 0644 in the plan, but is now 0600`.
 """
 
 from __future__ import annotations
@@ -46,11 +44,13 @@ class Observation(NamedTuple):
     def differences(self, now: Mapping[str, Any] | None, *, exact: bool, strict: bool) -> list[str]:
         """Return a line for each way in which the attributes `now` differ.
 
-        `exact` means that they come from the same probe, so that they must also be the same attributes. The other lines
-        of a file count only where the task's own check would count them: in a settled step, or if `strict` is set.
+        `exact` means that `now` comes from a repetition of the same probe, so a new or missing attribute counts, too.
+        For a part of a file, the file's other lines count only in a settled step, or if `strict` is set. The task's own
+        check does the same.
         """
         ignored = () if self.step.settled or strict else (FILE_CONTENT,)
-        old, new = _without(self.state, ignored), _without(now, ignored)
+        old = _without(self.state, ignored)
+        new = _without(now, ignored)
         if "side_by_side" in (new or ()) and "side_by_side" not in (old or ()):
             return []  # a plan of pyplay 0.4 shows a second kernel as a creation; the task's own check compares it
         if old is None:
@@ -89,18 +89,18 @@ def _is_comparable(step: Step, resource: Resource) -> bool:
         only_tests_existence = (resource.before or {}).keys() == {_EXISTS}
         path = resource.id.identity
         return only_tests_existence and glob.escape(path) == path
-    return not is_forced(step, resource)
+    return not is_removed_by_force(step, resource)
 
 
-def is_forced(step: Step, resource: Resource) -> bool:
+def is_removed_by_force(step: Step, resource: Resource) -> bool:
     """Whether the task removes the path `resource` whatever it holds by then."""
     return resource.id.kind == "path" and resource.after is None and bool(step.lifecycle.get(FORCE_DESTROY))
 
 
-def inventory_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | None:
+def planned_contents_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | None:
     """Return what the directory `resource` held when the plan was made, or None unless the plan removes its tree.
 
-    If the plan has no inventory, whatever is newer than the time `planned_at` counts as added.
+    If the plan has no list of its contents, whatever is newer than the time `planned_at` counts as added.
     """
     if not resource.removes_tree:
         return None

@@ -4,11 +4,13 @@ An apply gathers facts and runs `stat` again, because a plan does not freeze the
 variables keep both values, and `deviations` checks whether that changes a later task. If so, `changed_reads` tells the
 user which read was the cause.
 
-Some values are *volatile*: they differ at every read, like `ansible_date_time`. A file that contains one could never
-match its plan. So they are *pinned*: arguments see the planned value, and only conditions see the fresh one.
+A volatile value, such as the time of day, always differs. A file that contains one could never match its plan. So
+arguments still get the plan's value, and only conditions get the new one. A `Reread` thus holds a result three times:
 
-A result thus has three versions: the *planned* one, the *fresh* one that was just read, and the *stored* one, which is
-the fresh one with its volatile values pinned.
+             ansible_date_time.time   ansible_hostname
+    planned  10:00:00                 old               what the plan has read
+    fresh    10:05:00                 new               what was just read; conditions get this
+    stored   10:00:00                 new               what the variables are set to; arguments get this
 """
 
 from __future__ import annotations
@@ -50,7 +52,7 @@ _CLOCK = re.compile(r"""(/usr)?(/bin/)?date( +(-u|--utc|-I\w*|--iso-8601\S*|-R|[
 
 
 def reads_clock(result: Mapping[str, Any]) -> bool:
-    """Whether `result` is that of a command which only prints the time. A name with the minute may last a while."""
+    """Whether `result` is that of a command which only prints the time, which may be the same a second later."""
     command = result.get("cmd")
     return bool(_CLOCK.fullmatch(" ".join(map(str, command)) if is_list(command) else str(command).strip()))
 
@@ -66,14 +68,15 @@ def completed(planned: Mapping[str, Any], now: Mapping[str, Any]) -> dict[str, A
         elif key in now:  # the plan has only a placeholder
             result[key] = now[key]
     result |= {key: value for key, value in now.items() if _BOOKKEEPING.fullmatch(key)}
-    if is_map(facts := now.get("ansible_facts")) or "ansible_facts" in result:
+    facts = now.get("ansible_facts")
+    if is_map(facts) or "ansible_facts" in result:
         result["ansible_facts"] = completed(result.get("ansible_facts") or {}, facts if is_map(facts) else {})
         if not result["ansible_facts"] and facts is None:
             del result["ansible_facts"]
     return result
 
 
-def pinned(planned: Any, now: Any, path: str = "") -> Any:
+def with_planned_volatile_values(planned: Any, now: Any, path: str = "") -> Any:
     """Return the result `now`, with the values of `planned` in place of its volatile ones."""
     if planned == now:
         return now
@@ -81,23 +84,24 @@ def pinned(planned: Any, now: Any, path: str = "") -> Any:
         return planned
     if is_map(planned) and is_map(now):
         return {
-            key: pinned(planned[key], value, _join(path, key)) if key in planned else value
+            key: with_planned_volatile_values(planned[key], value, _join(path, key)) if key in planned else value
             for key, value in now.items()
         }
     if is_list(planned) and is_list(now):
-        by_identity = {identity_of(member): member for member in planned if identity_of(member)}
-        members: list[Any] = []
-        for index, member in enumerate(now):
-            planned_member = by_identity.get(identity_of(member), member)  # a new member has nothing to pin
-            members.append(pinned(planned_member, member, f"{path}[{index}]"))
-        return members
+        by_identity = {identity_of(element): element for element in planned if identity_of(element)}
+        elements: list[Any] = []
+        for index, element in enumerate(now):
+            planned_element = by_identity.get(identity_of(element), element)  # a new one stays as it is
+            elements.append(with_planned_volatile_values(planned_element, element, f"{path}[{index}]"))
+        return elements
     return now
 
 
 def repeats(planned: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
     """Whether an action's answer `now` has all that its `planned` one had, apart from volatile values."""
     expected = completed(planned, now)
-    return not differing_paths(expected, pinned(expected, {key: now.get(key) for key in expected}))
+    actual = {key: now.get(key) for key in expected}
+    return not differing_paths(expected, with_planned_volatile_values(expected, actual))
 
 
 def _join(path: str, key: str) -> str:
@@ -106,7 +110,7 @@ def _join(path: str, key: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Reread:
-    """The result of one task or loop item, in its three versions. `read` says which task it was."""
+    """A result that differs from the plan's. See the table above. `read` says which task it is from."""
 
     stored: dict[str, Any]
     fresh: dict[str, Any]
@@ -119,19 +123,23 @@ class Reread:
         return self._changed(variable, self.planned, self.stored, self.fresh)
 
     def of_facts(self) -> Iterator[Versions]:
-        """Yield the versions of the facts that differ."""
-        stored, fresh, planned = (_facts_in(result) for result in (self.stored, self.fresh, self.planned))
-        for name in {**planned, **fresh}:
-            old, kept, new = (facts.get(name, ABSENT) for facts in (planned, stored, fresh))
-            if old != new:
-                read = self._changed(name, old, kept, new)
-                yield Versions("facts", name, stored=kept, fresh=new, planned=old, reads=(read,))
+        """Yield the three values of each fact that differs."""
+        planned_facts = _facts_in(self.planned)
+        stored_facts = _facts_in(self.stored)
+        fresh_facts = _facts_in(self.fresh)
+        for name in {**planned_facts, **fresh_facts}:
+            planned = planned_facts.get(name, ABSENT)
+            stored = stored_facts.get(name, ABSENT)
+            fresh = fresh_facts.get(name, ABSENT)
+            if planned != fresh:
+                read = self._changed(name, planned, stored, fresh)
+                yield Versions("facts", name, stored=stored, fresh=fresh, planned=planned, reads=(read,))
 
     def _changed(self, variable: str, planned: Any, stored: Any, fresh: Any) -> ChangedRead:
         return self.read._replace(variable=variable, differences=differences_of(planned, stored, fresh, self.mask))
 
     def replacing(self, registered: ResultView, result: ResultView) -> dict[str, Any]:
-        """Return `registered`, which may also hold loop variables, with `result` in place of the stored result."""
+        """Return `registered` with the keys of `result` instead of those of `stored`. Its loop variables stay."""
         others = {key: value for key, value in registered.items() if key not in self.stored}
         return without_internal_keys({**result, **others})
 
@@ -150,7 +158,8 @@ def reread_of(
         planned = completed(step.answer, fresh) | {"failed": step.verdict is Verdict.FAILURE}
         if task.changed_when:
             planned["changed"] = fresh["changed"]
-        stored = fresh if traits.is_third_party else pinned(planned, fresh)  # its volatile values are not known
+        # It is not known which values of a third-party module are volatile.
+        stored = fresh if traits.is_third_party else with_planned_volatile_values(planned, fresh)
     elif step.result is not None:  # from check mode, so only the keys that both results have are compared
         common = completed({key: value for key, value in step.result.items() if key in fresh}, fresh)
         planned = fresh | common | {"changed": fresh["changed"], "failed": fresh["failed"]}
@@ -172,21 +181,23 @@ def reread_of(
 
 
 def registered_versions(name: str, stored: dict[str, Any], rereads: Mapping[int, Reread], *, looped: bool) -> Versions:
-    """Return the versions of the registered variable `name`. `rereads` holds the items that differ, by position."""
+    """Return the three values of the registered variable `name`. `rereads` has the items that differ, by position."""
     if not looped:
         reread = rereads[0]
-        fresh, planned = reread.replacing(stored, reread.fresh), reread.replacing(stored, reread.planned)
+        fresh = reread.replacing(stored, reread.fresh)
+        planned = reread.replacing(stored, reread.planned)
         return Versions("set_facts", name, stored, fresh, planned, (reread.of_result(name),))
 
     def loop_result(result_of: Callable[[Reread], Mapping[str, Any]]) -> Result:
-        items = [
-            rereads[position].replacing(item, result_of(rereads[position])) if position in rereads else item
-            for position, item in enumerate(stored["results"])
-        ]
+        items = list(stored["results"])
+        for position, item in enumerate(items):
+            if position in rereads:
+                items[position] = rereads[position].replacing(item, result_of(rereads[position]))
         changed = any(item.get("changed") for item in items)
         failed = any(item.get("failed") for item in items)
         return stored | {"results": items, "changed": changed, "failed": failed}
 
     reads = tuple(each.of_result(f"{name}.results[{position}]") for position, each in rereads.items())
-    fresh, planned = loop_result(lambda each: each.fresh), loop_result(lambda each: each.planned)
+    fresh = loop_result(lambda each: each.fresh)
+    planned = loop_result(lambda each: each.planned)
     return Versions("set_facts", name, stored, fresh, planned, reads)

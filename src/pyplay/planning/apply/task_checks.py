@@ -1,7 +1,11 @@
 """What the checks of one task in an apply have in common: the options, the plan, and the way to stop a host.
 
-An apply repeats the plan's reads, such as a `stat`. One that now has another result is a *changed read*. It is often
-why a later task differs from the plan, so the message names it.
+An apply repeats the plan's reads, such as a `stat`. If one now has another result, a later task may differ from the
+plan. `TaskChecks` decides what follows:
+
+- If something outside has changed the file, the host stops, and the message names the `stat`.
+- If the playbook itself has, as a command with `changed_when: false` may, the task runs unchecked. Under `--strict`,
+  the host stops then, too.
 """
 
 from __future__ import annotations
@@ -9,7 +13,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.planning.apply.changed_reads import ReadTrail, are_own, explanation, source_of
+from pyplay.planning.apply.changed_reads import ReadTracker, are_caused_by_playbook, explanation, source_of
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.item_outcome import HaltError
@@ -33,8 +37,8 @@ class ApplyOptions:
     """The options of `pyplay apply` that affect workers.
 
     Attributes:
-        strict: Check all steps as fully as the *settled* ones, which no earlier task can affect.
-        allow_newer: Accept different *moving* values, which change by themselves, such as a package's latest version.
+        strict: Check all steps as fully as the settled ones.
+        allow_newer: Accept other values for what changes by itself, such as a package's latest version.
         allow_unplanned_commands: Let a network device get commands that its plan did not show.
         no_refresh: Skip settled steps that change nothing, instead of checking them on the host again.
         planned_at: When the plan was made, in seconds since the epoch.
@@ -47,7 +51,7 @@ class ApplyOptions:
     planned_at: float = 0
 
 
-OWN_WORK = "the playbook itself has brought this about, and --strict allows only what the plan has shown"
+CAUSED_BY_PLAYBOOK = "the playbook itself has brought this about, and --strict allows only what the plan has shown"
 
 
 def contradiction(lines: Sequence[str]) -> HaltError:
@@ -73,7 +77,7 @@ class TaskChecks:
     Attributes:
         approvals: Finds the planned steps of an item.
         exemption: Says whether the task may run unchecked, because it follows from what the plan could not know.
-        trail: Finds the changed reads on which the task depends. None as long as no read has changed.
+        tracker: Finds the changed reads on which the task depends. None as long as no read has changed.
         rereads: By loop position, the results that differ from the plan. The items add them.
         removals: Under `strict`, stops the removals that the plan has not listed.
     """
@@ -82,27 +86,30 @@ class TaskChecks:
     approvals: Approvals
     options: ApplyOptions
     exemption: PlanExemption
-    trail: ReadTrail | None
+    tracker: ReadTracker | None
     rereads: dict[int, Reread]
     removals: RemovalCheck | None
 
     def hides_values(self) -> bool:
         """Whether messages about the task must not show values, which may come from a task with `no_log`."""
-        reads = self.trail.reads() if self.trail else ()
+        reads = self.tracker.reads() if self.tracker else ()
         task = self.run.task
         return task.may_hide or task.diff not in (None, True) or any(read.is_hidden for read in reads)
 
-    def excuses(self) -> bool:
-        """Whether the task may differ from the plan. If that follows from the playbook's own work, exempt it."""
-        self.exemption.granted |= not self.options.strict and self._follows_own_work()
+    def may_differ(self) -> bool:
+        """Whether the task may differ from the plan. If the playbook itself is the cause, this grants the exemption."""
+        if not self.options.strict and self._is_caused_by_playbook():
+            self.exemption.granted = True
         return self.exemption.granted
 
-    def _follows_own_work(self) -> bool:
-        return self.trail is not None and are_own(self.trail.reads(volatile=False), source_of(self.run.task))
+    def _is_caused_by_playbook(self) -> bool:
+        return self.tracker is not None and are_caused_by_playbook(
+            self.tracker.reads(volatile=False), source_of(self.run.task)
+        )
 
     def causes(self, *, volatile: bool = False) -> list[str]:
         """Return lines that name the changed reads on which the task depends."""
-        reads = self.trail.reads(volatile=volatile) if self.trail else ()
+        reads = self.tracker.reads(volatile=volatile) if self.tracker else ()
         source = source_of(self.run.task)
         lines = explanation(reads, self.run.host, source, volatile=volatile, hidden=self.hides_values())
-        return [*lines, OWN_WORK] if self._follows_own_work() else lines
+        return [*lines, CAUSED_BY_PLAYBOOK] if self._is_caused_by_playbook() else lines

@@ -21,8 +21,9 @@ if TYPE_CHECKING:
     from pyplay.tasks.context import TaskContext
     from pyplay.tasks.remote import TaskRemote
 
-ALL_TRANSFERS, BUILT_TRANSFERS = ResourceId("transfer", "all"), ResourceId("transfer", "built")
-"""What a first check may leave out on a machine: all transfers, or those whose source a task may write."""
+# `first_check` lists these among the resources that a comparison leaves out on a machine.
+ALL_TRANSFERS = ResourceId("transfer", "all")
+BUILT_TRANSFERS = ResourceId("transfer", "built")  # those whose source a task may write
 _MAX_SHOWN = 10  # names in one line
 
 
@@ -37,12 +38,16 @@ def unlisted_files(now: Transfer, planned: Transfer | None) -> list[str]:
 
 
 def _is_compared(name: str) -> bool:
-    """Whether `name` is no directory, whose time changes with its files, and no record that the apply itself writes."""
+    """Whether `name` counts. A directory's time changes with its files, and the apply itself writes to `.pyplay`."""
     return not name.endswith("/") and ".pyplay" not in name.split("/")
 
 
 def transfer_differences(step: Step, now: Transfer, *, is_exact: bool) -> list[str]:
-    """Return lines that say how `now` differs from `step`. If it `is_exact`, earlier tasks on the host excuse none."""
+    """Return lines that say how `now` differs from `step`.
+
+    If an earlier task may write the source or the destination, the differences that follow from that are allowed.
+    `is_exact` allows fewer: only other files that are sent because an earlier task may write the source.
+    """
     planned = step.transfer
     if planned is None or not planned.is_source_final:
         return _lines(step, {"also delete": unlisted_deletions(now, planned)}) if is_exact else []

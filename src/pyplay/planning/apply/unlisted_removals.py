@@ -48,7 +48,11 @@ class RemovalCheck:
     async def objection(self, recorder: ItemRecorder, call: RemoteCall, *, hides_values: bool) -> str:
         """Return why `call`, which has no counterpart in the plan, must not be made, or "" if it may."""
         item = recorder.item
-        if _is_dry_run(recorder, call) or not may_manage(item.task.resolved_action) or self._is_spelled_out(recorder):
+        if (
+            _is_dry_run(recorder, call)
+            or not may_manage(item.task.resolved_action)
+            or self._is_listed_with_arguments(recorder)
+        ):
             return ""
         names_resources = call.remote.declares_resources(call.name)
         if not names_resources and not may_destroy(call.args):
@@ -65,7 +69,7 @@ class RemovalCheck:
                 return f"it would {destruction_of(resource)} {name}, which the plan did not list"
         return ""
 
-    def _is_spelled_out(self, recorder: ItemRecorder) -> bool:
+    def _is_listed_with_arguments(self, recorder: ItemRecorder) -> bool:
         """Whether the plan has listed the item with all its arguments, and so has named what it removes."""
         item = recorder.item
         steps = self._approvals.candidates(item.host, item.task.address, recorder.position)
@@ -83,15 +87,16 @@ class RemovalCheck:
 
     def _is_new(self, recorder: ItemRecorder, resource: Resource) -> bool:
         """Whether this apply has created `resource`, or the file or directory in which it really is."""
-        created, key = self._created[recorder.item.host], _key(recorder, resource)
+        created = self._created[recorder.item.host]
+        key = _key(recorder, resource)
         if key in created:
             return True
         if key.kind not in ("path", "part") or not resource.writes:
             return False
-        return all(
-            any(Key(key.scope, "path", str(place)) in created for place in (path, *path.parents))
-            for path in map(PurePosixPath, resource.writes)
-        )
+        for path in map(PurePosixPath, resource.writes):
+            if not any(Key(key.scope, "path", str(each)) in created for each in (path, *path.parents)):
+                return False
+        return True
 
 
 def _is_dry_run(recorder: ItemRecorder, call: RemoteCall) -> bool:

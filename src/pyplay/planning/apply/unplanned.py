@@ -1,14 +1,16 @@
-"""Track, during an apply, the tasks that the plan could not predict.
+"""Track, during an apply, the tasks that the plan could not predict, and that therefore run unchecked.
 
-An example is the content of an include whose file name was unknown during planning. The plan marks the step of that
-include as *open-ended*. Another is a task whose template or file of variables a command has rewritten (see
-`assumed_sources`). A third is a task that differs from the plan through the playbook's own work (see `applied_item`).
-A fourth is a task that runs again, because its block is retried. A fifth is a task that depends on what a failure has
-cut off, such as the clean-up in a `rescue`.
+These are:
 
-These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
-run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
-So are the commands to a network device (see `device_commands`).
+- the tasks of an include whose file name the plan did not know (the include's step has `open_ended` set);
+- a task whose template or file of variables a command has rewritten (see `assumed_sources`);
+- a task that differs from the plan because of what the playbook itself has done (see `task_checks`);
+- a task that runs again, because its block is retried;
+- a task that uses a variable which a failure has kept from being set, such as the clean-up in a `rescue`.
+
+They are exempt from the comparison with the plan. So are the handlers that they notify, and the tasks that read the
+variables they set. All other tasks on the host are still checked, and so are all commands to a network device (see
+`device_commands`).
 
 `UnplannedTasks` tracks those tasks and variables in the controller, and sends them to the worker in an
 `OpenEndedRound`. There, `PlanExemption` decides about one task.
@@ -51,17 +53,18 @@ _IN_HOSTVARS = "hostvars."
 
 
 class UnplannedTasks:
-    """Tracks the hosts for which `plan` has an open-ended step, or on which a task has run unguarded."""
+    """Tracks the hosts for which `plan` has a step with `open_ended`, or on which a task has run unchecked."""
 
     def __init__(self, plan: Plan) -> None:
-        # By host, how the addresses of the unguarded tasks begin. An included task's address extends its include's.
+        # By host, how the addresses of the unchecked tasks begin. An included task's address extends its include's.
         self._prefixes: dict[str, set[str]] = {}
         for name, host in plan.hosts.items():
-            if prefixes := {_prefix(step.address) for step in host.steps if step.open_ended}:
+            prefixes = {_prefix(step.address) for step in host.steps if step.open_ended}
+            if prefixes:
                 self._prefixes[name] = prefixes
-        # By host, the variables that unguarded tasks have set.
+        # By host, the variables that unchecked tasks have set.
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
-        self._in_hostvars = frozenset[str]()  # the same of all hosts, as other hosts read them
+        self._in_hostvars = frozenset[str]()  # those of all hosts, prefixed with `_IN_HOSTVARS`
         self._hosts = tuple(plan.hosts)
         self._attempted: set[tuple[str, str]] = set()  # by host and address, the tasks that a retried block has run
 
@@ -78,13 +81,16 @@ class UnplannedTasks:
             self._variables[host] = self._variables.get(host, frozenset[str]()).union(names)
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Split `rounds`, so that each host with an open-ended step gets its own `OpenEndedRound`."""
+        """Split `rounds`, so that each host with unchecked tasks gets its own `OpenEndedRound`."""
         if task.attempt is not None and task.attempt.is_repeated:
             self._add_variables([host for work in rounds for host in work.hosts], ())
-        return [part for work in rounds for part in self._split(task, work)] if self._prefixes else rounds
+        if not self._prefixes:
+            return rounds
+        return [split for work in rounds for split in self._split(task, work)]
 
     def _split(self, task: Task, work: Round) -> Iterator[Round]:
-        if others := tuple(host for host in work.hosts if host not in self._prefixes):
+        others = tuple(host for host in work.hosts if host not in self._prefixes)
+        if others:
             if self._in_hostvars:
                 yield OpenEndedRound(task.id, others, work.position, unplanned=False, variables=self._in_hostvars)
             else:
@@ -101,10 +107,10 @@ class UnplannedTasks:
         return _prefix(task.address).startswith(prefixes)
 
     def result_received(self, task: Task, result: TaskResult) -> None:
-        """If `task` ran unguarded, record the variables that it set and the tasks that it included."""
+        """If `task` ran unchecked, record the variables that it set and the tasks that it included."""
         if task.attempt is not None:
             self._attempted.add((result.host, task.address))
-        if not _is_unguarded(result):
+        if not _ran_unchecked(result):
             return
         names = set(_variables_of(task, result))
         if result.skipped and not self._is_unplanned(task, result.host):
@@ -120,24 +126,30 @@ class UnplannedTasks:
                 self._prefixes[host].add(_prefix(task.address))
 
     def block_failed(self, host: str, task: Task, state: HostState) -> None:
-        """Record the variables that the plan has from `task`, which has failed, and from the tasks that are cut off.
+        """Note that `task` has failed in a block, although the plan went on there.
 
-        Those of an include are not known, so it lets the sections that handle the failure run unguarded instead.
+        The plan assumed that `task` and the rest of its block set their variables. So a task that reads one of those
+        runs unchecked. If their names are not known, as with an include, all of `rescue` and `always` does.
         """
-        cut_off, handling = [task], list["Task"]()
-        frames = dropwhile(lambda frame: not frame.block.guarded, _frames_at(task, state))
-        for frame in reversed([*frames]):
+        cut_off = [task]
+        handling: list[Task] = []  # the tasks of the `rescue` and `always` sections
+        # Go outwards through the blocks until one rescues the failure, or no further one has either section.
+        frames = list(dropwhile(lambda frame: not frame.block.guarded, _frames_at(task, state)))
+        for frame in reversed(frames):
             cut_off += tasks_of(frame.items[frame.place :])
             handling += tasks_of((*frame.block.rescue, *frame.block.always))
             if frame.phase is Phase.TASKS and frame.block.rescue:
                 break
-        names = {name for each in cut_off for name in (*_registered_by(each), *_variables_of_skipped(each))}
+        names = set[str]()
+        for each in cut_off:
+            names.update(_registered_by(each), _variables_of_skipped(each))
         if handling and names:
             self._add_variables([host], names - {ANY_VARIABLE})
-            self._prefixes[host].update(_prefix(each.address) for each in handling if ANY_VARIABLE in names)
+            if ANY_VARIABLE in names:
+                self._prefixes[host].update(_prefix(each.address) for each in handling)
 
-    def release(self, host: str) -> None:
-        """Let all the remaining tasks of `host` run unguarded."""
+    def stop_checking(self, host: str) -> None:
+        """Let all the remaining tasks of `host` run unchecked."""
         self._add_variables([host], [ANY_VARIABLE])
 
     def may_deviate(self, task: Task, host: str) -> bool:
@@ -145,8 +157,8 @@ class UnplannedTasks:
         return bool(self._variables.get(host)) or self._is_unplanned(task, host)
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
-        """Let the handlers of an unguarded task run, whether or not the plan has them."""
-        if _is_unguarded(result):
+        """Let the handlers of an unchecked task run, whether or not the plan has them."""
+        if _ran_unchecked(result):
             self._prefixes.setdefault(result.host, set()).update(_prefix(handler.address) for handler in handlers)
 
 
@@ -155,7 +167,7 @@ def _prefix(address: str) -> str:
     return stable_address(address + SEPARATOR)
 
 
-def _is_unguarded(result: TaskResult) -> bool:
+def _ran_unchecked(result: TaskResult) -> bool:
     return any(step.open_ended for step in steps_of(result))
 
 
@@ -175,7 +187,7 @@ def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
 
 
 def _frames_at(task: Task, state: HostState) -> tuple[Frame, ...]:
-    """Return the frames that lead to `task`. Under the graph strategy, `state` stays at the start of its stage."""
+    """Return a frame for each block around `task`. Under the graph strategy, `state` may be at an earlier task."""
     for depth, frame in reversed([*enumerate(state.frames)]):
         if inner := _frames_in(frame.block, task):
             return (*state.frames[:depth], *inner)

@@ -1,14 +1,12 @@
-"""The ledger's part in an apply: take locks, reject a stale plan, and let a saved plan be applied only once.
+"""What an apply does in the ledger: take locks, reject a stale plan, and let a saved plan be applied only once.
 
-A plan is *stale* if another run has since recorded a resource that it changes, or wanted one that it removes. That is
+A plan is stale if another run has since recorded a resource that it changes, or wanted one that it removes. That is
 checked after the hosts are locked, so no other apply can come between the check and the changes.
 
 A second apply of one plan would repeat its commands. So the plan is marked as applied before the first task, and the
 mark is taken back only if nothing can have changed.
 
-An *intent* announces a change in the ledger before it is made, so that a crash cannot leave it unrecorded. A plan's
-*basis* (`plan.ledger`) is what it assumed about the ledger. A *stack* holds the records of one playbook, and a *scope*
-is the machine or server that has a resource.
+`plan.ledger`, a `Basis`, holds the state of the ledger on which the plan was made.
 """
 
 from __future__ import annotations
@@ -68,7 +66,8 @@ class ApplyRecording(Recording):
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, basis: Basis | None) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
-        self.locks, self._fingerprint = locks, ""
+        self.locks = locks
+        self._fingerprint = ""
         self.last_reading = LastReading(project, ledger, stack, refreshes=not project.request.no_refresh)
         self.unread_trees = UnreadTrees(ledger, stack)
         self.recorder.on_result = self._result_received

@@ -1,10 +1,13 @@
-"""The forecast: the predicted effects on one machine of the tasks that have been planned so far.
+"""The *forecast*: the predicted effects on one machine of the tasks that have been planned so far.
 
-A plan examines each task with a *probe*, a check-mode call. The probe sees the machine as it is now, without the
-changes of earlier tasks. Workers therefore ask the forecast whether an earlier task affects what the probe saw.
+A probe sees the machine as it is now, without the changes of earlier tasks. Workers therefore ask the forecast whether
+an earlier task affects what the probe saw.
 
 Say that a probe finds no user `app`. If an earlier task creates that user, the plan goes on. If none can, it reports
 the failure that the apply would have.
+
+A forecast holds all that may happen. Its `expected` holds only what happens if the host stays as it is now. So a `copy`
+whose file looks right, but which follows a command, is in the first and not in the second.
 """
 
 from __future__ import annotations
@@ -51,17 +54,17 @@ class Effect:
 
 
 OPAQUE = "opaque"
-"""Anything on the machine may have changed."""
+"""Anything on the machine may have changed, as after a command or the installation of a package."""
 OPEN_ENDED = "open-ended"
-"""The host may have variables that the plan does not know."""
+"""The host may have variables that the plan does not know, as after an include that it could not load."""
 NEW_FACTS = "new facts"
 """The host may have facts that the plan does not know."""
 UNSEEN = "unseen"
 """A task that counts as no change has not run, such as a command with `changed_when: false`. It may yet write."""
 GUESSED = "guessed "
-"""With the name of a variable: its value was read after an `UNSEEN` task."""
+"""A prefix for the name of a variable. Its value was read after an `UNSEEN` task, and is wrong if that task writes."""
 ABSENT = "absent"
-"""The host cannot be reached yet."""
+"""The host cannot be reached now, but an earlier task may create it or its login user."""
 SILENT = "silent"
 """The host did not answer the probe of an undecided task, so no other is tried."""
 PROVISIONS = "provisions"
@@ -80,6 +83,8 @@ class _LastChange(NamedTuple):
 
 
 class _Expected(NamedTuple):
+    """An expected change. `position` gives its order among those of its machine."""
+
     position: int
     author: Author
     resource: Resource
@@ -109,7 +114,10 @@ class ExpectedChanges:
             self._by_path.setdefault(path, []).append(change)
 
     def affecting(self, resource: Resource, author: Author) -> list[Resource]:
-        """Return the changes to `resource` and to its file, with the last write to that file and to each tree above.
+        """Return the changes that affect `resource`, in order.
+
+        These are the changes to `resource` itself and to its file, and the last write to that file and to each tree
+        above it.
 
         What the task of `author` does for other hosts is left out, since any of the hosts may come first.
         """
@@ -124,7 +132,8 @@ class ExpectedChanges:
             file = resource.id.file
             found += self._by_id.get(("", ResourceId("path", file)), ())
             for path in (file, file + "/", *_directories_above(file)):
-                found += islice(filter(is_earlier, reversed(self._by_path.get(path, []))), 1)
+                writes_newest_first = reversed(self._by_path.get(path, []))
+                found += islice(filter(is_earlier, writes_newest_first), 1)
         by_position = {change.position: change.resource for change in found if is_earlier(change)}
         return [by_position[position] for position in sorted(by_position)]
 
@@ -149,7 +158,7 @@ class Forecast:
 
     @cached_property
     def expected(self) -> Forecast:
-        """The forecast of the expected changes alone. What they leave alone is assumed to keep its present value."""
+        """A forecast of only the expected changes. All that they do not touch is assumed to keep its present value."""
         return Forecast()
 
     def add(self, effect: Effect) -> None:
@@ -169,7 +178,6 @@ class Forecast:
             self._kinds[resource.id.kind] = task
             if resource.id.kind == "path" and resource.after is None and resource.before is not None:
                 self._removed.add(resource.id.identity)
-            # A *part* is a line or block of a file.
             elif resource.id.kind == "part" and resource.before is not None and resource.after is None:
                 self._removed_lines.add(_lines_of(resource, resource.before))
             elif resource.id.kind == "part" and resource.after is not None:
@@ -202,11 +210,11 @@ class Forecast:
 
         A name may lack the suffix of `cron.service`, or the architecture of `cron:amd64`.
         """
-        return first_cause(
-            change.task
-            for (_endpoint, resource), change in self._changed.items()
-            if resource.identity in names or resource.identity.removesuffix(".service").partition(":")[0] in names
-        )
+        for (_endpoint, resource), change in self._changed.items():
+            short_name = resource.identity.removesuffix(".service").partition(":")[0]
+            if change.task and (resource.identity in names or short_name in names):
+                return change.task
+        return ""
 
     def writes(self, path: str) -> str:
         """Return a task that alters `path`. If `path` ends with a slash, changes below it count, too."""
@@ -221,7 +229,7 @@ class Forecast:
         earlier = self._changed.get((resource.endpoint, resource.id))
         return earlier.task if earlier else ""
 
-    def disturbs(self, resource: Resource) -> str:
+    def may_affect(self, resource: Resource) -> str:
         """Return a task that may change `resource`, so that what a probe sees now is out of date."""
         return self.changes(resource) or first_cause(map(self.writes, resource.reads))
 
@@ -230,7 +238,8 @@ class Forecast:
         earlier = self._changed.get(("", ResourceId("path", path)))
         if earlier is None:
             return ""
-        before, after = earlier.resource.before, earlier.resource.after
+        before = earlier.resource.before
+        after = earlier.resource.after
         if not before or not after:  # the task creates or removes the file
             return ""
         old_content = before.get("content")
@@ -243,7 +252,9 @@ class Forecast:
             return True
         if needed.kind == "group":  # a new user gets a group of the same name
             return self.provides(ResourceId("user", needed.identity))
-        return needed.kind == "path" and earlier is None and bool(self.writes(needed.identity.rstrip("/") + "/"))
+        if needed.kind != "path" or earlier is not None:
+            return False
+        return bool(self.writes(needed.identity.rstrip("/") + "/"))  # a write at, above or below it may create it
 
     def removes(self, needed: ResourceId) -> bool:
         """Whether an earlier task is predicted to remove `needed`."""
@@ -284,8 +295,10 @@ class Forecast:
                 earlier = self._changed.get(("", ResourceId("path", prefix)))
                 if earlier is None or prefix in predicted:
                     continue
-                after = predicted[prefix] = earlier.resource.after
-                if after and isinstance(target := after.get("target"), str) and links_left:
+                after = earlier.resource.after
+                predicted[prefix] = after
+                target = after.get("target") if after else None
+                if isinstance(target, str) and links_left:
                     links_left -= 1
                     # If `/srv/current` will link to `v2`, then `/srv/current/conf` leads on to `/srv/v2/conf`.
                     resolved = posixpath.join(prefix, "..", target) + path[len(prefix) :]
@@ -297,7 +310,7 @@ class Forecast:
         return {path: after for path, after in self.along(paths).items() if after and "target" in after}
 
     def through_links(self, path: str) -> str:
-        """Return `path` with those of its directories resolved that earlier tasks will make links."""
+        """Return where `path` will lead once earlier tasks have made their links: `/srv/v2/a` for `/srv/current/a`."""
         for _ in range(_MAX_LINKS):
             links = self.links_along([path])
             link = min((each for each in links if path.startswith(each + "/")), key=len, default=None)
@@ -321,5 +334,5 @@ def _directories_above(path: str) -> Iterator[str]:
 
 
 def first_cause(causes: Iterable[str]) -> str:
-    """Return the first of `causes` that is not empty, or ""."""
+    """Return the first task name in `causes` that is not empty, or "". They are the answers of a forecast's queries."""
     return next(filter(None, causes), "")

@@ -3,9 +3,9 @@
 A command has no check mode, so its result is unknown, and so is each task that uses it. Running `nginx -v` would decide
 those tasks. But a plan must change nothing, so it needs evidence that a task only reads.
 
-There are three kinds of evidence, and `changed_when: false` alone is none of them:
+There are three kinds of evidence, and `changed_when: false` alone is not enough:
 
-- the project *declares* the task in the setting `read_only_tasks`;
+- the project declares the task in the setting `read_only_tasks`;
 - the task has both `changed_when: false` and `check_mode: false`, so that `--check` runs it, too;
 - it has `changed_when: false`, and its command line confirms that (see `only_reads`).
 """

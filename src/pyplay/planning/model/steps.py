@@ -5,9 +5,6 @@ and each call the resources that the host reported, with their state before and 
 
 `predict` makes the steps, `render` shows them, and `apply` checks the real calls against them. Applies and recorded
 runs describe what they have done as steps, too, so the ledger is written from one kind of data.
-
-A step is predicted from a *probe*, a module call in check mode. It is *settled* if no earlier step can affect what the
-probe saw. The *ledger* is the database of applied resources, like Terraform's state.
 """
 
 from __future__ import annotations
@@ -77,7 +74,7 @@ class Step:
     description says what is the case if the attribute is true.
 
     Attributes:
-        address: The task's address, which is a name that stays the same between runs.
+        address: The task's address.
         key: The `[key]` suffix that the loop item adds to the address.
         item: The position of the item in the loop.
         name: The task's name as written.
@@ -108,18 +105,20 @@ class Step:
         answer: A result that the apply reuses instead of running the step again.
         diffs: The changes to file contents, in the format of a result's `diff`.
         transfer: What `synchronize` sends and deletes.
-        harmless: The step counts as no change, whether or not it runs.
+        harmless: The step counts as no change, whether or not it runs. Examples are an undecided `stat`, and a command
+            with `changed_when: false`.
         unseen: The step reports no change, but may make one, as a command with `changed_when: false` does.
-        guessed: An earlier step on its machine counts as no change, and has not run. The plan assumes that it writes
-            nothing; the apply does not rely on that.
+        guessed: An earlier step on its machine counts as no change, but the plan has not run it. This step was
+            predicted as if that one wrote nothing. The apply does not rely on that.
         ran: The plan has run the step for real, since it only reads.
-        lasting: No undo takes back what the step changes.
+        lasting: No undo takes back what the step changes, as with a command.
         private: The task has `no_log`.
         is_private_item: It is an item of such a task's loop, and so has no `key`.
         hides_diff: The task has `diff: false`, or a template there.
         once: The step runs on one host on behalf of all (`run_once`).
         handler: The task is a handler.
-        open_ended: The step may include tasks or set variables that the plan does not know about.
+        open_ended: The step may include tasks or set variables that the plan does not know about, as an include with
+            an unknown file name does. In an apply, it marks a task that has run without being compared with the plan.
         lifecycle: The task's lifecycle rules as JSON data. The ledger stores them with the task's claims.
         replacement: The old resources that the step replaces.
         tainted: The step changed its resources and then failed, so they may be broken.
@@ -210,11 +209,13 @@ class Step:
         if resource.id in self.recreated:
             return Change.CREATE
         replacement = self.replacement
-        if replacement is not None and replacement.sure and resource.id in replacement.reapplied:
-            return Change.UPDATE
-        if replacement is None or resource.id not in replacement.resources:
+        if replacement is None:
             return resource.change
-        return replacement.change if replacement.surely_removes or replacement.removes_first else resource.change
+        if replacement.sure and resource.id in replacement.reapplied:
+            return Change.UPDATE
+        if resource.id in replacement.resources and (replacement.surely_removes or replacement.removes_first):
+            return replacement.change
+        return resource.change
 
     @property
     def is_work(self) -> bool:
@@ -228,7 +229,10 @@ class Step:
 
     @property
     def is_quiet(self) -> bool:
-        """Whether the text of a plan only counts the step. What may remove something or run unchecked is listed."""
+        """Whether the text of a plan only counts the step, because it is expected to change nothing.
+
+        A step that may remove something, or may do what the apply cannot check, is listed even then.
+        """
         return self.is_expected_idle and not (self.removes or self.replacement or self.open_ended or self.on_device)
 
     @property
@@ -242,7 +246,7 @@ class Step:
 
     @property
     def rests_on_answer(self) -> bool:
-        """Whether only its module's answer tells what the step has found on the host, and no resource does."""
+        """Whether the step has no resource that shows the host's state, so that only its module's result does."""
         return self.answer is not None or (self.verdict is Verdict.NONE and not any(self.resources))
 
     @property
@@ -258,7 +262,7 @@ def only_refreshes(resources: Iterable[Resource]) -> bool:
 
 
 def only_changes_caches(calls: Iterable[Call]) -> bool:
-    """Whether `calls` have reported a change, but by their modules' `cache_options` only one of a cache."""
+    """Whether `calls` have reported changes, and all are only to caches, judging by each module's `cache_options`."""
     changing = [call for call in calls if call.changed]
     for call in changing:
         has_found_no_change = call.resources and not any(each.changes for each in call.resources)
@@ -271,7 +275,8 @@ def may_keep_content(resource: Resource) -> bool:
     """Whether `resource` is a file that counts as updated only because its new content is unknown."""
     if resource.id.kind != "path" or resource.change is not Change.UPDATE or "content" not in resource.unknown:
         return False
-    before, after = resource.before or {}, resource.after or {}
+    before = resource.before or {}
+    after = resource.after or {}
     return all(before.get(name) == value for name, value in after.items())
 
 
@@ -310,7 +315,7 @@ class Basis:
 
     Attributes:
         lineage: The random id of the ledger's workspace. It tells apart workspaces that have the same name.
-        stack: The stack (the playbook's share of the ledger) that was planned.
+        stack: The stack that was planned.
         versions: The versions of the relevant entries, by machine or endpoint.
         machines: The machine identity of each machine that the plan connected to; see `pyplay.ledger.machines`.
         void: The scopes whose entries may describe a different machine. `--prune` removes nothing from them.

@@ -2,7 +2,7 @@
 
 A plan does not run commands, and cannot try a task whose condition is unknown. It must still know what such a task
 may do to later ones. A `stat` changes nothing, a `copy` at most its `dest`, and a `shell` anything. The answers come
-from the action's *traits* in `language.playbook.action_table`. Their `name` is empty unless the action is built in.
+from the action's row in `language.playbook.action_table`, which `traits_of` returns.
 """
 
 from __future__ import annotations
@@ -70,7 +70,11 @@ def never_changed(task: Task) -> bool:
 
 
 def is_harmless(task: Task, args: ModuleOptions) -> bool:
-    """Whether `task` changes nothing, judging by its module, or by `changed_when: false` on a command or refresh."""
+    """Whether `task` counts as no change in a plan.
+
+    That is so if its module only reads, waits or writes temporary files. `changed_when: false` is believed only where
+    there is no resource to tell better: for a command, a request, a third-party module or a refresh of package lists.
+    """
     traits = traits_of(task.resolved_action)
     if is_read(task) or traits.waits or task.check_mode is True or is_temporary(task, args):
         return True
@@ -106,7 +110,8 @@ def is_temporary_path(value: Any) -> bool:
 
 def fact_names(task: Task, args: ModuleOptions) -> tuple[str, ...]:
     """Return the facts that `task` sets, as far as that is known without running it."""
-    traits, database = traits_of(task.resolved_action), args.get("database")
+    traits = traits_of(task.resolved_action)
+    database = args.get("database")
     if traits.name == "getent" and isinstance(database, str):
         return (f"getent_{database}",)
     return traits.sure_facts
@@ -114,15 +119,15 @@ def fact_names(task: Task, args: ModuleOptions) -> tuple[str, ...]:
 
 def paths_in(args: ModuleOptions) -> list[str]:
     """Return the absolute paths among the arguments."""
-    return [posixpath.normpath(path) for path in _written_paths(args)]
+    return [posixpath.normpath(path) for path in _paths_as_written(args)]
 
 
-def ways_in(args: ModuleOptions) -> list[str]:
+def paths_to_follow(args: ModuleOptions) -> list[str]:
     """Like `paths_in`, but also return a path with `..` as it is written, since a link may stand before the dots."""
-    return paths_in(args) + [path for path in _written_paths(args) if "/.." in path]
+    return paths_in(args) + [path for path in _paths_as_written(args) if "/.." in path]
 
 
-def _written_paths(args: ModuleOptions) -> list[str]:
+def _paths_as_written(args: ModuleOptions) -> list[str]:
     values: list[Any] = []
     for value in args.values():
         values += value if is_list(value) else [value]
@@ -173,6 +178,6 @@ def _is_path(value: Any) -> bool:
 
 
 def restarts(args: ModuleOptions) -> bool:
-    """Whether a task acts on its service in whatever state that is."""
+    """Whether a task restarts or reloads its service, which it does whatever state the service is in."""
     state = args.get("state")
     return isinstance(state, str) and state in ("restarted", "reloaded")

@@ -32,11 +32,11 @@ def to_stored(value: Any) -> Any:
         return Pending(value.reason, value.text)
     if is_map(value):
         return {
-            str.__str__(str(key)): member if member.__class__ in JSON_SCALARS else to_stored(member)
-            for key, member in value.items()
+            str.__str__(str(key)): element if element.__class__ in JSON_SCALARS else to_stored(element)
+            for key, element in value.items()
         }
     if isinstance(value, (list, tuple)):
-        return [to_stored(member) for member in cast("list[Any]", value)]
+        return [to_stored(element) for element in cast("list[Any]", value)]
     if isinstance(value, (dt.date, dt.time)):
         return value.isoformat()
     if isinstance(value, bytes):
@@ -64,8 +64,8 @@ def agrees(planned: object, actual: object) -> bool:
     if is_list(planned) and is_list(actual):
         if len(planned) == len(actual):
             return all(map(agrees, planned, actual))
-        omitted = len(planned) - len(actual)  # only an unknown member can have turned out to be `omit`
-        return 0 < omitted <= sum(isinstance(member, Pending) for member in planned)
+        omitted = len(planned) - len(actual)  # only an unknown element can have turned out to be `omit`
+        return 0 < omitted <= sum(isinstance(element, Pending) for element in planned)
     return planned == actual
 
 

@@ -1,11 +1,17 @@
 """Decide what each task will do to each host, without changing any. Start reading at `making`.
 
-The playbooks run as usual, but each module is only *probed* in check mode. A probe sees the host before all earlier
-tasks, so its answer is weighed against the *forecast* of what those will change. Each step answers two questions:
+The playbooks run as usual, but each module is only probed. Suppose that a command is followed by a `copy`, whose file
+is right as it is:
 
-- What is certain? That is its verdict, arguments and calls (`planned_item`), to which the apply holds the host. A value
-  that an earlier task may change counts as unknown here, so the plan promises nothing that it cannot know.
-- What happens if the host stays as it is now? That is its `expectation`, which decides only what a reader is shown.
+1. `making` starts the run, and `planner` observes it. In the workers, `plan_mode` gives each item to `planned_item`.
+2. The command is not run. `item_draft` adds to the forecast that it may change anything. `forecast_log` shares that.
+3. `probed_item` runs the `copy` in check mode, and finds nothing to do. But that is the host before the command, so
+   `probes` says that the answer is not certain, and `probed_step` makes an unsettled step.
+4. If the `copy` had `when: result.rc == 0`, `planned_conditions` could not evaluate that. `undecided_step` would make
+   the step instead, and `preview` would ask the host what it would do now.
+5. `expectation` adds that the `copy` is expected to change nothing, so the text of the plan only counts it.
+6. `signatures` and `standing` find that the command is as in the last apply. `builder` puts the steps together.
 
-The only tasks that really run on a host are those that `read_only_tasks` has evidence for.
+So a step says two things. Its verdict, arguments and calls are certain, and the apply checks them. Its expectation
+decides only what a reader is shown. A task really runs only if `model.read_only_tasks` allows that.
 """

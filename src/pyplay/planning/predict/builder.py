@@ -88,16 +88,13 @@ class PlanBuilder:
         name_counts = Counter(locations.values())
         aliases = {name: location for name, location in locations.items() if name_counts[location] > 1}
         contested = self._contested_tasks(aliases)
-        hosts = {
-            host: HostPlan(
-                steps=tuple(
-                    _mark_unsettled(step) if (host, step.scope, step.address) in contested else step for step in steps
-                ),
-                plays=tuple(self._plays[host]),
-                status=self._statuses.get(host, HostStatus.PLANNED),
-            )
-            for host, steps in self._steps.items()
-        }
+        hosts: dict[str, HostPlan] = {}
+        for host, steps in self._steps.items():
+            marked = [
+                _mark_unsettled(step) if (host, step.scope, step.address) in contested else step for step in steps
+            ]
+            status = self._statuses.get(host, HostStatus.PLANNED)
+            hosts[host] = HostPlan(steps=tuple(marked), plays=tuple(self._plays[host]), status=status)
         unknown = {address: tuple(sorted(names)) for address, names in self._unknown_variables.items()}
         return Plan(
             hosts=hosts,
@@ -111,7 +108,7 @@ class PlanBuilder:
         """Return (host, scope, address) for the tasks in which several hosts change the same resource.
 
         This happens when hosts share a machine or a delegate. The result then depends on which host gets there first.
-        `locations` holds the names that share their machine with another. A step's *scope* is its delegate, or "".
+        `locations` holds the names that share their machine with another. `Step.scope` is a delegate, or "".
         """
         shared_machines = set(locations)
         for steps in self._steps.values():

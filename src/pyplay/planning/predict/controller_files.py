@@ -1,7 +1,11 @@
 """Tell whether an earlier task may write the files that a later one reads on the controller.
 
-There are two degrees. If the plan *lists* a change to a file, its present content is never shown. But a command, or a
-`copy` after one, only *may* change it. The present content is then what the reader is expected to get.
+Say that a `copy` sends `files/app.conf` to its host. There are two ways in which an earlier task may write that file:
+
+- The plan lists the change, as for a `template` on localhost with that `dest`. The file's present content is then known
+  to be wrong, and is never shown.
+- The task only may change it, as any command on localhost may. The present content is then still the best guess, and
+  the plan shows it.
 """
 
 from __future__ import annotations
@@ -21,14 +25,14 @@ if TYPE_CHECKING:
     from pyplay.planning.predict.forecast_log import ForecastLog
 
 LISTED_WRITES = "listed writes on the controller"
-"""The pseudo-machine whose forecast has the controller's paths that the plan lists as changing.
+"""The name of a forecast that belongs to no machine. It has the controller's paths that the plan lists as changing.
 
 It has the mark UNSEEN after a task that acts on the controller only after a failure.
 """
 
 
 class Writer(NamedTuple):
-    """An earlier task that may change what was read, and how much that speaks against the present value."""
+    """An earlier task that may change what was read, and how far the present value can still be trusted."""
 
     task: str
     doubt: Doubt
@@ -38,7 +42,8 @@ class ControllerFiles:
     """The controller's files after the tasks in `journal`. Paths are those of `inputs.watching_paths`."""
 
     def __init__(self, journal: ForecastLog) -> None:
-        self._possible, self._listed = journal.forecast(CONTROLLER), journal.forecast(LISTED_WRITES)
+        self._possible = journal.forecast(CONTROLLER)
+        self._listed = journal.forecast(LISTED_WRITES)
 
     @property
     def has_changes(self) -> bool:
@@ -46,7 +51,11 @@ class ControllerFiles:
         return bool(self._possible.first)
 
     def any_writer(self, paths: Collection[str] = ()) -> Writer | None:
-        """Return a task that may change anything at all. Only a listed change to `paths` makes a value outdated."""
+        """Return a task that may change any file, for a plugin that may read any.
+
+        `paths` are what the plugin was seen to read, with "/" if it has started a program. Its present result is
+        trusted unless the plan lists a change to one of them.
+        """
         if task := self.listed_writer_of(set(paths) - {"/"}):
             return Writer(task, Doubt.REPLACED)
         if task := self.listed_writer_of(paths):  # a program may read any file, but is not known to read that one
@@ -71,7 +80,7 @@ class ControllerFiles:
         """Like `writer_of`, for files of the playbook itself, which are assumed to stay unless a change is listed.
 
         Otherwise one command would leave every later include and template unknown. See `assumed_sources`. If the
-        reader `has_failed` for lack of a file, nothing is assumed, since that command is probably there to make it.
+        read `has_failed` for lack of a file, nothing is assumed, since that command is probably there to make it.
         """
         writer = self.writer_of(paths)
         if writer is not None and writer.doubt is Doubt.NONE and not (has_failed and _lacks_a_file(paths)):

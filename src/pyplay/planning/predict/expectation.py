@@ -1,15 +1,15 @@
-"""Work out what an item is *expected* to do: what it does if the host stays as it is now.
+"""Work out an item's *expectation*: what it does if the host stays as it is now.
 
-After a command, nothing on a host is certain any more, and every later step is unsettled or undecided. That is what the
-apply must reckon with, but it tells a reader nothing. So each such item is evaluated once more, with present values in
-place of the unknown ones. The text of a plan then only counts the steps that are expected to do nothing.
+After a command, nothing on a host is certain any more, and every later step is unsettled or undecided. The apply must
+allow for that, but it tells a reader nothing. So each such item is evaluated once more, with present values in place of
+the unknown ones. The text of a plan then only counts the steps that are expected to do nothing.
 
-Say that a `stat` follows the command, and then a `file` with `when: not result.stat.exists`. The `stat` is *unsettled*,
-as the command may create or remove the path. So the `file` is *undecided*. If the path exists now, the `file` is
-expected to be skipped.
+Say that a `stat` follows the command, and then a `file` with `when: not result.stat.exists`. The `stat` is unsettled,
+as the command may create or remove the path. So the `file` is undecided. If the path exists now, the `file` is expected
+to be skipped.
 
-`Reevaluation` gives each loop item a *preview* of what it would do. In `ExpectedItem`, those become the
-step's expectation, and the present values that later tasks see.
+`Reevaluation` finds out for each loop item whether it would run, and previews what it would do. `ExpectedItem` makes
+the step's expectation from that, and the present values that later tasks see.
 
 An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply checks and does the same as
 it would without it, and names the change in its summary.
@@ -57,9 +57,12 @@ class ExpectedItem:
     """The item of `probe`, which has been planned as `step`. `answer` is what its action has returned, if it ran."""
 
     def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach, shape: ResultShape) -> None:
-        self._step, self._probe, self._shape = step, probe, shape
+        self._step = step
+        self._probe = probe
+        self._shape = shape
         self._reevaluation = Reevaluation(step, probe, answer, reach)
-        self._item, self._task = probe.recorder.item, probe.recorder.item.task
+        self._item = probe.recorder.item
+        self._task = self._item.task
         self._outcomes: Sequence[Outcome] | None = None  # None if the items of the loop are unknown
 
     # -- the step ------------------------------------------------------------------------------------------------
@@ -67,21 +70,22 @@ class ExpectedItem:
     async def completed_step(self, cause: str) -> Step:
         """Return the step with its expectation and preview. `cause` is the task that has unsettled its probe."""
         assumptions = Assumptions()
-        shown = self._outcomes = await self._reevaluation.outcomes(assumptions)
+        self._outcomes = await self._reevaluation.outcomes(assumptions)
+        shown = self._outcomes
         step = replace(self._step, expected=self._expectation())
         may_change = not (step.is_expected_idle or step.harmless)
         if may_change and Doubt.OUTDATED in assumptions.refused:
-            # A present value is outdated if the plan expects to change it. Such a value must not hide a step, so the
-            # expectation was made without it. But a change that is previewed with it tells more than no preview.
+            # The item reads a value that an earlier task is expected to change. The expectation was made without that
+            # value, which might wrongly hide the step. But a preview that uses it is better than none.
             assumptions = Assumptions(Doubt.OUTDATED)
             with_outdated = await self._reevaluation.outcomes(assumptions)
             if with_outdated and any(each.preview.changes is not False for each in with_outdated):
                 shown = with_outdated
         if step.expected is Expectation.RUNS:
             self._add_to_forecast()  # after all previews, which would take the item's own change for an earlier one
-        if step.is_uncertain or assumptions.is_used or self._probe.outlook.revised:
+        if step.is_uncertain or assumptions.is_used or self._probe.expected_work.revised:
             step = _with_previews(step, [each.preview for each in shown or ()])
-        if shown is None and self._task.args.get("state") == "absent":  # its entry has no arguments that say so
+        if shown is None and self._task.args.get("state") == "absent":  # the plan shows no arguments that say so
             step = replace(step, reason=f"{step.reason}; it removes whatever its loop lists by then")
         return replace(
             step,
@@ -105,8 +109,8 @@ class ExpectedItem:
         return Expectation.RUNS if all(each.runs for each in running) else None
 
     def _fails(self, preview: Preview) -> bool:
-        """Whether a read fails now, and its task does not reckon with that. The host would then stop."""
-        return bool(preview.answer and preview.answer.get("failed")) and not self._shape.survives
+        """Whether a read fails now, and its task does not handle that. The host would then stop."""
+        return bool(preview.answer and preview.answer.get("failed")) and not self._shape.continues_on_failure
 
     def _add_to_forecast(self) -> None:
         """Tell later tasks of the changes that the previews have found, as expected but not certain."""
@@ -174,11 +178,13 @@ class ExpectedItem:
             fact_path = self._task.args.get("fact_path")
             changed = facts_changed_by(self._probe.forecast.expected, str(fact_path or ""))
             is_changed = name.removeprefix("ansible_") in changed
-            return before._replace(doubt=Doubt.OUTDATED) if before and is_changed else before
+            if before and is_changed:
+                return before._replace(doubt=Doubt.OUTDATED)
+            return before
         if not all(each.runs and name in _facts_of(each.preview) for each in running):
             return None
         last = running[-1].preview  # it overwrites what the earlier items have set
-        if self._probe.has_outdated_source():
+        if self._probe.has_changing_source():
             return Present(_facts_of(last)[name], Doubt.REPLACED)
         doubt = Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE
         return Present(_facts_of(last)[name], doubt)
@@ -187,7 +193,7 @@ class ExpectedItem:
 def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:
     resources = tuple(each for preview in previews for each in preview.resources)
     if step.is_uncertain and any(preview.changes is not False for preview in previews):
-        # A resource that looks right says nothing if the preview lacks an option, or an earlier task's work.
+        # A resource that looks right says nothing if the preview was made without an option or an earlier change.
         resources = tuple(each for each in resources if each.changes)
     diffs = tuple(each for preview in previews for each in preview.diffs)
     # Without a new diff the old one stays, since an apply shows from it how a file was edited after the plan.
@@ -213,14 +219,16 @@ class Outcome(NamedTuple):
 class Reevaluation:
     """The item of `probe`, which has been planned as `step`. `answer` is what its action has returned, if it ran.
 
-    Templates see present values only inside `Assumptions.call`. What the item would do with them is its *preview*,
-    while its *probe* is the check-mode call from which the step was made. The *forecast* holds the effects of earlier
-    tasks.
+    This evaluates it a second time. Templates see present values only inside `Assumptions.call`.
     """
 
     def __init__(self, step: Step, probe: ItemProbe, answer: Result | None, reach: Reach) -> None:
-        self._step, self._probe, self._answer, self._reach = step, probe, answer, reach
-        self._item, self._task = probe.recorder.item, probe.recorder.item.task
+        self._step = step
+        self._probe = probe
+        self._answer = answer
+        self._reach = reach
+        self._item = probe.recorder.item
+        self._task = self._item.task
 
     async def outcomes(self, assumptions: Assumptions) -> list[Outcome] | None:
         """Return the outcome of each loop item that the step stands for, or None if the items are unknown."""
@@ -230,12 +238,14 @@ class Reevaluation:
         try:
             items = assumptions.call(self._loop_variables, base)
         except (AuthorError, BlockingLookup):
-            return [] if self._runs_without_items(base, assumptions) is False else None
+            is_skipped = self._runs_without_items(base, assumptions) is False
+            return [] if is_skipped else None
         outcomes: list[Outcome] = []
         facts: dict[str, Any] = {}  # each item of a `set_fact` sees what the earlier ones have set
         for item_vars in items:
             templar = base.with_vars({**facts, **item_vars})
-            runs, preview = self._runs(templar, assumptions), Preview()
+            runs = self._runs(templar, assumptions)
+            preview = Preview()
             has_own_step = self._step.item != WHOLE_TASK
             if runs is not False or has_own_step:
                 with suppress(AuthorError, BlockingLookup):
@@ -246,19 +256,21 @@ class Reevaluation:
 
     def _from_probe(self) -> Preview | None:
         """Return what the item's own probe has found, unless present values or a run of the task would tell more."""
-        step, answer, forecast = self._step, self._answer, self._probe.forecast
+        step = self._step
+        answer = self._answer
+        forecast = self._probe.forecast
         if answer is None or step.is_uncertain or step.harmless:
             return None
         if step.verdict is Verdict.READ:
             read = (each for call in self._probe.recorder.calls for each in call.resources)  # with links resolved
             is_outdated = (
                 is_read_outdated(self._task, self._item.arguments or {}, forecast)
-                or any(map(forecast.expected.disturbs, read))
+                or any(map(forecast.expected.may_affect, read))
                 or may_appear(answer, forecast)
             )
             return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
-        outlook = self._probe.outlook
-        if step.verdict is Verdict.NONE and not outlook.changes:
+        expected_work = self._probe.expected_work
+        if step.verdict is Verdict.NONE and not expected_work.changes:
             if self._may_get_work():
                 return Preview(answer, is_outdated=True)
             return Preview(answer, changes=False)
@@ -267,28 +279,32 @@ class Reevaluation:
         if answer.get("skipped"):  # it has no check mode
             is_command = traits_of(step.action).runs_command
             return Preview(changes=True if is_command else None)
-        if outlook.revised and step.verdict is not Verdict.ACTION and not step.replacement:
-            changes = restarts(self._item.arguments or {}) or outlook.changes
-            return Preview(None if answer.get("failed") else answer, changes, outlook.revised, is_outdated=True)
+        if expected_work.revised and step.verdict is not Verdict.ACTION and not step.replacement:
+            changes = restarts(self._item.arguments or {}) or expected_work.changes
+            return Preview(None if answer.get("failed") else answer, changes, expected_work.revised, is_outdated=True)
         return Preview(answer, changes=True)
 
     def _may_get_work(self) -> bool:
         """Whether the plan's changes probably give work to a step whose probe has found nothing to do."""
-        step, expected = self._step, self._probe.forecast.expected
-        if step.replacement or self._probe.has_outdated_source() or self._probe.is_overwritten(step.resources):
+        step = self._step
+        expected = self._probe.forecast.expected
+        if step.replacement or self._probe.has_changing_source() or self._probe.is_overwritten(step.resources):
             return True
         if not any(step.resources):  # only its arguments tell what it depends on
             return is_read_outdated(self._task, self._item.arguments or {}, self._probe.forecast)
+        # A path that is missing now may be among the files that an earlier task leaves, as in a new user's home.
         unlisted = self._probe.journal.forecast(unlisted_files_of(self._probe.machine()))
-        if any(
-            each.id.kind == "path" and unlisted.writes(each.id.identity) for each in step.managed if not each.before
-        ):
+        missing_paths = [each.id.identity for each in step.managed if each.id.kind == "path" and not each.before]
+        if any(map(unlisted.writes, missing_paths)):
             return True
-        return self._probe.outlook.is_open or any(has_new_source(each, expected) for each in step.resources)
+        return self._probe.expected_work.may_change_unpredictably or any(
+            has_new_source(each, expected) for each in step.resources
+        )
 
     def _loop_variables(self, templar: Templar) -> Sequence[Variables]:
         """Return the variables of each loop item that the step stands for. `[{}]` keeps the item's own variables."""
-        position, unknown = self._step.item, unknown_in(self._item.item_vars)
+        position = self._step.item
+        unknown = unknown_in(self._item.item_vars)
         if position == WHOLE_TASK:
             return list(evaluate_loop(self._task, templar).variables())
         if unknown is None or unknown.present is not None:
@@ -315,12 +331,13 @@ class Reevaluation:
         with suppress(AuthorError, BlockingLookup):
             holds = assumptions.call(truth_of, templar, self._task.when, "when")
             if not isinstance(holds, Unknown):
-                return holds and self._reach.expected
+                return self._reach.expected if holds else False
         return None
 
     async def _preview(self, templar: Templar, assumptions: Assumptions, *, runs: bool) -> Preview:
         """Return what one item would do now. Arguments with unknown values are rendered again with present ones."""
-        task, args = self._task, self._item.arguments
+        task = self._task
+        args = self._item.arguments
         if args is None or unknown_in(args) is not None:
             args = assumptions.call(render_arguments, task, templar, self._item.context.names)
         if not contacts_host(task):
@@ -332,7 +349,8 @@ class Reevaluation:
 
     def _computed(self, templar: Templar, args: ModuleOptions, assumptions: Assumptions) -> Preview:
         """Return the outcome of an action that needs no host."""
-        name, success = traits_of(self._task.resolved_action).name, {"changed": False, "failed": False}
+        name = traits_of(self._task.resolved_action).name
+        success = {"changed": False, "failed": False}
         if name == "set_fact":
             return Preview({**success, "ansible_facts": dict(args)}, changes=False)
         if name == "assert":
@@ -341,7 +359,7 @@ class Reevaluation:
             if assumptions.call(truth_of, templar, conditions, "that") is True:
                 return Preview(success, changes=False)
         if name == "include_vars" and self._answer is not None:
-            return Preview(self._answer, changes=False, is_outdated=self._probe.has_outdated_source())
+            return Preview(self._answer, changes=False, is_outdated=self._probe.has_changing_source())
         return Preview()
 
 

@@ -1,10 +1,11 @@
-"""The forecasts of all machines. A *forecast* holds the predicted effects of the tasks that were planned so far.
+"""The forecasts of all machines, which the workers of a plan share.
 
-With `delegate_to`, any worker may plan a task on any machine. Workers therefore share the effects by appending them to
-one file, the *journal*.
+With `delegate_to`, any worker may plan a task on any machine. Workers therefore append each `Effect` to one file, the
+journal, under the name of its machine. Each record is one `write` in append mode, so the workers need no lock between
+them. A worker unpickles only the records of the machines that it asks about.
 
-Each entry is one `write` in append mode, so the workers need no lock between them. A worker unpickles only the entries
-of the machines that it asks about.
+Any text will do as the name of a forecast. So the journal also carries what is not about a machine, under names such as
+`variables of web1`.
 """
 
 from __future__ import annotations
@@ -22,24 +23,24 @@ from pyplay.planning.model.forecast import Effect, Forecast
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-_HEADER_SIZE = 4  # bytes that hold the size of an entry
-_LOCATIONS = b""  # the key of the entries that map a machine's name to its location
+_HEADER_SIZE = 4  # bytes that hold the size of a record
+_LOCATIONS = b""  # the key of the records that map a machine's name to its location
 
 
 def variables_of(host: str) -> str:
-    """Return the name of the pseudo-machine whose forecast describes the variables of `host`."""
+    """Return the name of the forecast that describes the variables of `host`."""
     return f"variables of {host}"
 
 
 def unlisted_files_of(machine: str) -> str:
-    """Return the name of the pseudo-machine with the paths at which listed tasks leave files that no plan can name."""
+    """Return the name of the forecast with the paths at which tasks leave files that no plan can name."""
     return f"unlisted files of {machine}"
 
 
 class ForecastLog:
     """Reads and writes the journal at `path`, which only the processes of this plan can open.
 
-    A machine's *location* is its SSH address. Inventory names that have the same location share one forecast.
+    Inventory names share one forecast if they have the same location, that is, the same SSH address and options.
     """
 
     def __init__(self, path: str) -> None:
@@ -64,9 +65,10 @@ class ForecastLog:
 
         If `location` is empty, the machine shares its forecast with no other machine.
         """
-        # hashed, because SSH options may hold a password
-        digest = location and sha256(ascii(location).encode()).hexdigest()
-        self._file.append(_entry(_LOCATIONS, (machine, digest or machine)))
+        shared_name = machine
+        if location:  # it is hashed, because SSH options may hold a password
+            shared_name = sha256(ascii(location).encode()).hexdigest()
+        self._file.append(_record(_LOCATIONS, (machine, shared_name)))
         self.locations()
 
     def locations(self) -> Mapping[str, str]:
@@ -79,17 +81,17 @@ class ForecastLog:
 
     def add(self, machine: str, effect: Effect) -> None:
         """Send `effect` to all workers."""
-        entry = _entry(self._key(machine), effect)
+        record = _record(self._key(machine), effect)
         if inputs.view().is_remote:  # on a cluster's worker, to read it back would take a round trip for each host
             with self._lock:
-                self._file.append(entry, is_known=True)
-                self._note(entry)
+                self._file.append(record, is_known=True)
+                self._note(record)
         else:
-            self._file.append(entry)
+            self._file.append(record)
             self.refresh()
 
     def refresh(self) -> None:
-        """Read the entries that any worker has added since the last call."""
+        """Read the records that any worker has added since the last call."""
         with self._lock:
             self._read()
 
@@ -109,22 +111,22 @@ class ForecastLog:
         return ascii(self._locations.get(machine, machine)).encode()
 
     def _take(self, key: bytes) -> list[Any]:
-        """Return the unread entries under `key`, unpickled, and forget them. The caller holds the lock."""
-        return [pickle.loads(entry) for entry in self._unread.pop(key, ())]  # noqa: S301  # written by our own workers
+        """Return the unread records under `key`, unpickled, and forget them. The caller holds the lock."""
+        return [pickle.loads(record) for record in self._unread.pop(key, ())]  # noqa: S301  # written by our own workers
 
     def _read(self) -> None:
-        for entry in self._file.new_entries():
-            self._note(entry)
+        for record in self._file.new_records():
+            self._note(record)
 
-    def _note(self, entry: bytes) -> None:
-        """Keep `entry` under its key, still pickled, until `_take` asks for it."""
-        key, _, pickled = entry.partition(b"\n")
+    def _note(self, record: bytes) -> None:
+        """Keep `record` under its key, still pickled, until `_take` asks for it."""
+        key, _, pickled = record.partition(b"\n")
         self._unread[key].append(pickled)
         if key != _LOCATIONS:
             self.is_empty = False
 
 
-def _entry(key: bytes, value: object) -> bytes:
+def _record(key: bytes, value: object) -> bytes:
     return key + b"\n" + pickle.dumps(value)
 
 
@@ -136,25 +138,25 @@ class _JournalFile:
     def __init__(self, path: str) -> None:
         self._fd = os.open(path, os.O_RDWR | os.O_APPEND)
         self._position = 0
-        self._known: set[int] = set()  # the ends of the entries that `new_entries` leaves out
+        self._known: set[int] = set()  # the ends of the records that `new_records` leaves out
 
     def close(self) -> None:
         os.close(self._fd)
 
-    def append(self, entry: bytes, *, is_known: bool = False) -> None:
-        """Write `entry`. `is_known` means that the caller has noted it, and needs no copy from `new_entries`."""
-        os.write(self._fd, len(entry).to_bytes(_HEADER_SIZE) + entry)
+    def append(self, record: bytes, *, is_known: bool = False) -> None:
+        """Write `record`. `is_known` means that the caller has noted it, and needs no copy from `new_records`."""
+        os.write(self._fd, len(record).to_bytes(_HEADER_SIZE) + record)
         if is_known:
             self._known.add(os.lseek(self._fd, 0, os.SEEK_CUR))
 
-    def new_entries(self) -> list[bytes]:
-        entries: list[bytes] = []
+    def new_records(self) -> list[bytes]:
+        records: list[bytes] = []
         while len(header := os.pread(self._fd, _HEADER_SIZE, self._position)) == _HEADER_SIZE:
             size = int.from_bytes(header)
-            entry = os.pread(self._fd, size, self._position + _HEADER_SIZE)
-            if len(entry) < size:  # another worker is still writing it
+            record = os.pread(self._fd, size, self._position + _HEADER_SIZE)
+            if len(record) < size:  # another worker is still writing it
                 break
             self._position += _HEADER_SIZE + size
             if self._position not in self._known:
-                entries.append(entry)
-        return entries
+                records.append(record)
+        return records

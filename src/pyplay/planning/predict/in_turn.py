@@ -1,8 +1,11 @@
-"""Judge what a probe has reported against the state that the earlier tasks are expected to leave.
+"""Correct what a probe has found for the changes that earlier tasks are expected to make.
 
-Say that one task writes a script, a second gives it the mode that it then has, and a third removes it. As the host is
-now, the first two create the file, and the third has nothing to do. In their turn, the second has nothing to do, and
-the third removes the file. That is what a plan shows. Like every expectation, it changes nothing that an apply checks.
+Say that one task writes a script, a second gives it the mode that it then has, and a third removes it. Each probe sees
+the host as it is now, so the first two would create the file, and the third would have nothing to do. But when their
+turn comes, the second has nothing to do, and the third removes the file. That is what a plan shows.
+
+For each resource, `_state_of` plays the earlier changes over the state that the probe found. `_starting_from` then
+works out the task's change from that state. Like every expectation, this changes nothing that an apply checks.
 """
 
 from __future__ import annotations
@@ -22,11 +25,11 @@ if TYPE_CHECKING:
     from pyplay.planning.model.forecast import Author, ExpectedChanges
 
 
-class _Open(Enum):
+class _Unknown(Enum):
     STATE = "not even whether the resource exists is known"
 
 
-_State: TypeAlias = "Attributes | _Open | None"
+_State: TypeAlias = "Attributes | _Unknown | None"
 """The attributes that are known, or None if the resource does not exist."""
 
 
@@ -36,41 +39,45 @@ class InTurn(NamedTuple):
     Attributes:
         resources: All that it manages.
         revised: Those of them to which it does something else than its probe has reported.
-        is_open: Whether one of them may change in a way that cannot be told.
+        may_change_unpredictably: Whether one of them may change in a way that cannot be told.
     """
 
     resources: tuple[Resource, ...] = ()
     revised: tuple[Resource, ...] = ()
-    is_open: bool = False
+    may_change_unpredictably: bool = False
 
     @property
     def changes(self) -> bool | None:
         """Whether the item changes a resource, or None if that is unknown."""
         if any(resource.changes for resource in self.resources):
             return True
-        return None if self.is_open else False
+        return None if self.may_change_unpredictably else False
 
 
 def in_turn(probed: Iterable[Resource], changes: ExpectedChanges, author: Author) -> InTurn:
     """Return what becomes of the resources that `author` has `probed`, after the earlier `changes`."""
     states = [(each, _state_of(each, changes, author)) for each in probed if each.change is not Change.READ]
+    # The state, by now, of each resource that the task names and that its probe would create.
     created = [state for each, state in states if each.change is Change.CREATE and not each.implied]
-    comes_late = bool(created) and not any(state is None or state is _Open.STATE for state in created)
+    already_exists = bool(created) and not any(state is None or state is _Unknown.STATE for state in created)
     resources: list[Resource] = []
     for resource, state in states:
-        if comes_late and resource.implied and resource.change is Change.CREATE and resource.id.kind != "path":
+        if already_exists and resource.implied and resource.change is Change.CREATE and resource.id.kind != "path":
             resources.append(replace(resource, change=Change.NONE))  # only a new user gets a group, for example
-        elif state is _Open.STATE or state is resource.before:
+        elif state is _Unknown.STATE or state is resource.before:
             resources.append(resource)
         else:
             resources.append(_starting_from(state, resource))
     revised = tuple(new for new, (old, _) in zip(resources, states, strict=True) if new is not old)
-    return InTurn(tuple(resources), revised, is_open=any(state is _Open.STATE for _, state in states))
+    return InTurn(
+        tuple(resources), revised, may_change_unpredictably=any(state is _Unknown.STATE for _, state in states)
+    )
 
 
 def _state_of(resource: Resource, changes: ExpectedChanges, author: Author) -> _State:
+    """Return the state in which the earlier `changes` leave `resource`."""
     may_come_with_package = changes.installs and resource.id.kind == "path" and resource.before is None
-    state: _State = _Open.STATE if may_come_with_package else resource.before
+    state: _State = _Unknown.STATE if may_come_with_package else resource.before
     for earlier in changes.affecting(resource, author):
         state = _state_after(earlier, resource, state)
     return state
@@ -85,13 +92,18 @@ def _state_after(earlier: Resource, resource: Resource, state: _State) -> _State
     if earlier.id.kind == "path" and earlier.after is None:  # its file, or a directory above it
         return None
     if earlier.id.kind == "path" and not earlier.rewrites:  # as for a new mode, also of a whole tree
-        is_in_tree = resource.id.kind == "path" and state is not None
-        return _without(state, *(set(earlier.after or ()) - {"type"})) if is_in_tree else state
+        if resource.id.kind != "path":
+            return state
+        overwritten = set(earlier.after or ()) - {"type"}
+        return _without(state, *overwritten)
+    # What is left writes content. For an archive, `members` has a short digest of each path in it.
     if not earlier.members:
-        return _Open.STATE
+        return _Unknown.STATE
     if text_digest(resource.id.file)[:12] not in earlier.members:
         return state
-    return {} if resource.id.kind == "path" and resource.after is None else _Open.STATE
+    if resource.id.kind == "path" and resource.after is None:
+        return {}  # it will exist, which is all that its removal needs to know
+    return _Unknown.STATE
 
 
 def _state_after_edit(edit: Resource, resource: Resource, state: _State) -> _State:
@@ -99,23 +111,24 @@ def _state_after_edit(edit: Resource, resource: Resource, state: _State) -> _Sta
     if resource.id.kind == "path":
         return _without(state, "content")
     content = (edit.before or {}).get("content")
-    if content and state is not _Open.STATE and (state or {}).get("content") == content:
+    if content and state is not _Unknown.STATE and (state or {}).get("content") == content:
         return edit.after  # two patterns have found the same lines
     # A pattern that finds nothing to remove or replace now may match the new text.
     selector = resource.id.identity.partition("#")[2]
     searches = selector.startswith("edit:") or (resource.after is None and selector.startswith(("regexp:", "text:")))
-    return _Open.STATE if searches and edit.after is not None else state
+    return _Unknown.STATE if searches and edit.after is not None else state
 
 
 def _overlaid(state: _State, change: Resource) -> _State:
+    """Return `state` after a `change` of the same resource."""
     if change.after is None:
         return None
-    known: Attributes = {} if state is None or state is _Open.STATE else state
+    known: Attributes = {} if state is None or state is _Unknown.STATE else state
     return {name: value for name, value in known.items() if name not in change.unknown} | dict(change.after)
 
 
 def _without(state: _State, *names: str) -> _State:
-    if state is None or state is _Open.STATE:
+    if state is None or state is _Unknown.STATE:
         return state
     return {name: value for name, value in state.items() if name not in names}
 
@@ -126,12 +139,15 @@ def _starting_from(state: Attributes | None, resource: Resource) -> Resource:
         return replace(resource, change=Change.NONE if state is None else Change.REMOVE)
     if state is None:
         return replace(resource, change=Change.CREATE, before=None, after=_asked(resource))
-    asked, found = _asked(resource), resource.before or {}
-    # The host chooses some attributes of a new resource, such as a user's id, but only once.
-    unknown = [] if resource.change is Change.CREATE and resource.id.kind != "path" else [*resource.unknown]
+    asked = _asked(resource)
+    found = resource.before or {}
+    unknown = list(resource.unknown)
+    if resource.change is Change.CREATE and resource.id.kind != "path":
+        unknown = []  # the host chooses some attributes of a new resource, such as a user's id, but only once
     # The probe has worked out the `derived` attributes from the state that it has found.
     for name in sorted(asked.keys() & resource.derived):
-        old, new = state.get(name), asked[name]
+        old = state.get(name)
+        new = asked[name]
         if "type" in resource.derived:  # as with `force: false`, they hold only for a file that the task itself creates
             del asked[name]
         elif is_list(old) and is_list(new):  # groups that are appended

@@ -1,8 +1,8 @@
 """What planning has found out about one task or loop item so far, and the ways to pass that on to later tasks.
 
 `planned_item` starts the draft. `probed_step` fills it in if the item could run in check mode, and `undecided_step` if
-it could not. Later tasks learn of the item through their variables, and through the *forecast*, which holds what the
-tasks planned so far will change.
+it could not. Later tasks learn of the item in two ways: through the variables that it sets, which may be unknown, and
+through what `Effects` adds to the forecast.
 """
 
 from __future__ import annotations
@@ -42,18 +42,20 @@ if TYPE_CHECKING:
 
 
 class ItemDraft:
-    """The unfinished plan of the item that `probe` runs in check mode. If `guarded`, a `rescue` handles its failure.
+    """The unfinished plan of the item that `probe` runs in check mode. `has_rescue` says if a `rescue` covers it.
 
     Attributes:
-        step: The item's entry in the plan. A skipped item has none, and neither has a `debug` of known values.
+        step: The item's step in the plan. A skipped item has none, and neither has a `debug` of known values.
         answer: What the action has returned, if it was called.
         cause: The name of an earlier task that may make that answer wrong, or "".
         unknown_variables: The variables that the item sets to values that only the apply will know.
     """
 
-    def __init__(self, probe: ItemProbe, *, guarded: bool) -> None:
-        self.probe, self.recorder, self.item = probe, probe.recorder, probe.recorder.item
-        self._guarded = guarded
+    def __init__(self, probe: ItemProbe, *, has_rescue: bool) -> None:
+        self.probe = probe
+        self.recorder = probe.recorder
+        self.item = probe.recorder.item
+        self._has_rescue = has_rescue
         self.step: Step | None = None
         self.answer: Result | None = None
         self.cause = ""
@@ -69,9 +71,11 @@ class ItemDraft:
         """The builder of the task's predicted results."""
         task = self.item.task
         continues = (
-            self._guarded or task.failed_when or lenient_flag(self.item.templar(), task.ignore_errors, "ignore_errors")
+            self._has_rescue
+            or task.failed_when
+            or lenient_flag(self.item.templar(), task.ignore_errors, "ignore_errors")
         )
-        return ResultShape(task=task, survives=bool(continues), detached=self.recorder.detached)
+        return ResultShape(task=task, continues_on_failure=bool(continues), detached=self.recorder.detached)
 
     @property
     def is_unknown_loop(self) -> bool:
@@ -119,9 +123,9 @@ class ItemDraft:
         return known
 
     def mark_unseen(self, args: ModuleOptions) -> None:
-        """Note that a harmless task has not run, unless it is certain to leave nothing for a command to read.
+        """Tell later tasks that one which counts as no change has not run, unless it surely writes nothing.
 
-        `shell: make > /tmp/log` with `changed_when: false` counts as harmless, yet a later `cat /tmp/log` needs it.
+        `shell: make > /tmp/log` with `changed_when: false` counts as no change, yet a later `cat /tmp/log` needs it.
         """
         task = self.item.task
         if contacts_host(task) and not leaves_nothing(task, args, self.item.context.settings):
@@ -130,7 +134,7 @@ class ItemDraft:
                 self.step = replace(self.step, unseen=not traits_of(task.resolved_action).waits)
 
     def mark_guessed(self, cause: str) -> None:
-        """Tell later tasks that the variables which the item sets may be wrong, if the task `cause` writes."""
+        """Tell later tasks that the variables which the item sets are wrong if the task `cause` writes anything."""
         task = self.item.task
         names = [task.register, *(task.args if traits_of(task.resolved_action).is_set_fact else ())]
         if marks := tuple(GUESSED + name for name in names if isinstance(name, str)):
@@ -144,7 +148,7 @@ class ItemDraft:
         """Set each of the variables `names` to `unknown`, as if the task had returned them as facts."""
         if names:
             item = self.item
-            # Each remembers its old value, since the item's `when` may read it when `expectation` evaluates that again.
+            # Each keeps its old value, because `expectation` evaluates the item's `when` again, which may read it.
             facts = {name: unknown.derived(defined=unknown.defined, present=value_before(item, name)) for name in names}
             self.unknown_variables.update(facts)
             # Later tasks read the store, and the later items of this loop read the overlay.
@@ -158,7 +162,7 @@ class Effects:
     """Records the effects that `task` has on `machine` when it runs for `host`.
 
     A plan changes nothing, so the probe of a `copy` does not find the directory that the task before it creates. The
-    machine's *forecast* holds such effects (see `model.forecast`). If a task's changes are known, they are added as
+    machine's forecast holds such effects (see `model.forecast`). If a task's changes are known, they are added as
     they are. Otherwise the worst case is added: for a command, that anything on the machine may have changed.
 
     `journal` shares the effects with the other workers. `basedir` is the directory of the task's playbook.
@@ -177,11 +181,11 @@ class Effects:
     def add_planned(self, step: Step, args: ModuleOptions) -> None:
         """Add the predicted effects of `step`. If they are not known, add its worst-case effect."""
         managed = [resource for resource in step.resources if resource.change is not Change.READ]
-        # A step is not *settled* if an earlier task may affect it. It may then change even what looks right now.
+        # A step that is not settled may change even what looks right now.
         changing = tuple(resource for resource in managed if resource.changes or not step.settled)
         refreshed = self.add_refreshed(step)
         if changing:
-            # An *opaque* change, such as installing a package, may alter anything else on the machine.
+            # Some changes, such as installing a package, may alter anything else on the machine.
             marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
             self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks))
             if any(resource.endpoint for resource in changing):  # an object in a cloud may be a new host
@@ -215,11 +219,13 @@ class Effects:
             return
         if step.verdict is Verdict.CONTINGENT:
             self.mark(LISTED_WRITES, UNSEEN)
-        elif paths := download.paths if download else self._listed_paths(step, args):
+            return
+        paths = download.paths if download else self._listed_paths(step, args)
+        if paths:
             self.journal.add(LISTED_WRITES, Effect(task=step.name, paths=paths))
 
     def add_unlisted_files(self, step: Step, args: ModuleOptions) -> None:
-        """Note where the listed `step` may leave files: in a new home, or at a path that a third-party module gets."""
+        """Note where `step` may leave files that it does not name: in a new home, or at a third-party module's path."""
         made = [each for each in step.resources if each.implied and each.change is Change.CREATE]
         paths = [path for each in made for path in each.writes if path.endswith("/")]
         if traits_of(self.task.resolved_action).is_third_party and not step.managed:
@@ -240,7 +246,8 @@ class Effects:
         """Return the effect on the controller of a task that copies files to it, or None for any other task."""
         name = traits_of(self.task.resolved_action).name
         known = {option: value for option, value in args.items() if unknown_in(value) is None}
-        if name != "fetch" and (name, known.get("mode")) != ("synchronize", "pull"):
+        is_pull = name == "synchronize" and known.get("mode") == "pull"
+        if name != "fetch" and not is_pull:
             return None
         dest = known.get("dest")
         if not isinstance(dest, str):

@@ -4,8 +4,8 @@ A result is unknown until the plan is applied in two cases: one of a lookup's te
 write a file that the function reads. A plugin may read any file.
 
 Say that a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has not
-fetched it, so the lookup fails or returns the old key. That outcome is not recorded, so the apply reads again, and only
-a preview gets it. For anyone else, `Unknown.refuse` raises an error that marks the value as unknown.
+fetched it, so the lookup fails or returns the old key. That outcome is not stored in the snapshot, so the apply reads
+again. Only a preview may use it. In any other evaluation, `Unknown.refuse` raises an error that marks it as unknown.
 """
 
 from __future__ import annotations
@@ -54,7 +54,9 @@ class _Provisional(Exception):  # noqa: N818  # no error
     """
 
     def __init__(self, writer: Writer | None, value: Any = None, error: Exception | None = None) -> None:
-        self.writer, self.value, self.error = writer, value, error
+        self.writer = writer
+        self.value = value
+        self.error = error
 
     def result(self) -> Any:
         if self.error is not None:
@@ -64,13 +66,14 @@ class _Provisional(Exception):  # noqa: N818  # no error
 
 @contextmanager
 def planned_in_scheduler(environment: TemplateEnvironment, journal: ForecastLog) -> Generator[None]:
-    """Make the controller's own reads, as for `hosts` and `vars_files`, heed `journal` during the block."""
+    """During the block, the controller's own reads, as for `hosts` and `vars_files`, take `journal` into account."""
 
     def read(call: Call, compute: Callable[[], Any]) -> Any:
         journal.refresh()
         return planned_result(call, compute, ControllerFiles(journal), has_preview=False)
 
-    before, environment.reader = environment.reader, read
+    before = environment.reader
+    environment.reader = read
     try:
         yield
     finally:
@@ -80,7 +83,7 @@ def planned_in_scheduler(environment: TemplateEnvironment, journal: ForecastLog)
 def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFiles, *, has_preview: bool = True) -> Any:
     """Return the result of `call`. Raises UnknownUseError if only the apply can know it.
 
-    A caller that has no preview gets the present value, if nothing speaks against that.
+    A caller that has no preview gets the present value, unless the plan lists a change that affects it.
     """
     if call.kind == "lookup":
         _require_known_terms(call)
@@ -99,8 +102,8 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
         return outcome.value
     if not has_preview and outcome.error is None and outcome.writer.doubt is Doubt.NONE:
         return outcome.value
-    is_for_plugin = CURRENT.get() is NESTED  # whose own result is provisional
-    if is_for_plugin or _is_fit_to_connect(call, outcome, files) or assume(Present(None, outcome.writer.doubt)):
+    is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
+    if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.doubt)):
         return outcome.result()
     return _refuse(call, outcome.writer.task)
 
@@ -141,7 +144,7 @@ def _outcomes_in_task(call: Call) -> list[_Provisional]:
         return []
     try:
         return state.setdefault((_Provisional, key_of(call.question)), [])
-    except (UndefinedError, ValueError):  # an argument with an undefined member, or a cycle
+    except (UndefinedError, ValueError):  # an argument with an undefined value in it, or a cycle
         return []
 
 
@@ -155,10 +158,15 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
         if call.effects.acts and call.effects.reads is Reads.FILES and (task := files.listed_writer_of([path])):
             _refuse(call, task)
 
-    signs = collecting_signs(paths, call) if call.effects.reads is Reads.ANYTHING else nullcontext()
-    value = error = None
+    noting_reads = _noting_likely_reads(paths, call) if call.effects.reads is Reads.ANYTHING else nullcontext()
+    value = None
+    error = None
     try:
-        with inputs.watching_paths(note_path), signs, during(NESTED if call.effects.is_direct else CURRENT.get()):
+        with (
+            inputs.watching_paths(note_path),
+            noting_reads,
+            during(NESTED if call.effects.is_direct else CURRENT.get()),
+        ):
             value = compute()
     except UnknownUseError:
         raise
@@ -179,20 +187,22 @@ def _compute_if_final(call: Call, compute: Callable[[], Any], files: ControllerF
     return value
 
 
-def _is_fit_to_connect(call: Call, outcome: _Provisional, files: ControllerFiles) -> bool:
+def _may_connect_with(call: Call, outcome: _Provisional, files: ControllerFiles) -> bool:
     """Whether the call is for a variable such as `ansible_host`, and the plan goes on with its present value.
 
-    Without it, no task of the host could be planned. That is worth it only if a change is known to reach the read.
+    Without that value, no task of the host could be planned. So it counts as unknown only if a real change on the
+    controller precedes it, and the function has declared what it reads.
     """
-    is_reached = files.has_changes and call.effects is not UNDECLARED
-    return IS_FOR_OPTION.get() and outcome.error is None and not is_reached
+    may_be_affected = files.has_changes and call.effects is not UNDECLARED
+    return IS_FOR_OPTION.get() and outcome.error is None and not may_be_affected
 
 
 @contextmanager
-def collecting_signs(paths: set[str], call: Call) -> Generator[None]:
+def _noting_likely_reads(paths: set[str], call: Call) -> Generator[None]:
     """Add to `paths` what `call` seems to read during the block, in the form of `inputs.watching_paths`.
 
-    Signs can be missing, so they decide only what a plan shows. An apply calls the plugin anyway.
+    These are the files that it opens, and the paths among its arguments. It may read more, so they decide only what a
+    plan shows. An apply calls the plugin anyway.
     """
     _install_hook()
     args, options = call.arguments

@@ -4,10 +4,7 @@ The ordinary scheduler runs them, so includes, loops and handlers behave as they
 probe each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger,
 the plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
 
-The *ledger* is the database of applied resources, like Terraform's state. A *stack* is one playbook's share of it, and
-a *scope* is the machine or server on which a resource lives.
-
-The *document* of a plan is its JSON form, with secrets masked. The text output is generated from the document.
+`describe` turns the finished plan into its document, from which all output is made.
 """
 
 from __future__ import annotations
@@ -137,16 +134,18 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
     The ledger adds:
 
     - the cause of each change, and which actions are just as in the last apply;
-    - the replacements, and the orphans (resources that no task manages any more);
+    - the replacements and the orphans;
     - the versions of the ledger's entries, which the apply checks to detect a stale plan.
     """
     request = project.request
     with closing(open_ledger(project)) as ledger:
-        stack, owner = stack_of(project), project_of(project)
+        stack = stack_of(project)
+        owner = project_of(project)
         check_stack(project, ledger, stack, owner)
         settle_intents(project, ledger)  # find out what interrupted runs have left behind
         # Read before the hosts are probed, so that a run which begins meanwhile counts as newer than this plan.
-        serial, checkout = ledger.serial(), git_of(project).checkout()
+        serial = ledger.serial()
+        checkout = git_of(project).checkout()
         tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=request.no_refresh), project.reads)
         requested = requested_keys(ledger, stack, request.replace) if request.replace else {}
         tracker.ledger_view.to_replace.update(*requested.values())
@@ -160,7 +159,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         has_entries = bool(ledger.scopes(stack))
         applied = AppliedSteps(ledger, stack)
         tracker.ledger_view.signs_steps = not (request.only_shown and applied.is_empty)
-        owing = {host for table in (owed, debts) for host in table if table[host]}
+        owing = {host for host in owed if owed[host]} | {host for host in debts if debts[host]}
         standing = StandingSteps(applied, owing) if tracker.ledger_view.signs_steps else None
         plan = _run_planning(
             project, console, playbooks, tracker, owed, trace=trace if has_entries else None, standing=standing
@@ -170,7 +169,8 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         plan = replace(plan, debts={host: tuple(each for each in debts[host] if each not in ended) for host in debts})
 
         # A host name may lead to another machine than it did when its entries were recorded.
-        contacted, recorded = tracker.machines, known_machines(ledger)
+        contacted = tracker.machines
+        recorded = known_machines(ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
         # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
@@ -205,7 +205,8 @@ def _overwrites(call: Call, resource: Resource) -> bool:
     """Whether `call` changes a line or block, or copies other content over an existing file."""
     if kind_of(resource.id.kind).is_part:
         return resource.changes
-    before, after = resource.before, resource.after
+    before = resource.before
+    after = resource.after
     sends_content = "checksum" in call.args  # as `copy` and `template` do
     return bool(sends_content and before and after and before.get("content") != after.get("content"))
 
@@ -217,7 +218,10 @@ class OtherStacks:
     """
 
     def __init__(self, plan: Plan, ledger: Ledger, stack: str, warn: Callable[[Diagnostic], None]) -> None:
-        self._plan, self._ledger, self._stack, self._report = plan, ledger, stack, warn
+        self._plan = plan
+        self._ledger = ledger
+        self._stack = stack
+        self._report = warn
         self._warn = cache(self._warning)  # once for all hosts
 
     def _warning(self, code: str, message: str, hint: str) -> None:
@@ -270,12 +274,12 @@ def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict
     keys = {address: set["Key"]() for address in addresses}
     entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
     for entry in entries:
-        # The records of this playbook's tasks that name the resource, and want it to exist.
+        # The claims of this playbook's tasks that name the resource, and want it to exist.
         claims = [claim for claim in entry.claims if claim.stack == stack and claim.present and not claim.implied]
         if not claims:
             continue
         for address in addresses:
-            if matches(entry, [address]) or any(_names(address, claim) for claim in claims):
+            if matches(entry, [address]) or any(_names_claim(address, claim) for claim in claims):
                 keys[address].add(entry.key)
     for address in addresses:
         if not keys[address]:
@@ -287,18 +291,18 @@ def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict
     return keys
 
 
-def _names(address: str, claim: Claim) -> bool:
-    """Whether `address` is the name, id or address of the claim's task or loop item, or a part of that address."""
+def _names_claim(address: str, claim: Claim) -> bool:
+    """Whether `address` is the name, id or address of the claim's task or loop item, or some of its segments."""
     if address == claim.name:
         return True
     stable = stable_address(claim.address)  # without the loop items of includes
     spellings = (claim.address, claim.address + claim.item, stable, stable + claim.item)
-    return any(_is_part_of(address, whole) or _is_part_of(f"id:{address}", whole) for whole in spellings)
+    return any(_is_segment_of(address, whole) or _is_segment_of(f"id:{address}", whole) for whole in spellings)
 
 
-def _is_part_of(part: str, address: str) -> bool:
-    """Whether `part` is one or more whole segments of `address`, as `Web > Copy` is of `site.yml > Web > Copy`."""
-    return f"{SEPARATOR}{part}{SEPARATOR}" in f"{SEPARATOR}{address}{SEPARATOR}"
+def _is_segment_of(text: str, address: str) -> bool:
+    """Whether `text` is one or more whole segments of `address`, as `Web > Copy` is of `site.yml > Web > Copy`."""
+    return f"{SEPARATOR}{text}{SEPARATOR}" in f"{SEPARATOR}{address}{SEPARATOR}"
 
 
 def unmet_requests(plan: Plan, keys: Mapping[str, set[Key]]) -> Iterator[Diagnostic]:

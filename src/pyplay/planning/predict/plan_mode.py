@@ -1,16 +1,13 @@
-"""The mode in which workers make a plan.
+"""The mode in which workers make a plan. It handles whole tasks and loops, and `planned_item` handles each item.
 
-Tasks are *probed*: they run in check mode and report the resources that they would change. The values that they
-register may be `Unknown` until the plan is applied.
+Each task is probed, and the values that it registers may be `Unknown` until the plan is applied. For a loop, this
+module puts the items' results together: if one item's `changed` is unknown and none is true, the loop's is unknown.
 
-The scheduler sends each task in a *round*, a request to run it on some hosts. The round's `uncertainty` says why the
-real run may not get that far, as for a handler whose notifying task only may change. The *journal* holds the predicted
-effects of the tasks so far, and the *ledger* what earlier runs have made, like Terraform's state.
+The scheduler cannot work with unknowns. So `register` gets the predicted result, and the scheduler a plain one with two
+extra keys: whether the task may change nothing after all, and whether it is expected to change something.
 
-What is not certain may still be *expected*: it happens if the host stays as it is now. A `copy` after a command is
-expected to change nothing if its file is right today. An `Unknown` carries that guess as its `present` value.
-
-This module handles whole tasks and loops. The module `planned_item` handles each item.
+In the other direction, the round's `uncertainty` says why the real run may not reach the task. An example is a handler
+whose notifying task only may change.
 """
 
 from __future__ import annotations
@@ -74,7 +71,9 @@ class PlanMode(RunMode):
     """
 
     def __init__(self, journal: str, ledger_view: LedgerView | None = None, *, only_shown: bool = False) -> None:
-        self._path, self.ledger_view, self._only_shown = journal, ledger_view, only_shown
+        self._path = journal
+        self.ledger_view = ledger_view
+        self._only_shown = only_shown
         self._routes: dict[str, object] = {}  # by host: the last connection and become options that worked
         self._rounds: dict[str, PlanRound] = {}  # by host: its latest round
 
@@ -100,7 +99,7 @@ class PlanMode(RunMode):
         self, ledger_view: LedgerView | None, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE
     ) -> RunnableTask:
         if _needs_lifecycle(task, host, ledger_view):
-            # A gate lets work start before the earlier work has ended. Lifecycle rules depend on the earlier items.
+            # Do without look-ahead, whose gate starts items early. Lifecycle rules depend on the earlier items.
             gate = NO_GATE
             plan_action = partial(self._planned, None)  # the tasks of an `action_trigger` get no ledger
             setup = _ItemSetup(self._journal, routes={}, only_shown=False, action_run=plan_action)
@@ -127,8 +126,7 @@ class _ItemSetup(NamedTuple):
 def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> bool:
     """Whether `task` needs lifecycle handling.
 
-    It does if it has lifecycle rules. It also does if it may have to replace a *tainted* resource, whose last change
-    failed.
+    It does if it has lifecycle rules, or if it may have to replace a resource that is tainted or named by `--replace`.
     """
     if ledger_view is None or not contacts_host(task):
         return bool(task.lifecycle)
@@ -149,16 +147,18 @@ class _PlannedTask(TaskHooks):
 
     def __init__(self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, setup: _ItemSetup) -> None:
         self._is_expected = work.uncertainty is None or work.uncertainty.expected
-        self._run, self._setup = run, setup
+        self._run = run
+        self._setup = setup
         self._recorder = TaskRecorder(run, ledger_view)
-        self._guarded = work.guarded  # a `rescue` section would handle its failure
+        self._has_rescue = work.guarded  # a `rescue` section would handle its failure
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
         self._items_known = True
         self._items: dict[int, PlannedItem] = {}  # by loop position; look-ahead may start one a second time
         # By loop position, the events on which items wait until the earlier items are planned.
         self._positions: dict[int, asyncio.Event] = {}
         self._failure_vars: dict[str, Any] = {}
-        self._renewed = work.renewed
+        # If a failure would begin a block again, the variables that the block has set so far. Otherwise None.
+        self._set_by_retried_block = work.renewed
         # A `rescue` section is planned although nothing has failed, so its variables have no values yet.
         if work.uncertainty is not None and work.uncertainty.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))
@@ -167,7 +167,7 @@ class _PlannedTask(TaskHooks):
         if cause := setup.journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the groups after '{cause}'", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
-        self._guessed_after = ""  # a task that may have made a variable wrong which this one has read
+        self._guessed_after = ""  # an `UNSEEN` task, if this one has read a variable that was set after it
         self._variables = setup.journal.forecast(variables_of(run.host))
         if self._variables.marks:
             run.base = watched(run.base, self._note_read)
@@ -180,7 +180,10 @@ class _PlannedTask(TaskHooks):
 
     async def run(self) -> TaskResult:
         with self._recorder.replay_key():  # stores what lookups return, so that the apply gets the same
-            return self.skipped() or self._with_signatures(self._for_controller(await self._recorder.run_items(self)))
+            if skipped := self.skipped():
+                return skipped
+            finished = await self._recorder.run_items(self)
+            return self._with_signatures(self._for_controller(finished))
 
     def _with_signatures(self, finished: TaskResult) -> TaskResult:
         signatures = tuple(item.signature for item in self._items.values() if item.signature)
@@ -189,7 +192,8 @@ class _PlannedTask(TaskHooks):
         return replace(finished, attachments=(finished.attachments or Attachments())._replace(signatures=signatures))
 
     def run_item(self, item: ItemRun) -> Awaitable[ItemOutcome]:
-        setup, recorder = self._setup, self._recorder.recorder_of(item)
+        setup = self._setup
+        recorder = self._recorder.recorder_of(item)
         recorder.only_shown = setup.only_shown
         if not self._items_known:
             recorder.position = WHOLE_TASK
@@ -197,16 +201,21 @@ class _PlannedTask(TaskHooks):
         uncertainty = self._conditions.uncertainty
         is_expected = None if self._conditions.may_break else self._is_expected  # `break_when` may have ended the loop
         reach = Reach(is_certain=uncertainty is None, expected=is_expected)
-        guarded, action_run = self._guarded, setup.action_run
-        retry = None if self._renewed is None else self._retry_block
-        planned = self._items[recorder.position] = PlannedItem(
-            probe, uncertainty, reach, lambda: self._guessed_after, guarded=guarded, action_run=action_run, retry=retry
+        planned = PlannedItem(
+            probe,
+            uncertainty,
+            reach,
+            lambda: self._guessed_after,
+            has_rescue=self._has_rescue,
+            action_run=setup.action_run,
+            retry=None if self._set_by_retried_block is None else self._retry_block,
         )
+        self._items[recorder.position] = planned
         return planned.run()
 
     def _retry_block(self, reason: str) -> None:
         """Make the variables unknown that a later attempt of the block may set to other values."""
-        self._failure_vars |= dict.fromkeys(self._renewed or (), Unknown(reason, defined=True))
+        self._failure_vars |= dict.fromkeys(self._set_by_retried_block or (), Unknown(reason, defined=True))
 
     def item_ended(self) -> None:
         """Wake the next item, if it has been started ahead of its turn."""
@@ -250,7 +259,8 @@ class _PlannedTask(TaskHooks):
         """Return the task's result as it is sent to the scheduler."""
         if any(PREDICTED_RESULT_KEY in ended.result for ended in self._run.outcomes):
             return self._with_prediction(finished)
-        task, result = self._run.task, finished.result
+        task = self._run.task
+        result = finished.result
         if task.register or finished.failed or finished.unreachable or not contacts_host(task):
             return finished
         # A plan shows steps instead of results.

@@ -37,7 +37,8 @@ class PlannedConditions(Conditions):
 
     def __init__(self, uncertainty: Uncertainty | None) -> None:
         self.uncertainty = uncertainty
-        self.skips = self.may_break = False
+        self.skips = False
+        self.may_break = False
 
     def when(self, templar: Templar, conditions: Sequence[Any]) -> FalseCondition | None:
         """Return the condition that is certain to skip the item, if any. Raises AuthorError."""

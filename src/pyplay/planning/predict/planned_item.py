@@ -1,17 +1,14 @@
 """Plan one task or loop item: decide whether it can be probed, and lead it to its `Step` of the plan.
 
-To *probe* an item is to run it in check mode; `probed_step` makes the step from the answer. An item that depends on an
-`Unknown`, a value that only the apply will have, is left *undecided* instead (`undecided_step`). `Unknown.refuse()`
-brings that about from anywhere: it raises an error, which `_decide` catches.
+A `copy` is probed, and `probed_step` makes the step from the answer. With `when: result.rc == 0` after a command, it
+depends on an `Unknown`, and is left undecided instead (`undecided_step`). `Unknown.refuse()` does that from anywhere:
+it raises an error, which `_decide` catches.
 
 The item takes the path of an ordinary run, which three methods intercept, from the outside in: `_decide` wraps the
 whole item with its `when`, `_attempt_once` replaces the `until` loop, and `_act` replaces the action.
 
 They return a plain result for the scheduler, in which "may change" counts as changed, so that handlers are planned. If
-the real result is not fully known, the key `PREDICTED_RESULT_KEY` holds the `Unknown` that later tasks see in its
-place.
-
-The *forecast* holds what earlier tasks will change. A step is *settled* if none of that affects what its probe saw.
+the real result is not fully known, the key `PREDICTED_RESULT_KEY` holds the `Unknown` that later tasks see instead.
 """
 
 from __future__ import annotations
@@ -80,13 +77,16 @@ if TYPE_CHECKING:
 class PlannedItem:
     """One item during planning.
 
-    `uncertainty` is the reason why the real run may not reach the item, if there is one, and `reach` says whether it
-    is expected to. `guarded` means that a `rescue` section would handle its failure. `action_run` runs the actions of
-    lifecycle rules; it is None if the item needs no lifecycle handling. `guessed_after` names an `UNSEEN` task that may
-    have made a variable wrong which the item has read so far. `retry` is set if a failure would begin a block again,
-    and is then called in its place.
+    Args:
+        uncertainty: Why the real run may not reach the item, or None if it is certain to.
+        reach: Whether the run is certain or expected to reach it.
+        guessed_after: Returns the name of an `UNSEEN` task, if the item has read a variable that is wrong in case that
+            task writes anything. Otherwise it returns "".
+        has_rescue: Whether a `rescue` section would handle its failure.
+        action_run: Runs the actions of lifecycle rules. None if the item needs no lifecycle handling.
+        retry: Set if a failure would begin a block again. It is then called with the reason, instead of failing.
 
-    Once the item is planned, `signature` sums up what decides what it does, if the plan needs that.
+    Once the item is planned, `signature` has a digest of all that decides what it does, if the plan needs one.
     """
 
     def __init__(
@@ -96,14 +96,18 @@ class PlannedItem:
         reach: Reach,
         guessed_after: Callable[[], str],
         *,
-        guarded: bool,
+        has_rescue: bool,
         action_run: TaskRunFactory | None,
         retry: Callable[[str], None] | None = None,
     ) -> None:
-        self._probe, self._recorder, self._item = probe, probe.recorder, probe.recorder.item
-        self._draft = ItemDraft(probe, guarded=guarded)
+        self._probe = probe
+        self._recorder = probe.recorder
+        self._item = probe.recorder.item
+        self._draft = ItemDraft(probe, has_rescue=has_rescue)
         self._conditions = PlannedConditions(uncertainty)  # an unknown `when` sets its `uncertainty`, too
-        self._reach, self._guessed_after, self._retry = reach, guessed_after, retry
+        self._reach = reach
+        self._guessed_after = guessed_after
+        self._retry = retry
         self.signature: Signature | None = None
         self._remote: TaskRemote | None = None  # that of its probe
         self._lifecycle: PlannedLifecycle | None = None
@@ -123,12 +127,14 @@ class PlannedItem:
             around_call=(self._probe.call,),
             find_unchanged=None if trusts_ledger else find_unchanged,
         )
-        parts = self._lifecycle.around(parts) if self._lifecycle else parts
+        if self._lifecycle:
+            parts = self._lifecycle.around(parts)
         return self._recorder.run(self._recorder.following_ids(parts), self._steps)
 
     def _steps(self) -> tuple[Step, ...]:
         """Return the item's step, if it has one. A failed or unreachable item always has one, which is a failure."""
-        result, planned = self._item.outcome.result, self._draft.step
+        result = self._item.outcome.result
+        planned = self._draft.step
         if result.get("failed") or result.get("unreachable"):
             answer = to_stored(result) if planned is None else planned.answer
             settled = planned is None or planned.settled  # if only a condition fails, the apply still makes the call
@@ -153,7 +159,7 @@ class PlannedItem:
                 result = await proceed()
                 if self._item.task.kind in INCLUDES and not self._conditions.skips:
                     self._check_include()
-                self._pass_on_guess(result)
+                self._mark_variables_if_guessed(result)
         except AuthorError as error:
             uncertainty = self._conditions.uncertainty or uncertainty_about(
                 error, self._variables_forecast, self._guessed_after()
@@ -161,29 +167,37 @@ class PlannedItem:
             if uncertainty is None:
                 return author_failure(error)
             result = self._leave_undecided(uncertainty)
-        step = self._draft.step
-        if step and step.verdict is Verdict.UNDECIDED and not step.harmless and self._conditions.uncertainty:
-            # Record the present state of its files, so that the apply notices if they are edited after the plan.
-            self._draft.step = await with_probes(step, self._probe)
-        await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
-        if (step := self._draft.step) is not None and _is_listed_work(step):
-            args = self._item.arguments or {}
-            self._draft.effects.add_listed(step, args or self._draft.known_destinations())
-            self._draft.effects.add_unlisted_files(step, args)
-            self._probe.temporary_paths.add_work(self._item.task, args)
-            self._draft.step = replace(step, lasting=self._is_lasting(step, args))
-        if self._draft.step is not None:
-            self._draft.step = with_shown_arguments(self._draft.step, self._item)
-        if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
-            self.signature = await signature_of(self._recorder, self._draft.step, self._remote)
+        await self._complete_step(result)
         return result
 
-    def _pass_on_guess(self, result: Result) -> None:
+    async def _complete_step(self, result: Result) -> None:
+        """Add what needs the finished step: its probes, expectation, effects, shown arguments and signature."""
+        draft = self._draft
+        step = draft.step
+        if step and step.verdict is Verdict.UNDECIDED and not step.harmless and self._conditions.uncertainty:
+            # Record the present state of its files, so that the apply notices if they are edited after the plan.
+            draft.step = await with_probes(step, self._probe)
+        await self._add_expectation(result.get(PREDICTED_RESULT_KEY))
+        step = draft.step
+        if step is not None and _is_listed_work(step):
+            args = self._item.arguments or {}
+            draft.effects.add_listed(step, args or draft.known_destinations())
+            draft.effects.add_unlisted_files(step, args)
+            self._probe.temporary_paths.add_work(self._item.task, args)
+            draft.step = replace(step, lasting=self._is_irreversible(step, args))
+        if draft.step is not None:
+            draft.step = with_shown_arguments(draft.step, self._item)
+        if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:
+            self.signature = await signature_of(self._recorder, draft.step, self._remote)
+
+    def _mark_variables_if_guessed(self, result: Result) -> None:
         """If `result` holds only as long as an `UNSEEN` task writes nothing, mark the variables that the item sets.
 
-        Raises UnknownUseError if it is a failure, since that would keep the apply from ever running the task.
+        An example is a `stat` after a command with `changed_when: false`, which the plan has not run. If such a result
+        is a failure, this raises UnknownUseError, since a planned failure would keep the apply from running the task.
         """
-        step, cause = self._draft.step, self._guessed_after()
+        step = self._draft.step
+        cause = self._guessed_after()
         if step and step.guessed and self._draft.answer is not None:
             cause = cause or self._probe.forecast.task_with_mark(UNSEEN)
         if not cause or result.get("skipped"):
@@ -194,9 +208,10 @@ class PlannedItem:
             Unknown(f"what '{cause}' does; currently: {result.get('msg')}").refuse()
         self._draft.mark_guessed(cause)
 
-    def _is_lasting(self, step: Step, args: ModuleOptions) -> bool:
-        """Whether no undo could take back the work of `step`. One that reverts a change runs its handlers again."""
-        task, context = self._item.task, self._item.context
+    def _is_irreversible(self, step: Step, args: ModuleOptions) -> bool:
+        """Whether no undo could take back the work of `step`. A handler does not count, since an undo runs it again."""
+        task = self._item.task
+        context = self._item.context
         action = traits_of(task.resolved_action)
         is_about_caches = only_refreshes(step.resources) or only_changes_caches(step.calls)
         if step.handler or is_about_caches or leaves_nothing(task, args, context.settings):
@@ -249,7 +264,7 @@ class PlannedItem:
             return unknown
         with self._probe.watching_sources():
             note_included_file(call.args, self._item.templar())
-        return self._probe.stale_source()
+        return self._probe.unknown_source()
 
     def _leave_undecided(self, uncertainty: Uncertainty, variables: Iterable[str] | None = None) -> Result:
         return leave_undecided(self._draft, self._lifecycle, uncertainty, variables, is_reached=self._reach.is_certain)
@@ -263,7 +278,8 @@ class PlannedItem:
             return self._unless_retried(await self._probe_once(may_retry=attempts > 1))
         if traits_of(self._item.task.resolved_action).is_include_vars:
             # Read the file anyway, so that only the variables in it become unknown.
-            self._draft.answer = result = await self._read_variables_file()
+            result = await self._read_variables_file()
+            self._draft.answer = result
             return self._leave_undecided(self._conditions.uncertainty, result.get("ansible_facts") or ())
         return self._leave_undecided(self._conditions.uncertainty)
 
@@ -273,7 +289,8 @@ class PlannedItem:
         if self._retry is None or not result.get("failed") or result.get("unreachable"):
             return result
         if not lenient_flag(self._item.templar(), task.ignore_errors, "ignore_errors"):
-            self._retry(reason := f"what the block of '{task.label}' waits for")
+            reason = f"what the block of '{task.label}' waits for"
+            self._retry(reason)
             Unknown(reason).refuse()
         return result
 
@@ -310,7 +327,8 @@ class PlannedItem:
         """Probe the action instead of running it, make the item's step, and return the predicted result."""
         if not contacts_host(call.task):
             return await self._compute(call)
-        args, self._remote = dict(call.args), cast("TaskRemote", call.remote)
+        args = dict(call.args)
+        self._remote = cast("TaskRemote", call.remote)
         try:
             if await self._probe.needs_no_probe(call):
                 return self._conclude(args, {"skipped": True}, Judgement(Verdict.ACTION))
@@ -318,7 +336,9 @@ class PlannedItem:
         except (ActionFailed, TemplateError, HostUnreachable, BecomeError, RunnerError) as error:
             self._probe.defer_if_fixable(error)
             raise
-        resources, forecast, probe = self._recorder.resources, self._probe.forecast, self._probe
+        probe = self._probe
+        resources = self._recorder.resources
+        forecast = probe.forecast
         is_read = probe.is_read_only_run or (traits.is_read(call.task) and not answer.get("skipped"))
         read_only = is_read and not probe.writes_to_device
         judgement = judge(call.task, args, answer, resources, forecast, read_only=read_only, unsure=probe.unsure)
@@ -350,10 +370,11 @@ class PlannedItem:
                 Unknown(f"what '{cause}' installs or creates").refuse()
             self._probe.defer_if_fixable(error)
             raise
-        if (stale := self._probe.stale_source()) is not None:  # the file of variables may also get new ones
+        unknown_source = self._probe.unknown_source()
+        if unknown_source is not None:  # the file of variables may also get new ones
             self._draft.answer = answer
-            self._draft.set_unknown(list(answer["ansible_facts"]), stale)
-            stale.refuse()
+            self._draft.set_unknown(list(answer["ansible_facts"]), unknown_source)
+            unknown_source.refuse()
         if name == "set_fact" and unknown is not None:  # give its unknowns a `.present`, as `_add_expectation` does
             with self._same_random_values():
                 answer["ansible_facts"] = with_present_values(self._item, answer["ansible_facts"])
@@ -379,7 +400,8 @@ class PlannedItem:
 
     def _evaluate_predicted(self, result: Result) -> dict[str, Any]:
         """Evaluate `changed_when` and `failed_when` on a partly unknown result."""
-        task, predicted = self._item.task, result[PREDICTED_RESULT_KEY]
+        task = self._item.task
+        predicted = result[PREDICTED_RESULT_KEY]
         if task.changed_when or task.failed_when:
             self._item.loop_state.overlay.setdefault(TASK, {})  # so that they can read the result as `_task.result`
         for key, conditions in (("changed", task.changed_when), ("failed", task.failed_when)):

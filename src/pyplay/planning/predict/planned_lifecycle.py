@@ -7,9 +7,8 @@
   go with it. The controller chooses the removals afterwards (`remove.replacing`).
 - It may be unknown whether the task creates or updates its resource, and so which actions of `action_trigger` run.
 
-The *probe* is the item's call in check mode, and its `Judgement` the verdict on that call. The `cause` of a judgement
-names what may yet make it wrong, usually an earlier task. The *ledger* is like Terraform's state. It is divided into
-*scopes*: a machine, or an *endpoint* such as a cloud account.
+A `Judgement` is the verdict on the item's probe (see `probes`). Its `cause` names what may yet make it wrong, usually
+an earlier task.
 """
 
 from __future__ import annotations
@@ -61,9 +60,12 @@ class PlannedLifecycle:
         action_run: TaskRunFactory,
         planned: Callable[[], Step | None],
     ) -> None:
-        self._probe, self._recorder, self._item = probe, probe.recorder, probe.recorder.item
+        self._probe = probe
+        self._recorder = probe.recorder
+        self._item = probe.recorder.item
         self._task = self._item.task  # the play knows only this object, which the item may replace with a copy
-        self._conditions, self._planned = conditions, planned
+        self._conditions = conditions
+        self._planned = planned
         self._rules = ItemRules(probe.recorder, action_run, replaces=True)
         self._triggered: Replacement | None = None  # the replacement that `replace_triggered_by` requests
 
@@ -73,16 +75,15 @@ class PlannedLifecycle:
 
     async def _watch(self, proceed: RunAttempts, attempts: int) -> Result:
         """Evaluate `replace_triggered_by` before the item is probed."""
-        item, ledger_view = self._item, self._recorder.ledger_view
+        item = self._item
+        ledger_view = self._recorder.ledger_view
         if item.task.lifecycle and item.task.lifecycle.replace_triggered_by is not None and ledger_view is not None:
             # Imported late, because it loads all of `pyplay.scheduler.graph`.
             from pyplay.planning.lifecycle.watching import triggered_replacement, watches_of  # noqa: PLC0415
 
-            evaluate, records, secrets = (
-                item.context.evaluator.run,
-                ledger_view.lifecycle,
-                item.base.environment.secrets,
-            )
+            evaluate = item.context.evaluator.run
+            records = ledger_view.lifecycle
+            secrets = item.base.environment.secrets
             lineage = records.lineage(item.play)
             watches = await evaluate(watches_of, item.templar(), self._task, lineage, item.play.basedir)
             stored = (to_stored(list(watch)) for watch in watches)
@@ -148,7 +149,7 @@ class PlannedLifecycle:
         decides which removals are needed.
         """
         existing = (each for each in resources if each.change in (Change.NONE, Change.UPDATE))
-        # An *implied* resource is only a by-product, such as a parent directory.
+        # An implied resource, such as a parent directory, is not replaced.
         replaceable = frozenset(each.id for each in existing if each.after is not None and not each.implied)
         forced = replaceable.intersection(reasons)
         if forced and not self._rules.is_renewed:  # a trigger that is sure to fire replaces all of them anyway
@@ -176,10 +177,10 @@ class PlannedLifecycle:
         """Whether the real call may do something else than its probe has found."""
         forecast = self._probe.forecast
         # An earlier task may change anything, as a command may, or it changes these very resources.
-        disturbed = forecast.task_with_mark(OPAQUE) or any(map(forecast.disturbs, finding.resources))
+        may_be_affected = forecast.task_with_mark(OPAQUE) or any(map(forecast.may_affect, finding.resources))
         return bool(
             self._triggered
-            or (disturbed and self._item.task.resolved_action != DATA)
+            or (may_be_affected and self._item.task.resolved_action != DATA)
             or finding.unsure
             or finding.result.get("failed")
             or self._probe.unknown_content is not None

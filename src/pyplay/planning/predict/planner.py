@@ -6,9 +6,8 @@ notification depends on a command's result. The planner observes the scheduler, 
 
 It also makes the steps of what the controller evaluates itself, such as a `meta` task with an unknown condition.
 
-A step is *undecided* if it depends on a value that only the apply will know, and *contingent* if it runs only after a
-failure. Such a step may still be *expected* to run or not to run, which is what happens if the host stays as it is now.
-A host is *guarded* inside a block that has a `rescue`.
+`HostState.guarded` is true inside a block that has a `rescue`. If a task there may fail, the host goes through the
+`rescue` after the block's other tasks, so that the plan shows both. The steps of the `rescue` are contingent.
 """
 
 from __future__ import annotations
@@ -53,7 +52,9 @@ class Planner(Observer):
     """
 
     def __init__(self, builder: PlanBuilder, trace: Trace | None = None, standing: StandingSteps | None = None) -> None:
-        self._builder, self._trace, self._standing = builder, trace, standing
+        self._builder = builder
+        self._trace = trace
+        self._standing = standing
         self._uncertainties = Uncertainties()
         self._titles: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host: rendered names of tasks
         self._unknown_inventory = ""  # what is unknown, once an undecided task may have changed the inventory
@@ -135,7 +136,7 @@ class Planner(Observer):
         self._builder.add(host, step)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Regroup the hosts into `PlanRound`s. A *round* asks the workers to run one task on some hosts.
+        """Regroup the hosts into `PlanRound`s.
 
         Hosts share a round if their uncertainty is the same, and a failure would be rescued on all of them or on none.
         """
@@ -144,17 +145,21 @@ class Planner(Observer):
             for host in work.hosts:
                 state = iterator.state(host)
                 uncertainty = self._uncertainties.at(host, state)
-                renewed = self._set_in_attempt(host, task) if state.is_retried else None
-                groups[uncertainty, give_up(state).guarded if task.attempt else state.guarded, renewed].append(host)
+                set_in_attempt = self._set_in_attempt(host, task) if state.is_retried else None
+                # In a retried block, what counts is whether a `rescue` follows once the block has given up.
+                has_rescue = give_up(state).guarded if task.attempt else state.guarded
+                groups[uncertainty, has_rescue, set_in_attempt].append(host)
         return [PlanRound(task.id, tuple(hosts), rounds[0].position, *shared) for shared, hosts in groups.items()]
 
     def _set_in_attempt(self, host: str, task: Task) -> frozenset[str]:
+        """Return the variables that the retried block around `task` has set on `host` so far."""
         start = task.attempt.address + SEPARATOR if task.attempt else SEPARATOR
         return frozenset(name for address, name in self._set_in_attempts[host] if address.startswith(start))
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Add a result's steps to the plan. If a step is uncertain, mark the dependent tasks as uncertain, too."""
-        host, state = result.host, iterator.state(result.host)
+        host = result.host
+        state = iterator.state(host)
         self._uncertainties.clear_handler(host, state)
         if self._trace is not None:
             self._trace.add_result(task, result)
@@ -162,7 +167,7 @@ class Planner(Observer):
         self._add_to_plan(task, result)
         if task.attempt is not None:
             self._set_in_attempts[host].update((task.address, name) for name in names_set_by(result))
-        if result.retried:  # as by an undefined name, which no later attempt would mend
+        if result.retried:  # as by an undefined name, which no later attempt would fix
             iterator.give_up((host,))
         # The task may fail in the apply, so the plan must show its `rescue` section, too.
         if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))):
@@ -174,7 +179,7 @@ class Planner(Observer):
             self._unknown_inventory = f"the hosts and groups that '{task.label}' adds"
 
     def _note_title(self, task: Task, result: TaskResult) -> None:
-        """Remember the task's *title*, its rendered name: "Install nginx" for "Install {{ package }}"."""
+        """Remember the task's rendered name: "Install nginx" for "Install {{ package }}"."""
         host = result.host
         if result.name and task.name and result.name != task.name:
             # `str.__str__` turns a subclass of `str` into plain text.
@@ -271,7 +276,7 @@ class Uncertainties:
     """The reasons why the hosts of one play may not reach a task.
 
     Planning still runs through these tasks. However, workers do not predict their changes, and mark them as
-    *undecided*. This applies to:
+    undecided. This applies to:
 
     - the tasks of an include that is itself undecided,
     - the tasks of a `rescue` section,
@@ -279,7 +284,7 @@ class Uncertainties:
     - all tasks after an undecided `meta: end_host`, `end_play` or similar.
 
     An uncertainty's `expected` says whether the task is reached if the host stays as it is now; None means unknown. A
-    `HostState` is a host's place in the play, with one *frame* for each block that it is in.
+    `HostState` says where a host is in the play. It has one `Frame` for each block around it.
     """
 
     def __init__(self) -> None:
@@ -348,7 +353,8 @@ class Uncertainties:
         if block not in self._extended:
             rescue = Block(tasks=block.rescue)
             self._rescues.add(rescue)
-            extended = self._extended[block] = replace(block, tasks=[*block.tasks, rescue])
+            extended = replace(block, tasks=[*block.tasks, rescue])
+            self._extended[block] = extended
             self._extended[extended] = extended  # so that the section is not appended twice
         return replace(frame, block=self._extended[block])
 

@@ -1,11 +1,12 @@
 """Build the results and facts that later tasks see during planning.
 
-A task that the plan did not really run gives an `Unknown` with some known members. For example, a command's result
-certainly has `rc` and `stdout`, but their values are not known until apply. Facts are gathered from the host as it is
-now. If an earlier task is predicted to change one, such as the host name, later tasks must see it as unknown.
+A task that the plan did not really run gives an `Unknown`, whose `members` are the keys that it is known to have. For
+example, a command's result certainly has `rc` and `stdout`, but their values are not known until apply.
 
-The `Forecast` holds the predicted changes of earlier tasks. Its queries return the name of the responsible task, or "".
-A step is *settled* if none of those changes affects it, and *harmless* if it changes nothing itself.
+Facts are gathered from the host as it is now. If an earlier task is predicted to change one, such as the host name,
+later tasks must see it as unknown.
+
+A query of the `Forecast` returns the name of the earlier task that is responsible, or "".
 """
 
 from __future__ import annotations
@@ -48,12 +49,12 @@ _ALTERED_BY_PATH = {
 class ResultShape:
     """Builds the predicted results of `task`.
 
-    `survives` means that the host continues if the task fails, so that `failed` may be true. `detached` means that the
-    task starts an async job without waiting for it.
+    `continues_on_failure` means that the host goes on if the task fails, so that `failed` may be true. `detached` means
+    that the task starts an async job without waiting for it.
     """
 
     task: Task
-    survives: bool
+    continues_on_failure: bool
     detached: bool
 
     def unknown(self, reason: str, decided_by: str = "", *, changed: bool | None, **known: Any) -> Unknown:
@@ -62,11 +63,14 @@ class ResultShape:
         Pass `changed=None` if it is also unknown whether the task changes something.
         """
         value = Unknown(reason, decided_by, defined=True)
-        states = {"changed": value if changed is None else changed, "failed": value if self.survives else False}
+        states = {
+            "changed": value if changed is None else changed,
+            "failed": value if self.continues_on_failure else False,
+        }
         if self.detached:
             return value.derived(members={**states, "changed": True, "ansible_job_id": value})
         # A module that fails may return only `msg`, while a command still has `rc` and `stdout`.
-        has_usual_keys = self._is_command or not self.survives
+        has_usual_keys = self._is_command or not self.continues_on_failure
         keys = traits_of(self.task.resolved_action).result_keys if has_usual_keys else ()
         return value.derived(members={**dict.fromkeys(keys, value), **known, **states})
 
@@ -91,7 +95,7 @@ class ResultShape:
             if isinstance(certain_path, str) and any(each.endpoint for each in step.resources):
                 known |= _only(answer, certain_path, Unknown(reason))
         if is_tempfile:
-            known["path"] = Unknown(reason, defined=not self.survives, text=traits.TEMPORARY_PATH)
+            known["path"] = Unknown(reason, defined=not self.continues_on_failure, text=traits.TEMPORARY_PATH)
         # Name the task if `check_mode: false` on it would let the plan know this result.
         decides = could_run and step.harmless and not (action.waits or is_tempfile) and task.check_mode is None
         changed = self._reports_change(step, args, answer)
@@ -120,7 +124,7 @@ class ResultShape:
 
 
 def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
-    """Return the members of a result in which only the value at `path`, such as `vpc.id`, is known."""
+    """Return the `members` of a result in which only the value at `path`, such as `vpc.id`, is known."""
     key, _, rest = path.partition(".")
     if not is_map(answer) or key not in answer:
         return {}
@@ -132,14 +136,16 @@ def _only(answer: Any, path: str, unknown: Unknown) -> dict[str, Any]:
 def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
     """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
     altered = facts_changed_by(forecast, fact_path)  # these may change
-    outdated = facts_changed_by(forecast.expected, fact_path)  # these are even expected to
+    expected_to_change = facts_changed_by(forecast.expected, fact_path)
     opaque = forecast.task_with_mark(OPAQUE)  # a task that may change anything, such as a command
     predicted = dict(facts)
     for name in facts:
         short = name.removeprefix("ansible_")
-        cause = altered.get(short) or ("" if short.startswith(_STABLE) else opaque)
+        cause = altered.get(short)
+        if not cause and not short.startswith(_STABLE):
+            cause = opaque
         if cause:
-            present = Present(facts[name], Doubt.OUTDATED if short in outdated else Doubt.NONE)
+            present = Present(facts[name], Doubt.OUTDATED if short in expected_to_change else Doubt.NONE)
             predicted[name] = Unknown(f"the fact {short} after '{cause}'", defined=True, present=present)
     return predicted
 

@@ -8,7 +8,8 @@ and a task with `when: result is changed`, are expected not to run. This decides
 `expectation`); the apply does not rely on it.
 
 The `members` of an `Unknown` are the keys that it is known to have, and `derived()` makes another one with the same
-reason. A present value has a `Doubt`: it is `OUTDATED` if a planned change affects it, and `INVENTED` if it is made up.
+reason. A `Present` says how far its value can be trusted: `Doubt.OUTDATED` if a planned change affects it, and
+`Doubt.INVENTED` if it is the empty output that `--check` makes up for a command.
 """
 
 from __future__ import annotations
@@ -49,7 +50,8 @@ def present_result(
     `predicted` is what is certain about that result, and `runs` whether the item is expected to run. `preview` is what
     the host has answered for it.
     """
-    task, unknown = shape.task, predicted.derived()
+    task = shape.task
+    unknown = predicted.derived()
     if runs is False:
         return outcome.skipped(task.when[0] if task.when else False)
     if runs is None:  # at most `changed` is known: it is false if running would change nothing either
@@ -61,10 +63,10 @@ def present_result(
     if answer and not (preview.changes or preview.is_outdated):  # the real run would answer the same
         result = _after_conditions(answer, shape, templar, unknown)
         # A failure that would stop the host is no basis for anything: an earlier task is probably there to prevent it.
-        if result is not None and (result["failed"] is False or shape.survives):
+        if result is not None and (result["failed"] is False or shape.continues_on_failure):
             return result
 
-    # The result stays unknown, but more may be said of `changed` and `failed`. The rest is offered only with a doubt.
+    # The result stays unknown, but more may be said of `changed` and `failed`. Its other keys get no trusted value.
     members = dict(predicted.members or shape.unknown(predicted.reason, changed=None).members or {})
     if preview.changes is not None and not preview.only_reads:
         members["changed"] = preview.changes
@@ -75,7 +77,7 @@ def present_result(
 
 
 def _after_conditions(result: Any, shape: ResultShape, templar: Templar, unknown: Unknown) -> dict[str, Any] | None:
-    """Return the members of `result` after `changed_when` and `failed_when`, or None if `until` may not hold yet."""
+    """Return the keys of `result` after `changed_when` and `failed_when`, or None if `until` may not hold yet."""
     task = shape.task
     members: dict[str, Any] = dict(result.members or {}) if isinstance(result, Unknown) else result
     if isinstance(task.register, str):
@@ -97,8 +99,10 @@ def value_before(item: ItemRun, name: str) -> Present | None:
     """Return the present value of the variable or fact `name`, which `item` is about to make unknown."""
     scope = item.templar().scope
     value = scope.get(name)
-    if traits_of(item.task.resolved_action).returns_host_facts and is_map(facts := scope.get("ansible_facts")):
-        value = facts.get(name.removeprefix("ansible_"), value)
+    if traits_of(item.task.resolved_action).returns_host_facts:
+        facts = scope.get("ansible_facts")
+        if is_map(facts):
+            value = facts.get(name.removeprefix("ansible_"), value)
     if isinstance(value, Unknown):
         return value.present
     return Present(Unset.UNSET if value is MISSING else value)
@@ -106,7 +110,7 @@ def value_before(item: ItemRun, name: str) -> Present | None:
 
 def with_present_values(item: ItemRun, facts: Variables) -> Variables:
     """Return `facts`, which the `set_fact` of `item` sets, with the present values of their unknown parts."""
-    # First use only the values that still hold. If that is not enough, use outdated ones too, and mark the result.
+    # First use only the values that no planned change affects. If that is not enough, use all, and mark the result.
     for doubt in (Doubt.NONE, Doubt.OUTDATED):
         assumptions = Assumptions(doubt)
         with suppress(AuthorError, BlockingLookup):

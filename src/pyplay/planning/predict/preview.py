@@ -2,14 +2,14 @@
 
 A `template` with `when: check.rc == 0` is undecided, but its reader still wants to see the diff that it would make.
 
-A *preview* is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
+A preview is only displayed, and an apply does not compare it. It goes no further than `--check` would: modules run in
 check mode, and the only commands that run are those that `read_only_tasks` allows. It sees the host without the changes
 of earlier tasks, except their links, and runs no lookup that may have side effects. A command whose result is unused is
 not run, and any other gets its `timeout` or `_MAX_READ_SECONDS`.
 
-The *present value* of an unknown is what it would be if the host stayed as it is now. Templates see it only inside
-`Assumptions.call`. `forecast.expected` holds the changes that earlier tasks would then make. An answer is *outdated* if
-one of those makes it wrong. An empty `Preview()` means that nothing could be found out.
+Templates see present values only inside `Assumptions.call`. An answer may be out of date by the time the task runs:
+`find` lists a directory in which an earlier task is expected to create a file, for example. `forecast.expected` holds
+those changes. An empty `Preview()` means that nothing could be found out.
 """
 
 from __future__ import annotations
@@ -82,19 +82,26 @@ class Previewer:
     """Previews the item of `probe`, whose step is `step`. `is_reached` means that only its own `when` can skip it."""
 
     def __init__(self, step: Step, probe: ItemProbe, assumptions: Assumptions, *, is_reached: bool) -> None:
-        self._step, self._probe, self._assumptions, self._is_reached = step, probe, assumptions, is_reached
-        self._item, self._task = probe.recorder.item, probe.recorder.item.task
+        self._step = step
+        self._probe = probe
+        self._assumptions = assumptions
+        self._is_reached = is_reached
+        self._item = probe.recorder.item
+        self._task = self._item.task
 
     async def preview(self, templar: Templar, args: ModuleOptions, *, runs: bool) -> Preview:
         """Return what the item would do with `args`. `runs` means that it is expected to run."""
-        task, action = self._task, traits_of(self._task.resolved_action)
+        task = self._task
+        action = traits_of(task.resolved_action)
         with tolerating_errors(self._probe):
             must_run = is_marked_read_only(task, templar, self._item.context.settings) or (
                 task.check_mode is None and is_reading_command(task, args)
             )
             if must_run or traits.is_read(task):  # such as a command that only reads, or a `stat`
                 is_needed = traits.is_read(task) or task.register or task.notify
-                answer = await self._read(templar, args, check_mode=not must_run) if runs and is_needed else None
+                answer = None
+                if runs and is_needed:
+                    answer = await self._read(templar, args, check_mode=not must_run)
                 is_outdated = answer is not None and may_appear(answer, self._probe.forecast)
                 return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
             if traits.always_runs(task, args) or traits.restarts(args) or traits.is_reloading_handler(task, args):
@@ -113,7 +120,8 @@ class Previewer:
 
     async def _read(self, templar: Templar, args: ModuleOptions, *, check_mode: bool) -> Result | None:
         """Run a task that only reads. Return None if it cannot run, or if its answer would be of no use."""
-        task, action = self._task, traits_of(self._task.resolved_action)
+        task = self._task
+        action = traits_of(task.resolved_action)
         if task.async_seconds or action.waits or action.gathers_facts or traits.is_temporary(task, args):
             return None
         if unknown_in(args) is not None or not self._can_ask() or is_read_outdated(task, args, self._probe.forecast):
@@ -127,14 +135,18 @@ class Previewer:
         return None
 
     def _may_check(self, templar: Templar, args: ModuleOptions, *, runs: bool) -> bool:
-        """Whether to probe. A preview sends a secret, asks a server or runs third-party code only if `--check` does."""
+        """Whether to run the action in check mode.
+
+        If the task is not expected to run, a preview sends a secret, asks a server or runs third-party code only where
+        `--check` would, too.
+        """
         action = traits_of(self._task.resolved_action)
         runs_alone = action.fence  # like `reboot`
         if self._step.harmless or not action.may_manage or runs_alone or action.name in _WITHOUT_PREVIEW:
             return False
         if not self._can_ask():
             return False
-        if runs or not (self._step.private or _reaches_further(self._task, args)):
+        if runs or not (self._step.private or _uses_foreign_code_or_server(self._task, args)):
             return True
         # `--check` makes up an empty output and `rc: 0` for each command. Would the task run with those?
         as_in_check_mode = Assumptions(Doubt.INVENTED)
@@ -142,13 +154,14 @@ class Previewer:
 
     async def _check(self, templar: Templar, args: ModuleOptions) -> Preview:
         """Run the action in check mode. Raises what `tolerating_errors` tolerates."""
-        task, action = self._task, traits_of(self._task.resolved_action)
+        task = self._task
+        action = traits_of(task.resolved_action)
         reported: list[Resource] = []
 
         async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
-            links = self._probe.forecast.links_along(traits.ways_in(sent.args))
+            links = self._probe.forecast.links_along(traits.paths_to_follow(sent.args))
             terms = Terms(predicted=links, is_probe=True, tracks_ids=False)
-            with inputs.watching_paths(None):  # the module's code is no source
+            with inputs.watching_paths(None):  # the module's own code is not among the task's source files
                 finding = await examine(sent.remote, sent.name, sent.args, terms, **sent.options)
             reported.extend(finding.resources)
             return finding.result
@@ -176,23 +189,27 @@ class Previewer:
         if action.is_third_party and not (resources or diffs):  # it only says `changed`
             module = ResourceId("module", str.__str__(task.resolved_action))
             resources = (Resource(id=module, change=Change.UPDATE if changes else Change.NONE),)
-        if unknown_content is not None or self._probe.has_outdated_source():
+        if unknown_content is not None or self._probe.has_changing_source():
             creates = any(each.change is Change.CREATE for each in resources)  # whatever the content will be
             resources = tuple(map(without_known_content, resources))
             return Preview(changes=True if creates else None, resources=resources, diffs=diffs)
         # An unknown option was left out, and may yet cause a change. `backup` and `validate` cannot.
         is_partial = bool(args.keys() - known_args.keys() - {"backup", "validate"})
         # The probe of a certain step has told the forecast of its change already.
-        if self._step.is_uncertain and (outlook := self._probe.in_turn(resources)).revised:
-            is_told = outlook.changes or not is_partial
-            return Preview(changes=outlook.changes if is_told else None, resources=outlook.resources, diffs=diffs)
+        if self._step.is_uncertain:
+            expected_work = self._probe.in_turn(resources)
+            if expected_work.revised:
+                is_known = expected_work.changes or not is_partial
+                return Preview(
+                    changes=expected_work.changes if is_known else None, resources=expected_work.resources, diffs=diffs
+                )
         if not changes and (is_partial or self._is_outdated(reported)):
             return Preview(resources=resources)
         return Preview(add_standard_keys(answer), changes, resources, diffs)
 
     def _is_outdated(self, resources: list[Resource]) -> bool:
         """Whether earlier tasks are expected to change `resources`."""
-        return any(map(self._probe.forecast.expected.disturbs, resources))
+        return any(map(self._probe.forecast.expected.may_affect, resources))
 
 
 def is_read_outdated(task: Task, args: ModuleOptions, forecast: Forecast) -> bool:
@@ -219,9 +236,10 @@ def may_appear(answer: Result, forecast: Forecast) -> bool:
     return bool((is_missing or has_failed) and forecast.expected.changes_kind("package"))
 
 
-def _reaches_further(task: Task, args: ModuleOptions) -> bool:
+def _uses_foreign_code_or_server(task: Task, args: ModuleOptions) -> bool:
     """Whether a preview of `task` would run third-party code, or ask a server."""
     action = traits_of(task.resolved_action)
     names_url = not (action.exact_check or action.whole_file) and "://" in str(args)
     is_other_collection = action.collection not in (BUILTIN_COLLECTION, POSIX_COLLECTION)
-    return is_other_collection or action.moving_source or names_url  # a moving source is a URL or a git branch, say
+    fetches_source = action.moving_source  # such as a URL or a git branch
+    return is_other_collection or fetches_source or names_url

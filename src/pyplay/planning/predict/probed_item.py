@@ -1,14 +1,13 @@
 """Probe one task or loop item: run its action in check mode, and collect the resources that it reports.
 
-The host does not show the effects of the plan's earlier tasks yet. The *forecast* holds those predicted effects, and
-its relevant parts are sent along with each call.
+The host does not show the effects of the plan's earlier tasks yet, so each call takes along what the forecast says
+about its paths. Say that one task will link `/srv/current` to `/srv/v2`, and the next writes `/srv/current/app.conf`.
+The host is told of the link, and so reports the file that the apply will really write.
 
-Say that one task will link `/srv/current` to `/srv/v2`, and the next writes `/srv/current/app.conf`. The host is told
-of the link, and so reports the file that the apply will really write.
-
-A query of the forecast returns the name of the responsible task, the *cause*, or "". `forecast.first` is the first task
-that may change anything, and the mark `OPAQUE` means that one may have changed everything, as a command may. Where no
-prediction is possible, `Unknown.refuse()` raises an error that leaves the item undecided until the apply.
+A query of the forecast returns the name of the responsible task, or "". Variables called `cause` hold such a name.
+`forecast.first` is the first task that may change anything, and the mark `OPAQUE` means that one may have changed
+everything, as a command may. Where no prediction is possible, `Unknown.refuse()` raises an error that leaves the item
+undecided until the apply. The methods called `defer_…` do that.
 """
 
 from __future__ import annotations
@@ -79,7 +78,7 @@ class ItemProbe:
         source_paths: What the action has read on the controller, such as its `src`.
         unknown_content: Set if the content of the file to write is unknown.
         transfer: What `synchronize` would send and delete.
-        outlook: What the item is expected to do to the resources that it has reported.
+        expected_work: What the item is expected to do to its resources, once the earlier tasks have run.
     """
 
     def __init__(
@@ -89,13 +88,18 @@ class ItemProbe:
         turn: Callable[[int], Awaitable[None]],
         routes: dict[str, object],
     ) -> None:
-        self.recorder, self.journal, self._item = recorder, journal, recorder.item
-        self._wait_for_turn, self._routes = turn, routes
-        self.is_read_only_run = self.writes_to_device = self.unsure = False
+        self.recorder = recorder
+        self.journal = journal
+        self._item = recorder.item
+        self._wait_for_turn = turn
+        self._routes = routes
+        self.is_read_only_run = False
+        self.writes_to_device = False
+        self.unsure = False
         self.source_paths = set[str]()
         self.unknown_content: Unknown | None = None
         self.transfer: Transfer | None = None
-        self.outlook = InTurn()
+        self.expected_work = InTurn()
         # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
         self._own_forecast = Forecast()
 
@@ -122,8 +126,10 @@ class ItemProbe:
     def expect(self, resources: Iterable[Resource]) -> None:
         """Tell later items of the changes that this one makes to `resources` if the host stays as it is now."""
         # A file whose new content is merely unknown may turn out the same.
-        if expected := tuple(each for each in resources if each.changes and not may_keep_content(each)):
-            task, host = self._item.task, self._item.host
+        expected = tuple(each for each in resources if each.changes and not may_keep_content(each))
+        if expected:
+            task = self._item.task
+            host = self._item.host
             effect = Effect(task=task.label, expected=expected, author=Author(task.address, host))
             self.journal.add(self.machine(), effect)
 
@@ -163,7 +169,7 @@ class ItemProbe:
             return ()
         claimant = ledger_view.stack, self._item.host, self._item.task.address, self.recorder.claimant.key()
         resources = ledger_view.recorded_resources(self.machine(), claimant, to_stored(args))
-        return () if any(map(self.forecast.disturbs, resources)) else resources
+        return () if any(map(self.forecast.may_affect, resources)) else resources
 
     def _predicted_paths(self, args: ModuleOptions, reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
         """Return the predicted state of the paths in `args`, and of the paths of the resources in `reached`.
@@ -173,11 +179,11 @@ class ItemProbe:
         forecast = self.forecast
         if not forecast.first and not self._own_forecast.first:
             return {}
-        paths = traits.ways_in(args)
+        paths = traits.paths_to_follow(args)
         for resource in reached:
             paths += [key.identity for key in (resource.id, *resource.missing) if key.kind == "path"]
             paths += forecast.links_along(resource.reads)  # a link that stays may lead through one that changes
-        # `along` also covers the directories above each path, and the targets of links among them.
+        # This also covers the directories above each path, and the targets of links among them.
         after_earlier_tasks = forecast.along(paths)
         after_own_calls = self._own_forecast.along(paths)
         homes = forecast.homes(args.values())  # for `~deploy/.ssh`, if an earlier task creates or changes that user
@@ -185,7 +191,7 @@ class ItemProbe:
 
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make and record one module call of the probe."""
-        with inputs.watching_paths(None):  # the module's code is no source
+        with inputs.watching_paths(None):  # the module's own code is not among the task's source files
             return await self.recorder.call(call, self._examine)
 
     async def _examine(self, call: RemoteCall) -> Finding:
@@ -195,7 +201,8 @@ class ItemProbe:
             return Finding({"changed": False}, resources)
         predicted = self._predicted_paths(args)
         finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
-        route = self._routes[self._item.target] = await remote.route()
+        route = await remote.route()
+        self._routes[self._item.target] = route
         if self.recorder.ledger_view is None:  # the apply needs the route to compare the host with the plan
             self.recorder.claimant.take_route(*route)
 
@@ -208,7 +215,8 @@ class ItemProbe:
             finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
 
         self.unsure |= finding.unsure
-        if changing := tuple(each for each in finding.resources if each.changes):
+        changing = tuple(each for each in finding.resources if each.changes)
+        if changing:
             self._own_forecast.add(Effect(task=self._item.task.label, resources=changing))
         is_third_party = traits_of(self._item.task.resolved_action).is_third_party
         if is_third_party:  # an action plugin's call may depend on changes that its earlier calls have only predicted
@@ -217,8 +225,10 @@ class ItemProbe:
 
     async def needs_no_probe(self, call: ActionCall) -> bool:
         """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError."""
-        task, args = call.task, call.args
-        # These two contact no host in check mode. One that is down must not pass for one that they will create.
+        task = call.task
+        args = call.args
+        # These two contact no host in check mode, so connect here. Otherwise a host that is down would be taken for one
+        # that they will create.
         if traits_of(task.resolved_action).name in ("raw", "script") and not self.files.has_changes:
             await cast("TaskRemote", call.remote).reach()
         if not traits.always_runs(task, args):
@@ -261,7 +271,8 @@ class ItemProbe:
         answer, _ = await run_with_known_content(call)
         device = cast("Device", await cast("TaskRemote", call.remote).device())
         if device.has_held_back and not self.recorder.is_check_mode:
-            self.writes_to_device, self.is_read_only_run = True, False
+            self.writes_to_device = True
+            self.is_read_only_run = False
         self._defer_if_commands_unknown(device, call, answer)
         self._defer_if_source_changes(call, answer)
         self._defer_if_lines_removed(answer)
@@ -273,8 +284,8 @@ class ItemProbe:
     def _defer_if_commands_unknown(self, device: Device, call: ActionCall, answer: Result) -> None:
         """Leave the item undecided if the plan cannot show what the real run would send to the device.
 
-        A plan lets `show running-config` through, but *holds back* a request that may change the device. The plugin
-        then goes on without the device's real answer.
+        A plan sends `show running-config`, but does not send a request that may change the device. The plugin then goes
+        on without the device's real answer, and `device.has_held_back` is set.
         """
         is_read = not self.writes_to_device and (self.is_read_only_run or traits.is_read(call.task))
         # A step can show such requests only as the diff of a single module call.
@@ -305,14 +316,18 @@ class ItemProbe:
         """Leave a device's item undecided if an earlier task may write its `src`, as a `template` on localhost does."""
         # The plugin finds `src` by itself, so any file of that name that an earlier task writes may be the one.
         if isinstance(source := call.args.get("src"), str):
-            controller, name = self.journal.forecast(CONTROLLER), "/" + source.rpartition("/")[2]
-            writers = (task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
-            if cause := first_cause(writers) or (answer.get("failed") and controller.first):
+            controller = self.journal.forecast(CONTROLLER)
+            name = "/" + source.rpartition("/")[2]
+            cause = first_cause(task for path, task in controller.paths.items() if path.rstrip("/").endswith(name))
+            if not cause and answer.get("failed"):
+                cause = controller.first
+            if cause:
                 Unknown(f"a file on the controller after '{cause}'").refuse()
 
     def defer_if_fixable(self, error: Exception) -> None:
         """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
-        forecast, controller = self.forecast, self.journal.forecast(CONTROLLER)
+        forecast = self.forecast
+        controller = self.journal.forecast(CONTROLLER)
         opaque = forecast.task_with_mark(OPAQUE)
         if isinstance(error, (ActionFailed, TemplateError)):  # a source file on the controller may not exist yet
             writer = self.files.writer_of_sources(self.source_paths, has_failed=True)
@@ -320,9 +335,11 @@ class ItemProbe:
         elif isinstance(error, BecomeError):
             # An earlier task may install sudo, create the user, or write the sudoers file.
             cause = opaque or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
-        elif cause := opaque or forecast.changes_kind("user") or controller.task_with_mark(PROVISIONS):
-            # The host cannot be used now, but that task may create it or its login user. Later tasks need not try.
-            self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
+        else:
+            # The host cannot be used now, but an earlier task may create it or its login user.
+            cause = opaque or forecast.changes_kind("user") or controller.task_with_mark(PROVISIONS)
+            if cause:  # later tasks need not try
+                self.journal.add(self.machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
         if cause:
             Unknown(f"what '{cause}' does; currently: {error}").refuse()
 
@@ -338,37 +355,39 @@ class ItemProbe:
 
     def watching_sources(self) -> AbstractContextManager[None]:
         """Return a context that fills `source_paths`, if the item's action takes files from the controller."""
-        task, action = self._item.task, traits_of(self._item.task.resolved_action)
+        task = self._item.task
+        action = traits_of(task.resolved_action)
         has_source = action.local_file or action.sends_files or task.kind is TaskKind.INCLUDE_TASKS
         return inputs.watching_paths(self.source_paths.add if has_source else None)
 
-    def has_outdated_source(self) -> bool:
+    def has_changing_source(self) -> bool:
         """Whether the plan lists a change to one of `source_paths`."""
         return bool(self.files.listed_writer_of(self.source_paths))
 
     def current_diffs(self, answer: Result) -> tuple[Mapping[str, Any], ...]:
         """Return the diffs of `answer`, without text from a source to which the plan lists a change."""
         diffs = content_diffs(answer.get("diff"))
-        if self.transfer is not None or not self.has_outdated_source():
+        if self.transfer is not None or not self.has_changing_source():
             return diffs
         if traits_of(self._item.task.resolved_action).name != "copy":  # its text is made from all its sources
             return ()
-        sources = (str(diff.get("after_header")) for diff in diffs)
-        return tuple(
-            diff
-            for diff, source in zip(diffs, sources, strict=True)
-            if source in self.source_paths and not self.files.listed_writer_of([source])
-        )
+        current: list[Mapping[str, Any]] = []
+        for diff in diffs:
+            source = str(diff.get("after_header"))
+            if source in self.source_paths and not self.files.listed_writer_of([source]):
+                current.append(diff)
+        return tuple(current)
 
     def is_overwritten(self, resources: Iterable[Resource]) -> bool:
         """Whether a task such as `fetch` is listed as putting unknown content into the paths of `resources`."""
         if self.machine() != CONTROLLER:
             return False
-        files, expected = self.files, self.forecast.expected
+        files = self.files
+        expected = self.forecast.expected
         paths = (path for resource in resources for path in resource.writes)
         return any(files.listed_writer_of([path]) not in ("", expected.writes(path)) for path in paths)
 
-    def stale_source(self) -> Unknown | None:
+    def unknown_source(self) -> Unknown | None:
         """Return an `Unknown` if only the apply can tell what the item finds at `source_paths`; otherwise None."""
         action = traits_of(self._item.task.resolved_action)
         # A command that counts as a change, such as `make`, often builds the file that is copied.
@@ -424,8 +443,11 @@ async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: Fore
     """Return the answer of `call` in check mode, and its transfer. Raises ActionFailed."""
     connection, become = await call.remote.route()
     recorder.claimant.take_route(connection, become)
-    dest, pulls = call.args.get("dest"), call.args.get("mode") == "pull"
-    ends = [recorder.machine(), call.host, *([CONTROLLER] if pulls else [])]
+    dest = call.args.get("dest")
+    pulls = call.args.get("mode") == "pull"
+    ends = [recorder.machine(), call.host]  # the machines that the transfer may read or write
+    if pulls:
+        ends.append(CONTROLLER)
     if isinstance(dest, str) and not (pulls or call.delegate or connection.kind == "local"):
         # No module runs on the host that could be told of the links which earlier tasks will set.
         real = journal.forecast(ends[0]).through_links(dest + "/").removesuffix("/")
@@ -441,7 +463,7 @@ async def probe_transfer(call: ActionCall, recorder: ItemRecorder, journal: Fore
             answer["changed"] = True  # rsync goes by times, so it sends even what is built with the same content
     if transfer.changes:  # with `link_dest`, the module may report none
         answer["changed"] = True
-    if transfer.deleted and recorder.resources and call.diff:  # the entry of a tree does not show rsync's own list
+    if transfer.deleted and recorder.resources and call.diff:  # for a tree, a plan would not show rsync's own list
         answer["diff"] = {"before": "".join(f"{name}\n" for name in transfer.deleted), "after": ""}
     return answer, replace(transfer, is_source_final=is_source_final, is_dest_final=is_untouched)
 
@@ -454,13 +476,18 @@ class TemporaryPaths:
     """
 
     def __init__(self, journal: ForecastLog, machine: str) -> None:
-        self._journal, self._machine = journal, machine
+        self._journal = journal
+        self._machine = machine
 
     def add_work(self, task: Task, args: ModuleOptions) -> None:
         """Note where `task`, which counts as a change, may leave links."""
-        places = traits_of(task.resolved_action).makes
+        path_options = traits_of(task.resolved_action).makes
         for option, value in args.items():
-            if isinstance(value, Unknown) and TEMPORARY_PATH in value.text and (places is None or option in places):
+            if (
+                isinstance(value, Unknown)
+                and TEMPORARY_PATH in value.text
+                and (path_options is None or option in path_options)
+            ):
                 path = posixpath.normpath(value.text) if is_temporary_path(value) else TEMPORARY_PATH
                 effect = Effect(task=task.label, paths=(path + "/",), resources=_link_at(path, task, args))
                 self._journal.add(self._name_of(value), effect)
@@ -487,7 +514,8 @@ class TemporaryPaths:
 
 def _link_at(path: str, task: Task, args: ModuleOptions) -> tuple[Resource, ...]:
     """Return the link that `task` makes at `path`, if both its ends are known."""
-    state, target = args.get("state"), args.get("src")
+    state = args.get("state")
+    target = args.get("src")
     makes_link = traits_of(task.resolved_action).name == "file" and isinstance(state, str) and state == "link"
     if not (makes_link and isinstance(target, str) and path != TEMPORARY_PATH):
         return ()

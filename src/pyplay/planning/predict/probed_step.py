@@ -1,7 +1,7 @@
-"""Make the step of an item from its *probe*, the run of its action in check mode, and predict its result.
+"""Make the step of an item from its probe, and predict its result.
 
 A probe sees the host before any earlier task has run. Say that it finds `/etc/app.conf` right, but that an earlier task
-installs a package, which may replace the file. That task is then the *cause* for which the step is not *settled*. The
+installs a package, which may replace the file. The step is then not settled, and `cause` is the name of that task. The
 step loses the values that may be out of date, and later tasks get an `Unknown` in place of the probe's answer.
 
 `probes.judge` has already found the verdict and the cause. An unknown result is returned under `PREDICTED_RESULT_KEY`,
@@ -31,7 +31,7 @@ from pyplay.planning.predict.probes import (
     overwriting_task,
     recreated,
     without_known_content,
-    without_stale_values,
+    without_uncertain_values,
 )
 from pyplay.planning.record.item_recorder import uses_result
 from pyplay.tasks.predictions import LACKS
@@ -44,13 +44,16 @@ if TYPE_CHECKING:
 def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgement: Judgement) -> Result:
     """Create the item's step from the probe's `answer`, record its effects, and return the item's result."""
     refuse_ahead()  # an item that was started early gives up here and runs in its turn, so effects stay in order
-    verdict, cause = judgement.verdict, judgement.cause
-    draft.answer, draft.cause = answer, cause
+    verdict = judgement.verdict
+    cause = judgement.cause
+    draft.answer = answer
+    draft.cause = cause
     if verdict is Verdict.UNDECIDED:  # `refuse` raises an error, on which the caller leaves the item to the apply
         Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
     if verdict is Verdict.FAILURE:
-        if not judgement.lacks and (stale := draft.probe.stale_source()) is not None:  # it may not be built yet
-            Unknown(f"{stale.reason}; currently: " + judgement.problem.partition("\n")[0]).refuse()
+        unknown_source = None if judgement.lacks else draft.probe.unknown_source()
+        if unknown_source is not None:  # its `src` may not be built yet
+            Unknown(f"{unknown_source.reason}; currently: " + judgement.problem.partition("\n")[0]).refuse()
         return _conclude_failure(draft, answer, judgement)
     if verdict is Verdict.READ:
         return _conclude_read(draft, args, answer, cause)
@@ -60,20 +63,22 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     if answer.get("skipped") and verdict is Verdict.ACTION:  # it has no check mode, so the apply has nothing to compare
         draft.recorder.calls.clear()
     harmless = verdict is Verdict.ACTION and draft.is_harmless(args)
-    diffs, transfer = draft.probe.current_diffs(answer), draft.probe.transfer
-    draft.step = step = draft.new_step(
-        verdict, settled=not reason, reason=reason, harmless=harmless, diffs=diffs, transfer=transfer
+    diffs = draft.probe.current_diffs(answer)
+    step = draft.new_step(
+        verdict, settled=not reason, reason=reason, harmless=harmless, diffs=diffs, transfer=draft.probe.transfer
     )
     # A file that looks right now must still be written, if an earlier task removes its directory.
-    if cause and (gone := recreated(step.resources, draft.probe.forecast)):
-        draft.step = step = replace(step, verdict=Verdict.CHANGE, recreated=gone)
+    gone = recreated(step.resources, draft.probe.forecast) if cause else ()
+    if gone:
+        step = replace(step, verdict=Verdict.CHANGE, recreated=gone)
+    draft.step = step
     if harmless:
         # `shell: make > log` with `changed_when: false` counts as no change, but a later `cat log` cannot run yet.
         draft.mark_unseen(args)
         draft.effects.add_refreshed(step)
     else:
         draft.effects.add_planned(step, args)
-        draft.probe.expect(draft.probe.outlook.resources)
+        draft.probe.expect(draft.probe.expected_work.resources)
     return _result_of(draft, step, verdict, args, answer)
 
 
@@ -106,22 +111,23 @@ def _result_of(draft: ItemDraft, step: Step, verdict: Verdict, args: ModuleOptio
 
 def _drop_unknown_values(draft: ItemDraft, cause: str) -> str:
     """Take from the recorded calls what cannot be known yet. Return why the step is unsettled, or ""."""
-    probe, recorder = draft.probe, draft.recorder
-    outdates_own_answer = probe.unsure  # as `apt` does with `update_cache`
-    stale_source = probe.stale_source()  # an earlier task may write its `src` on the controller
+    probe = draft.probe
+    recorder = draft.recorder
+    changes_own_input = probe.unsure  # as `apt` does with `update_cache`
+    unknown_source = probe.unknown_source()  # an earlier task may write its `src` on the controller
     if probe.unknown_content is None:
-        probe.unknown_content = stale_source
+        probe.unknown_content = unknown_source
     if probe.unknown_content is not None:
         recorder.map_resources(without_known_content)
-    probe.outlook = probe.in_turn(recorder.resources) if cause else InTurn(tuple(recorder.resources))
+    probe.expected_work = probe.in_turn(recorder.resources) if cause else InTurn(tuple(recorder.resources))
     if cause:
-        recorder.map_resources(partial(without_stale_values, forecast=probe.forecast, unsure=outdates_own_answer))
+        recorder.map_resources(partial(without_uncertain_values, forecast=probe.forecast, unsure=changes_own_input))
     if probe.unknown_content is not None:
         return probe.unknown_content.reason
     if writer := overwriting_task(recorder.resources, probe.forecast):
         conflict = "it writes the whole file, so the two tasks may undo each other's changes in every run"
         return f"what '{writer}' does: {conflict}"
-    if outdates_own_answer and cause == draft.item.task.label:
+    if changes_own_input and cause == draft.item.task.label:
         return "what the task itself does first, such as refreshing package lists"
     return f"what '{cause}' does" if cause else ""
 

@@ -1,14 +1,14 @@
-"""Turn the answer of a *probe*, which is a module call in check mode, into a prediction.
+"""Turn the answer of a probe into a prediction.
 
 The probe sees the host as it is now, but the task will run after the plan's earlier tasks. Say that one task installs
-nginx, and the next starts it. The probe of the second fails, because there is no such service yet. The `Forecast`
+nginx, and the next starts it. The probe of the second fails, because there is no such service yet. The forecast
 holds what the earlier tasks will change, and so tells that failure from one that the real run would have, too.
 
-`judge` gives the verdict. If an earlier task may affect it, that task is its *cause*, and the step is *unsettled*. The
-functions after it correct the details of such a step.
+`judge` gives the verdict. If an earlier task may affect it, `Judgement.cause` names that task, and the step is
+unsettled. The functions after it correct the details of such a step.
 
-A *resource* is a file, package or the like that the probe reports, with its attributes `before` and `after` the task.
-None means that it does not exist then. A query of the forecast returns the name of the responsible task, or "".
+A resource has its attributes `before` and `after` the task. None means that it does not exist then. A query of the
+forecast returns the name of the responsible task, or "".
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def judge(
     """
     managed = [resource for resource in resources if resource.change is not Change.READ]
     changes = any(resource.changes for resource in managed)
-    cause = _task_that_disturbs(resources, forecast)
+    cause = _task_that_affects(resources, forecast)
     if not cause and unsure:
         cause = task.label
     if not cause and not managed:  # only its arguments tell what it depends on
@@ -86,7 +86,7 @@ def judge(
         return Judgement(Verdict.FAILURE, problem=problem, lacks=needed)
     if changes:
         return Judgement(Verdict.CHANGE, cause)
-    if answer.get("failed"):  # the cause may mend that, and the probe has not said what would change then
+    if answer.get("failed"):  # the earlier task may fix that, and the probe has not said what would change then
         return Judgement(Verdict.ACTION if answer.get("changed") else Verdict.UNDECIDED, cause)
     if answer.get("skipped") and not managed and not is_really_skipped(task, args):  # it has no check mode
         return Judgement(Verdict.ACTION)
@@ -94,11 +94,11 @@ def judge(
     return Judgement(Verdict.ACTION if acts else Verdict.NONE, cause)
 
 
-def _task_that_disturbs(resources: Sequence[Resource], forecast: Forecast) -> str:
+def _task_that_affects(resources: Sequence[Resource], forecast: Forecast) -> str:
     """Return the name of an earlier task that may change one of `resources`, or what they are made from."""
     if not forecast.first:  # no earlier task changes anything
         return ""
-    return forecast.task_with_mark(OPAQUE) or first_cause(map(forecast.disturbs, resources))
+    return forecast.task_with_mark(OPAQUE) or first_cause(map(forecast.may_affect, resources))
 
 
 def _task_that_provides(lacks: Any, forecast: Forecast) -> str:
@@ -138,24 +138,25 @@ def _may_be_created(needed: ResourceId, forecast: Forecast) -> bool:
     return forecast.provides(needed)
 
 
-def without_stale_values(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resource:
+def without_uncertain_values(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resource:
     """Return `resource` with those future values marked as unknown that an earlier task may make wrong.
 
-    These are the `derived` values, which follow from the host's present state. The `moving` ones, such as a latest
-    version, stay unless a task changes the resource or a file that determines them, such as a package list.
+    Those in `resource.derived` follow from the host's present state, so they always become unknown. Those in
+    `resource.moving`, such as a package's latest version, do only if a task changes the resource or a file that
+    determines them, such as a package list.
     """
     if resource.after is None:
         return resource
     writes = set(resource.writes)
     sources = replace(resource, reads=tuple(path for path in resource.reads if path not in writes))
-    stale = set(resource.derived)
-    if unsure or forecast.disturbs(sources):
-        stale.update(resource.moving)
-    moving = tuple(name for name in resource.moving if name not in stale)
+    uncertain = set(resource.derived)
+    if unsure or forecast.may_affect(sources):
+        uncertain.update(resource.moving)
+    moving = tuple(name for name in resource.moving if name not in uncertain)
     if not resource.changes:
         return replace(resource, moving=moving)
-    after = {name: value for name, value in resource.after.items() if name not in stale}
-    return replace(resource, after=after, moving=moving, derived=(), unknown=(*resource.unknown, *sorted(stale)))
+    after = {name: value for name, value in resource.after.items() if name not in uncertain}
+    return replace(resource, after=after, moving=moving, derived=(), unknown=(*resource.unknown, *sorted(uncertain)))
 
 
 def without_known_content(resource: Resource) -> Resource:
@@ -180,10 +181,10 @@ def recreated(resources: Iterable[Resource], forecast: Forecast) -> tuple[Resour
 
 
 def content_diffs(diff: object) -> tuple[Mapping[str, Any], ...]:
-    """Return those parts of a result's `diff` whose two sides differ."""
-    parts: list[Any] = diff if is_list(diff) else [diff]
-    # The two defaults differ, so that a part with neither side, such as a `prepared` text, is kept.
-    differing = [part for part in parts if part and is_map(part) and part.get("before", 0) != part.get("after")]
+    """Return those of a result's diffs whose two sides differ. `diff` may be one diff or a list."""
+    diffs: list[Any] = diff if is_list(diff) else [diff]
+    # The two defaults differ, so that a diff with neither side, such as a `prepared` text, is kept.
+    differing = [each for each in diffs if each and is_map(each) and each.get("before", 0) != each.get("after")]
     return tuple(map(to_stored, differing))
 
 

@@ -2,7 +2,7 @@
 
 Say that one task sends `no ntp server 192.0.2.1`, and the next wants `ntp server 192.0.2.1`. The second finds its line
 there now, so its probe has no commands. An apply would stop before it, and leave the device without the line. Such a
-task is therefore left undecided, and its entry shows its arguments.
+task is therefore left undecided, and the plan shows its arguments.
 
 The same goes for `ip http server` before `no ip http server`, and for a port that both tasks shut or enable.
 """
@@ -31,7 +31,10 @@ class RemovedLines:
 
     def __init__(self, journal: ForecastLog, device: str) -> None:
         self._journal = journal
-        self._removed, self._set, self._switched = (f"{what} of {device}" for what in ("removals", "lines", "ports"))
+        # The names of three forecasts. Their marks are the lines that are removed, all lines, and the switched ports.
+        self._removed = f"removals of {device}"
+        self._set = f"lines of {device}"
+        self._switched = f"ports of {device}"
 
     def add(self, task: str, commands: object) -> None:
         """Note what `task` removes with `commands`, which may also be its arguments."""
@@ -42,12 +45,17 @@ class RemovedLines:
                 self._journal.add(name, Effect(task=task, marks=tuple(marks)))
 
     def remover_of(self, arguments: object, commands: object) -> str:
-        """Return an earlier task that removes something which `arguments` ask for, or "". They now yield `commands`."""
-        lines, forecast = _lines(arguments), self._journal.forecast
+        """Return an earlier task that undoes something which `arguments` ask for, or "".
+
+        `commands` are what a task with these arguments would send to the device as it is now.
+        """
+        lines = _lines(arguments)
+        forecast = self._journal.forecast
         asked = {line.removeprefix("set ") for line in lines}
         for line, task in forecast(self._removed).marks.items():
             if _is_asked_for(line, asked):
                 return task
+        # A `no …` that is not among the commands has nothing to remove now, but an earlier task may set that line.
         negated = sorted(line.removeprefix("no ") for line in lines - _lines(commands) if line.startswith("no "))
         if setter := forecast(self._set).task_with_mark(*negated):
             return setter
@@ -67,7 +75,7 @@ def _switched_ports(lines: Collection[str]) -> list[str]:
 
 
 def _is_asked_for(removed: str, asked: Collection[str]) -> bool:
-    """Whether one of the texts `asked` is the `removed` line, begins with it, or is a part that names it."""
+    """Whether a text in `asked` is the `removed` line, begins with it, or is its last word or the end of its path."""
     last_word = re.split(r"[ /=]", removed)[-1]  # a resource module has only the `20` of `vlan 20`
     if last_word in asked:
         return True

@@ -1,4 +1,4 @@
-"""Add to a step what its entry needs to name its arguments. An apply compares none of this.
+"""Add to a step what a plan needs to show its arguments. An apply compares none of this.
 
 An undecided loop has no arguments, since `{{ item }}` cannot be rendered, but its other options can. And a third-party
 module that has not run has not said which of its options are secret, so its source is read for that.
@@ -51,12 +51,16 @@ def _shown_keywords(item: ItemRun) -> dict[str, Any]:
 
     The environment stays as it is written, since that is how a secret is usually given to a command.
     """
-    task, traits = item.task, traits_of(item.task.resolved_action)
+    task = item.task
     keywords: dict[str, Any] = {}
-    if task.become_user and task.become is not False and (user := _shown(item, task.become_user)) != "root":
-        keywords["become_user"] = user
-    if traits.runs_command and (layers := [_as_written(layer) for layer in task.environment if layer]):
-        keywords["environment"] = layers[0] if len(layers) == 1 else layers
+    if task.become_user and task.become is not False:
+        user = _shown(item, task.become_user)
+        if user != "root":
+            keywords["become_user"] = user
+    if traits_of(task.resolved_action).runs_command:
+        layers = [_as_written(layer) for layer in task.environment if layer]  # of the play, the blocks and the task
+        if layers:
+            keywords["environment"] = layers[0] if len(layers) == 1 else layers
     return keywords
 
 
@@ -88,8 +92,8 @@ def no_log_options(source: bytes) -> dict[str, bool]:
         return {}
     options: dict[str, bool] = {}
     for node in nodes:
-        for name, value in _members(node).items():
-            spec = _members(value)
+        for name, value in _keys_and_values(node).items():
+            spec = _keys_and_values(value)
             if "no_log" not in spec:
                 continue
             is_false = isinstance(spec["no_log"], ast.Constant) and not spec["no_log"].value
@@ -98,8 +102,8 @@ def no_log_options(source: bytes) -> dict[str, bool]:
     return options
 
 
-def _members(node: ast.AST) -> Mapping[str, ast.expr]:
-    """Return the members of `dict(a=…)`, `spec.update(a=…)`, `{"a": …}` or `spec["a"] = …`."""
+def _keys_and_values(node: ast.AST) -> Mapping[str, ast.expr]:
+    """Return the keys and values of `dict(a=…)`, `spec.update(a=…)`, `{"a": …}` or `spec["a"] = …`."""
     match node:
         case ast.Call(keywords=keywords):
             return {keyword.arg: keyword.value for keyword in keywords if keyword.arg}

@@ -1,4 +1,4 @@
-"""In a worker, sum up all that decides what an action or an undecided item does, as its *signature*.
+"""In a worker, make a `Signature`: a digest of all that decides what an action or an undecided item does.
 
 `standing` compares signatures with those of the last apply. So a signature covers more than a command line:
 
@@ -7,8 +7,8 @@
       environment: {TZ: UTC}
       when: usage.stdout | int > limit  # the condition, and the value of `limit`
 
-What cannot be rendered before the apply counts as it is written, with the variables that it names. An item whose
-unrendered part calls a lookup gets no digest, and so is always listed.
+What cannot be rendered before the apply counts as it is written, with the variables that it names. If such a text
+calls a lookup, the item gets no digest, and so is always listed.
 """
 
 from __future__ import annotations
@@ -63,20 +63,20 @@ async def signature_of(recorder: ItemRecorder, step: Step | None, remote: TaskRe
     An item needs one if it may be a standing one, or if it gives such an item a value that only the apply will know.
     """
     item = recorder.item
-    may_stand = step is not None and _may_stand(item, step)
+    may_stand = step is not None and _may_be_standing(item, step)
     if not (may_stand or _sets_unknown_value(item, step)):
         return None
-    sources = _Sources(item)
+    variables = _NamedVariables(item)
     try:
-        parts = [item.task.resolved_action, _written_parts(item, step, sources)]
+        inputs_of_item = [item.task.resolved_action, _task_inputs(item, step, variables)]
         if step and step.verdict is not Verdict.READ and contacts_host(item.task):
-            parts += [step.scope, await _login_and_environment(recorder, remote), _code(item)]
+            inputs_of_item += [step.scope, await _login_and_environment(recorder, remote), _code(item)]
     except (_UnreadableError, AuthorError, BlockingLookup, OSError, RecursionError):
         return Signature(recorder.position, digest="")
-    digest = hashlib.sha256(ascii([parts, sorted(sources.values.items())]).encode()).hexdigest()
+    digest = hashlib.sha256(ascii([inputs_of_item, sorted(variables.values.items())]).encode()).hexdigest()
     names = {name for condition in item.task.when for name in _names_in(item, condition, bare=True)}
-    names |= sources.names
-    return Signature(recorder.position, digest, may_stand, frozenset(names), frozenset(sources.unknown_names))
+    names |= variables.names
+    return Signature(recorder.position, digest, may_stand, frozenset(names), frozenset(variables.unknown_names))
 
 
 def _sets_unknown_value(item: ItemRun, step: Step | None) -> bool:
@@ -85,9 +85,10 @@ def _sets_unknown_value(item: ItemRun, step: Step | None) -> bool:
     return bool(item.task.register) and not step.settled and (step.verdict is Verdict.READ or step.is_uncertain)
 
 
-def _may_stand(item: ItemRun, step: Step) -> bool:
-    """Whether `step` is an action or undecided, and nothing shows that it has work which it does not always have."""
-    task, args = item.task, item.arguments or item.task.args
+def _may_be_standing(item: ItemRun, step: Step) -> bool:
+    """Whether `step` may be standing: it is an action or undecided, and shows no change, removal or missing file."""
+    task = item.task
+    args = item.arguments or task.args
     action = traits_of(task.resolved_action)
     if step.verdict not in (Verdict.ACTION, Verdict.UNDECIDED):
         return False
@@ -106,16 +107,16 @@ def _may_stand(item: ItemRun, step: Step) -> bool:
     return not (has_found_work or action.fence)
 
 
-def _written_parts(item: ItemRun, step: Step | None, sources: _Sources) -> list[Any]:
-    """Return the item's arguments, conditions and keywords. `sources` gets the variables of the unrendered ones."""
+def _task_inputs(item: ItemRun, step: Step | None, variables: _NamedVariables) -> list[Any]:
+    """Return the item's arguments, conditions and keywords. `variables` gets the variables of the unrendered ones."""
     task = item.task
     is_uncertain = step is not None and step.is_uncertain
     when = task.when if is_uncertain else ()  # a condition that is known to hold decides nothing more
     break_when = task.loop_control.break_when if task.loop_control else ()
-    sources.add_conditions([*when, *break_when])
+    variables.add_conditions([*when, *break_when])
     result_conditions = task.changed_when, task.failed_when, task.until
     for conditions in result_conditions:
-        sources.add_conditions(conditions, without=task.register)  # these read the item's own result
+        variables.add_conditions(conditions, without=task.register)  # these read the item's own result
 
     unrendered: list[Any] = [getattr(task, keyword) for keyword in _KEYWORDS]
     if item.arguments is None or unknown_in(item.arguments) is not None:
@@ -124,7 +125,7 @@ def _written_parts(item: ItemRun, step: Step | None, sources: _Sources) -> list[
         unrendered.append(task.delegate_to)
     if is_uncertain and task.loop is not None and not item.item_vars:  # the items are unknown
         unrendered += [task.loop_with, task.loop]
-    sources.add_templates(unrendered)
+    variables.add_templates(unrendered)
     return _plain([item.arguments, unrendered, when, break_when, result_conditions])
 
 
@@ -141,7 +142,8 @@ async def _login_and_environment(recorder: ItemRecorder, remote: TaskRemote | No
 
 def _code(item: ItemRun) -> bytes:
     """Return the text of the item's script, or that of its module if pyplay does not ship it."""
-    task, args = item.task, item.arguments or {}
+    task = item.task
+    args = item.arguments or {}
     action = traits_of(task.resolved_action)
     if action.is_third_party:
         module = item.context.names.find(task.action, roles=task.role_paths, collections=task.collections)
@@ -154,7 +156,8 @@ def _code(item: ItemRun) -> bytes:
     except ValueError:
         words = []
     templar = item.templar()
-    if not words or (path := find_file(templar.search_path, templar.basedir, "files", words[0])) is None:
+    path = find_file(templar.search_path, templar.basedir, "files", words[0]) if words else None
+    if path is None:
         raise _UnreadableError
     return _file_digest(path)
 
@@ -180,11 +183,12 @@ def _names_in(item: ItemRun, text: object, *, bare: bool) -> tuple[str, ...]:
     return _analyzed(item.base.environment.jinja, str.__str__(text), bare=bare and not is_template(text)).names
 
 
-class _Sources:
+class _NamedVariables:
     """The variables that the unrendered texts of `item` name, and those that their values name in turn."""
 
     def __init__(self, item: ItemRun) -> None:
-        self._item, self._scope = item, item.templar().scope
+        self._item = item
+        self._scope = item.templar().scope
         self.values: dict[tuple[str, str], Any] = {}  # by the variable and the text that names it
         self.names = set[str]()
         self.unknown_names = set[str]()
@@ -219,16 +223,16 @@ class _Sources:
                 self.values[name, text] = "(undefined)"
                 continue
             if name == "ansible_facts" or (is_map(value) and "changed" in value):
-                value = _named_parts(value, text)
+                value = _keys_named_in(value, text)
             if unknown_in(value) is not None:
                 self.unknown_names.add(name)
             self.values[name, text] = [_plain(value)]
             self.add_templates(value)
 
 
-def _named_parts(value: Any, text: str) -> Any:
+def _keys_named_in(value: Any, text: str) -> Any:
     """Return the keys of facts or of a result that occur in `text`, if any do. Others, such as times, always differ."""
     if not is_map(value):
         return value
-    named = {key: _named_parts(member, text) for key, member in value.items() if str(key) in text}
+    named = {key: _keys_named_in(member, text) for key, member in value.items() if str(key) in text}
     return named or value

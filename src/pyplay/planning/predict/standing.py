@@ -1,7 +1,7 @@
 """In the controller, find the *standing* steps of a plan: those that are just as in their host's last apply.
 
 A mail role may run twenty `postconf` commands in every apply. The plan's text counts them in one line, so that the one
-which a commit has changed stands out. The evidence is each step's signature (see `signatures`), which the last
+which a commit has changed stands out. The evidence is each step's digest (see `signatures`), which the last
 successful apply has left in the ledger.
 
 A step is also new if it follows from a new one. The restart after a changed file is listed, although the last apply
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 
 class _Origin(NamedTuple):
-    """The task behind a variable, a notification or an include: its signatures, and whether it does anything new."""
+    """The task that has set a variable, notified a handler or included tasks: its digest, and whether it is new."""
 
     digest: str = ""
     is_new: bool = False
@@ -58,7 +58,8 @@ class StandingSteps:
     """
 
     def __init__(self, applied: AppliedSteps, owing: Collection[str]) -> None:
-        self._applied, self._owing = applied, owing
+        self._applied = applied
+        self._owing = owing
         self._hosts: defaultdict[str, _Host] = defaultdict(_Host)
         self._shared: dict[str, _Origin] = {}  # the variables that a task sets for other hosts, as with `run_once`
 
@@ -66,7 +67,7 @@ class StandingSteps:
         """Return the steps of `result` with their signatures, and with the standing ones marked."""
         host = self._hosts[result.host]
         signatures = result.attachments.signatures if result.attachments else ()
-        by_item = {signature.item: self._completed(task, host, signature) for signature in signatures}
+        by_item = {signature.item: self._with_dependencies(task, host, signature) for signature in signatures}
         candidates = {signature.item for signature in signatures if signature.may_stand}
         steps = [
             self._marked(result.host, step, by_item[step.item]) if step.item in candidates else step
@@ -75,7 +76,8 @@ class StandingSteps:
 
         is_new = any(step.is_new for step in steps) or any(each.is_new for each in by_item.values())
         host.has_new_step = host.has_new_step or any(step.is_new for step in steps)
-        origin = host.latest = _Origin(_digest([each.digest for each in by_item.values()]), is_new)
+        origin = _Origin(_digest([each.digest for each in by_item.values()]), is_new)
+        host.latest = origin
         variables = self._shared if task.run_once or task.delegate_facts else host.variables
         variables.update(dict.fromkeys(names_set_by(result), origin))
         if result.includes and steps:
@@ -89,8 +91,8 @@ class StandingSteps:
         for handler in handlers:
             host.handlers[handler.address] = host.handlers.get(handler.address, False) or is_new
 
-    def _completed(self, task: Task, host: _Host, signature: Signature) -> _Origin:
-        """Return `signature` with those of the tasks that it depends on, and whether one of these is new."""
+    def _with_dependencies(self, task: Task, host: _Host, signature: Signature) -> _Origin:
+        """Combine `signature` with those of the tasks that the item depends on. It is new if one of them is."""
         if not signature.digest:
             return _Origin(is_new=True)
         address = stable_address(task.address)

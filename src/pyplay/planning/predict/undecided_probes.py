@@ -1,9 +1,9 @@
 """Look at the files that an undecided step would manage, so that an apply notices if they change after the plan.
 
-A `copy` with `when: check.rc == 0` is *undecided*: the plan cannot tell whether it runs. If somebody edits its `dest`
+A `copy` with `when: check.rc == 0` is undecided: the plan cannot tell whether it runs. If somebody edits its `dest`
 after the review, the apply must still not overwrite that edit unnoticed.
 
-These *probes* predict nothing. They see the host as it is now, render no template, and run no lookup that may have side
+These probes predict nothing. They see the host as it is now, render no template, and run no lookup that may have side
 effects.
 """
 
@@ -21,7 +21,7 @@ from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.forecast import ABSENT, SILENT, Effect, Forecast
 from pyplay.planning.model.steps import CONTROLLER, Call
-from pyplay.planning.model.traits import ways_in
+from pyplay.planning.model.traits import paths_to_follow
 from pyplay.planning.model.values import to_stored
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
@@ -72,7 +72,8 @@ async def with_probes(step: Step, probe: ItemProbe) -> Step:
 
 
 async def _probed(step: Step, probe: ItemProbe) -> Step:
-    item, claimant = probe.recorder.item, probe.recorder.claimant
+    item = probe.recorder.item
+    claimant = probe.recorder.claimant
     call = extra_call(probe, item.templar(), item.arguments or {}, diff=False)
     source_may_change = probe.journal.forecast(CONTROLLER).first  # an earlier task writes on the controller
     probes = await _observe(call, probe.forecast, reads_source=not source_may_change)
@@ -80,7 +81,7 @@ async def _probed(step: Step, probe: ItemProbe) -> Step:
         return step
     # What a host reports counts against its quota of the controller's memory.
     item.context.quota_of(item.host).keep(sum(cost_of_keeping(each.resources) for each in probes))
-    # The *route* is the connection and become options. The apply needs them to look at the same files again.
+    # The apply needs the route to look at the same files again.
     claimant.take_route(*await call.remote.route())
     return replace(step, probes=probes, route=claimant.route)
 
@@ -118,7 +119,7 @@ async def _observe(call: ActionCall, forecast: Forecast, *, reads_source: bool) 
 
     async def probe(_proceed: SendCall, sent: RemoteCall) -> Result:
         remote, name, args, options = sent
-        terms = Terms(predicted=forecast.links_along(ways_in(args)), is_probe=True, identify=True)
+        terms = Terms(predicted=forecast.links_along(paths_to_follow(args)), is_probe=True, identify=True)
         finding = await examine(remote, name, args, terms, **options)
         if finding.resources and finding.machine and not finding.result.get("failed"):
             binding = finding.machine["binding"]  # identifies the connection over which it was reported
@@ -134,7 +135,7 @@ async def _observe(call: ActionCall, forecast: Forecast, *, reads_source: bool) 
             await action_of(call.task.resolved_action)(call)
         else:
             # Only the file's present state matters, so any content will do.
-            place = {name: args[name] for name in ("dest", "follow", "force") if name in args}
+            destination = {name: args[name] for name in ("dest", "follow", "force") if name in args}
             basename = str(args.get("src", "")).rpartition("/")[2]  # the file's name if `dest` is a directory
-            await put_content(call, place, Content.of(b""), name=basename, source="")
+            await put_content(call, destination, Content.of(b""), name=basename, source="")
     return tuple(probes)

@@ -1,10 +1,11 @@
-"""Make the step of an item that is *undecided*: only the apply can tell whether it runs, or with which arguments.
+"""Make the step of an item that is undecided: only the apply can tell whether it runs, or with which arguments.
 
 Take a task with `when: migration.rc == 0`, after a command that the plan has not run. Later tasks must be planned so
 that they are right in both cases. So its result and the variables that it may set become unknown, its handlers may run,
-and the worst that it can do goes into the *forecast* of changes.
+and the worst that it can do goes into the forecast.
 
-The step is *open-ended* if not even that much can be listed, as for `include_tasks: "{{ migration.stdout }}.yml"`.
+Of `include_tasks: "{{ migration.stdout }}.yml"`, not even that much is known. Its step gets `open_ended`, and the apply
+runs the included tasks without comparing them with the plan.
 """
 
 from __future__ import annotations
@@ -51,7 +52,8 @@ def leave_undecided(
     certain to get as far as the item's `when`.
     """
     refuse_ahead()  # an item that was started early gives up here and runs in its turn, so effects stay in order
-    item, task = draft.item, draft.item.task
+    item = draft.item
+    task = item.task
     action = traits_of(task.resolved_action)
     draft.try_rendering_arguments()
     args: ModuleOptions = item.arguments or {}
@@ -60,8 +62,9 @@ def leave_undecided(
     # An include that is not loaded, or variables whose names are unknown, may change any later task.
     open_ended = variables is None and (action.is_include_or_meta or action.is_set_fact or action.is_include_vars)
     affects_later_tasks = open_ended or action.regroups  # `add_host` and `group_by` change the inventory
+    # `harmless`: the step counts as no change, whether or not it runs.
     harmless = not affects_later_tasks and (not contacts_host(task) or draft.is_harmless(args))
-    # An apply lets a harmless step only read from a device. So what may send more must be listed.
+    # An apply lets such a step only read from a device. So what may send more must be listed.
     on_device = draft.recorder.may_reach_device() and not (harmless and _only_reads_device(task, args))
     if on_device:
         harmless = False
@@ -125,7 +128,7 @@ def _only_reads_device(task: Task, args: ModuleOptions) -> bool:
 
 
 def _may_report_change(draft: ItemDraft, args: ModuleOptions, *, harmless: bool) -> bool:
-    """Whether an undecided item may report `changed`, and so notify its handlers. Even a harmless one may."""
+    """Whether an undecided item may report `changed`, and so notify its handlers. Even one that is `harmless` may."""
     task = draft.item.task
     if traits.never_changed(task):
         return False
