@@ -173,9 +173,11 @@ class FirstCheck:
             may_have_acted = step.verdict is Verdict.ACTION or (step.verdict is Verdict.FAILURE and not result.halts)
             may_change_anything = any(resource.opaque for resource in changed) or (may_have_acted and not changed)
             # Hosts with a local connection usually stand for different things, and do not affect each other.
-            is_local_host = step.scope == CONTROLLER and not result.delegate and result.host not in LOCALHOST_NAMES
+            has_local_connection = (
+                step.scope == CONTROLLER and not result.delegate and result.host not in LOCALHOST_NAMES
+            )
             if machine_id in self._waiting_ids:
-                marks = (OPAQUE,) if may_change_anything and not is_local_host else ()
+                marks = (OPAQUE,) if may_change_anything and not has_local_connection else ()
                 self._effects[machine_id].add(Effect(task=task.label, resources=changed, marks=marks))
                 self._handled.update((machine_id, resource.id) for resource in step.resources)
             self._handled.update((resource.endpoint, resource.id) for resource in managed if resource.endpoint)

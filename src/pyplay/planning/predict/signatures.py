@@ -108,7 +108,7 @@ def _may_be_standing(item: ItemRun, step: Step) -> bool:
 
 
 def _task_inputs(item: ItemRun, step: Step | None, variables: _NamedVariables) -> list[Any]:
-    """Return the item's arguments, conditions and keywords. `variables` gets the variables of the unrendered ones."""
+    """Return the item's arguments, conditions and keywords. `variables` collects what the unrendered ones name."""
     task = item.task
     is_uncertain = step is not None and step.is_uncertain
     when = task.when if is_uncertain else ()  # a condition that is known to hold decides nothing more
