@@ -21,9 +21,9 @@ from pyplay.planning.remove.orphans.evidence import Evidence, Reason, judge
         (Evidence(is_in_play=False, is_evaluated=True), False, "it was recorded without its inventory sources"),
         (Evidence(is_evaluated=True, has_record=False), False, Reason.NO_RECORD),
         (Evidence(task_exists=False, has_record=False), True, Reason.TASK_IS_GONE),
-        (Evidence(gap="missing", task_exists=False), False, "missing"),
-        (Evidence(gap="missing", is_evaluated=True), False, "missing"),
-        (Evidence(gap="missing", is_in_play=False, has_same_sources=True), False, "missing"),
+        (Evidence(doubt="missing", task_exists=False), False, "missing"),
+        (Evidence(doubt="missing", is_evaluated=True), False, "missing"),
+        (Evidence(doubt="missing", is_in_play=False, has_same_sources=True), False, "missing"),
     ],
 )
 def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):

@@ -131,7 +131,7 @@ def test_a_missing_file_counts_only_once_git_shows_it_deleted(pyplay):
     check(judged(pyplay, "-ia,"), dict.fromkeys([*sources, "of_glob"], Reason.NOT_ASKED_FOR))
 
 
-def test_a_group_that_has_vanished_is_not_empty(pyplay):
+def test_a_group_that_is_missing_is_not_empty(pyplay):
     pyplay.write({"inv": "[web]\na\n[web:vars]\ninline=1\n", "group_vars/web.yml": "of_file: true"})
     conditions = {
         "member": "'web' in group_names", "listed": "groups.web | default([]) | length > 0",
@@ -324,7 +324,7 @@ def test_a_vars_file_with_a_mistyped_new_name_is_not_deleted(pyplay):
     check(judged(pyplay, "-ia,"), {"b": Reason.NOT_ASKED_FOR})
 
 
-def test_what_an_inventory_script_leaves_out_has_vanished(pyplay):
+def test_what_an_inventory_script_leaves_out_counts_as_missing(pyplay):
     def script(web, **variables):
         groups = {"base": ["a", "b"], "never": [], "parent": {"children": ["web", "never"]}}
         groups["web"] = {"hosts": web, "vars": {"inline": 1}}

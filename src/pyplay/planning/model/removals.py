@@ -1,6 +1,6 @@
-"""A *removal* describes what happens to one recorded resource when tasks stop managing it.
+"""A removal says what happens to one recorded resource when its claims end, because tasks no longer manage it.
 
-Its claims then *end*. Despite the name, the resource may also be restored or kept: its `Disposition` says which.
+Despite the name, the resource may also be restored or kept: its `Disposition` says which.
 
 The package `remove` makes and carries out these values. They are defined here because a plan stores and shows them.
 """
@@ -37,9 +37,10 @@ class Disposition(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Neighbours:
-    """The resources that a removal must preserve. `kinds` holds the kind of each, by its identity.
+    """The managed resources that a removal must preserve, such as the other managed lines of the same file.
 
-    All removals in one file share one object, so that plans and calls hold the list only once.
+    `kinds` holds the kind of each, by its identity. All removals in one file share one object, so that plans and
+    calls hold the list only once.
     """
 
     kinds: Mapping[str, str] = field(default_factory=dict[str, str])
@@ -60,14 +61,15 @@ class Decision:
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
         kept: The digests under which the ledger stores the undo data, oldest first.
-        heir: A new claim that keeps the resource for as long as another resource needs it.
+        heir: If the resource is kept because another one needs it, the new claim that ties it to that one. A
+            directory is thus kept for a managed file in it, and goes when the file goes.
         neighbours: The resources that must be preserved: other parts of the same file, or services that this
             resource may provide.
         with_data: Whether the resource is removed even if it holds data.
         force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
         sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.
         returns: Whether an undo brings the resource back, after a task, a prune or a destroy has taken it away.
-        remains: Whether a forgotten resource is still on its host, so that the ledger keeps it as *left*.
+        remains: Whether a forgotten resource is still on its host, so that the ledger marks it as left.
         revoked: For a user who stays, the appended groups that no task asks for any more. Nothing else is restored.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
@@ -203,13 +205,13 @@ def by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Orphans:
-    """The part of a plan that covers resources whose claims have ended.
+    """What a plan says about the resources whose claims have ended.
 
     `prunes` is true with `--prune`. Otherwise an apply carries out only the `RELEASE` removals, which do not touch any
     host. `notes` explain what could not be decided.
 
-    `unwanted` has the host and `Claim.order` of each claim that the project does not want, even if it stays for the
-    sake of a newer checkout.
+    `unwanted` has the host and `Claim.order` of each claim that the project does not want. That includes the claims
+    which stay only because a newer git checkout has asked for their resources.
 
     `destroy_command` and `forget_command` begin the commands for the resources that remain. With `defers_handlers`,
     the handlers only become pending.
@@ -293,13 +295,17 @@ class RemovalAnswer:
         return self.status in (Status.DONE, Status.GONE)
 
     def worded_for(self, removal: Removal) -> RemovalAnswer:
-        """Return this answer with all that may be said about `removal` in its `reason`."""
+        """Return this answer with its `quote` moved into its `reason`, or dropped if `removal` has a secret."""
         if not self.quote:
             return self
         if removal.is_secret:
             return replace(self, reason=self.reason or "(hidden: it may contain a secret)", quote="")
-        return replace(self, reason=f"{self.reason}: {self.quote}" if self.reason else self.quote, quote="")
+        reason = f"{self.reason}: {self.quote}" if self.reason else self.quote
+        return replace(self, reason=reason, quote="")
 
 
 OWNER = "owner"
-"""In an action of a `Removal`: the resource's key and the action's claim, if another machine makes the removal."""
+"""A key in a lifecycle action of a `Removal`. It is set if the action must run on another machine than the removal.
+
+Its value is the resource's key and the claim to which the action belongs.
+"""

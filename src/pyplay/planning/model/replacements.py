@@ -1,4 +1,4 @@
-"""In a *replacement*, a step (a planned task or loop item) creates a resource in place of a recorded one.
+"""In a replacement, a step creates a resource in place of a recorded one.
 
 If a task with an `id` changes its `dest` from `/srv/v1` to `/srv/v2`, the step's own call only creates the new path.
 Its `Replacement` adds that the old one is removed, and whether before or after. `remove.replacements` decides that.
@@ -20,7 +20,7 @@ SPREAD_FROM = "spread_from"
 
 
 class Watch(NamedTuple):
-    """One resolved entry of `replace_triggered_by`: the task at `address`.
+    """One resolved item of `replace_triggered_by`: the task at `address`.
 
     If `key` is set, only that loop item counts. If `attribute` is set, only changes to that attribute count.
     """
@@ -44,8 +44,9 @@ class Replacement:
         watches: The changes that trigger the replacement.
         removals: Everything that is removed, in order. An apply removes nothing else for this step.
         notes: Messages that say why the replacement happens, and what is left in place.
-        reapplied: If a forced replacement that removes nothing meets a change of name in one step, the resources of
-            the former. `forced`, `sure` and `watches` are then about those, and the rest is about the change of name.
+        reapplied: Is set only if one step has two replacements at once: some resources get new names, and others are
+            forced but cannot be removed. It holds those others. `forced`, `sure` and `watches` are then about them,
+            and the other attributes are about the renamed resources.
     """
 
     resources: frozenset[ResourceId] = frozenset()

@@ -23,18 +23,22 @@ def why_irreversible(resource: Resource) -> str:
     if resource.change is Change.UPDATE and (kind.saves_nothing or resource.kept.get("recursive")):
         return "its changes to the files that are there, and what later tasks set in those again"
     can_return = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
-    is_in_file = any(each == resource.id.file for each in resource.writes)
-    return "pyplay keeps no copy of it" if resource.change is Change.REMOVE and not (can_return or is_in_file) else ""
+    is_in_file = any(path == resource.id.file for path in resource.writes)
+    if resource.change is Change.REMOVE and not can_return and not is_in_file:
+        return "pyplay keeps no copy of it"
+    return ""
 
 
 def is_saved(path: Resource) -> bool:
     """Whether the ledger gets what is needed to bring back `path`, which is removed or overwritten."""
-    kind = (path.before or {}).get("type")
-    return kind == "link" or bool(path.kept.get("content" if kind == "file" else "directory"))
+    path_type = (path.before or {}).get("type")
+    if path_type == "link":
+        return True
+    return bool(path.kept.get("content" if path_type == "file" else "directory"))
 
 
 def tasks_with_undo(plan: Plan) -> set[tuple[str, str]]:
-    """Return the host and address of each task for all of whose steps `plan` knows an undo."""
+    """Return the host and address of each task that an undo can take back whole, as far as `plan` knows."""
     steps = [(name, step) for name, host in plan.hosts.items() for step in host.steps]
     without_undo = {(name, step.address) for name, step in steps if not _has_undo(step)}
     return {(name, step.address) for name, step in steps} - without_undo

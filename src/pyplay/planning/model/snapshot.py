@@ -1,6 +1,6 @@
-"""A *snapshot* holds everything that a plan read on the controller, so that its apply can see the same inputs.
+"""The data of a snapshot: the result of each read that a plan made on the controller.
 
-Each *record* holds the result of one read, such as a file's content or a `stat` result.
+Each record holds one result, such as a file's content under the key `content /srv/site.yml`.
 
 This is the data that a plan file stores. The package `planning.snapshot` records and replays it.
 """

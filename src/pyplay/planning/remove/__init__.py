@@ -1,8 +1,7 @@
 """Remove or restore recorded resources, for `--prune`, `pyplay destroy`, `pyplay undo` and replacements.
 
-A claim *ends* when its task no longer manages the resource. A resource with no claims left is an *orphan*.
-
-Suppose that the task for `/etc/nginx/conf.d/old.conf` is deleted, and the user runs `apply --prune`:
+Suppose that the task for `/etc/nginx/conf.d/old.conf` is deleted, and the user runs `apply --prune`. The task's claim
+on the file then ends, and without another claim the file is an orphan:
 
 1. `prune_plan` asks `orphans` which claims have ended, and gets the file.
 2. `common` decides that it is removed, since pyplay made it and nothing else needs it.

@@ -1,7 +1,7 @@
-"""Add the *orphans* to a plan: the recorded resources that no task asks for any more. `pruning` removes them.
+"""Add the orphans to a plan. After the tasks of the apply, `pruning` removes them.
 
-With `--prune`, their removals are *probed*: tried on the hosts in check mode. A plan that has not seen the whole
-playbook, as with `--tags`, has no orphans. A `RELEASE` drops claims, and touches no host.
+With `--prune`, their removals are probed: tried on the hosts in check mode. A plan that has not seen the whole
+playbook, as with `--tags`, has no orphans.
 """
 
 from __future__ import annotations
@@ -64,10 +64,10 @@ def with_removals(
 ) -> Plan:
     """Return `plan` with its orphans and replacements. Removals are probed on the hosts. Raises AuthorError."""
     remover = Remover(project, console, ledger)
-    orphans, unproven = _find_orphans(remover, plan, basis, trace)
+    orphans, kept_for_doubt = _find_orphans(remover, plan, basis, trace)
     plan = _with_probed(remover, plan, basis, orphans)
     plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
-    removals = (*with_handlers(project, plays_by_host, plan.orphans.removals), *unproven)
+    removals = (*with_handlers(project, plays_by_host, plan.orphans.removals), *kept_for_doubt)
     return replace(plan, orphans=replace(plan.orphans, removals=removals))
 
 
@@ -111,7 +111,8 @@ def _probe_removals(
         probed = tuple(
             removal if kind_of(removal.key.kind).is_part else replace(removal, diff=None) for removal in probed
         )
-    probed_replaced, probed_orphans = probed[: len(replaced)], probed[len(replaced) :]
+    probed_replaced = probed[: len(replaced)]
+    probed_orphans = probed[len(replaced) :]
     return replace(orphans, removals=tuple(with_actions(probed_orphans))), probed_replaced
 
 
@@ -122,7 +123,7 @@ def _check_prevent_destroy(ledger: Ledger, removals: Sequence[Removal]) -> None:
 
 
 def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
-    """Return the orphans, and with `--prune` also the resources that no step manages but that are no proven orphans."""
+    """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt."""
     project = remover.project
     if not (restricting_option(project) or plan.undecided_plays) and plan.is_complete:
         return search_ledger(remover, plan, basis, trace)
@@ -134,21 +135,25 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
 
 
 def _earlier_suspects(ledger: Ledger, plan: Plan, stack: str) -> list[LedgerEntry]:
-    """Return the orphans that were left by the last apply of the hosts that now fail, if that has failed, too.
+    """Return the orphans that may be why hosts fail in `plan`: those that their last apply named when it failed.
 
-    A check such as `nginx -t` with `check_mode: false` refuses them in every later plan, which then finds no orphans.
+    Say that an orphaned site file makes `nginx -t` fail. If that task has `check_mode: false`, it fails in every later
+    plan, too. Such a plan is incomplete, so it cannot find the orphan itself.
     """
     wanted = LastWanted(ledger, stack)
     failed = [name for name, host in plan.hosts.items() if host.status is HostStatus.FAILED]
     last_applies = {host: wanted.latest_name(host) for host in failed}
-    suspects = {
+    suspects_by_run = {
         run.name: run.suspects for run in read_runs(ledger) if run.suspects and run.name in last_applies.values()
     }
+    if not suspects_by_run:
+        return []
 
     def is_suspect(claim: Claim) -> bool:
-        return claim.order in suspects.get(last_applies.get(claim.host, ""), ())
+        last_apply = last_applies.get(claim.host, "")
+        return claim.order in suspects_by_run.get(last_apply, ())
 
-    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values()) if suspects else ()
+    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
     return [entry for entry in entries if entry.claims and all(map(is_suspect, entry.claims))]
 
 

@@ -1,12 +1,12 @@
-"""`apply --prune`: remove the *orphans* that `prune_plan` has found, which no task asks for any more.
+"""`apply --prune`: remove the orphans that `prune_plan` has found.
 
-That happens after the tasks of the apply, and only if they have succeeded: a renamed file must not go before its
-successor is there. Each orphan is checked against the ledger again, since an undecided task may have claimed it.
+That happens after the tasks of the apply, and only if they have succeeded: the old name of a renamed file must not go
+before the new one is there. Each orphan is checked against the ledger again, since an undecided task may have claimed
+it.
 
-A handler may fail just because both files are there. Its host is then pruned first, of what an undo can bring back. The
-other removals follow only if the handler now succeeds.
-
-A `RELEASE` drops claims, and touches no host.
+There is one exception. A reload of nginx may fail just because the old and the new file are both there. If only
+handlers have failed, their hosts are first pruned of what an undo can bring back, and the handlers run again. The other
+removals follow only if the handlers now succeed.
 """
 
 from __future__ import annotations
@@ -28,7 +28,8 @@ from pyplay.report.shown import join_names
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
-    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.model import Key, LedgerEntry
+    from pyplay.ledger.resources.model import ResourceId
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.planning.remove.execute.remover import Remover
     from pyplay.run.resume.pending_handlers import ByHost
@@ -43,8 +44,8 @@ class TaskOutcome:
         code: Their exit code.
         failed: The hosts on which one of them has failed, even if it was rescued.
         incomplete: The hosts that lack a planned change, for example because a failure was rescued.
-        failed_handlers: If nothing but the last handlers has failed, those that are left to run.
-        on_mended: Is called with the hosts of those, once they have succeeded.
+        failed_handlers: If nothing but the last handlers has failed, the handlers that are still to run, by host.
+        on_mended: Is called with the hosts of `failed_handlers` once those handlers have succeeded.
         answers: What the user has given for `vars_prompt`.
     """
 
@@ -121,12 +122,12 @@ def _prune_with_retry(
 def _reversible(removals: Sequence[Removal]) -> list[Removal]:
     """Return those of `removals` that change a host, and that an undo takes back whole."""
     changing = [removal for removal in removals if removal.changes]
-    final = {each.key for each in changing if each.loss or each.contents or each.before or each.after}
+    irreversible = {each.key for each in changing if each.loss or each.contents or each.before or each.after}
     graph = Graph(changing)
     for removal in changing:
-        if removal.key in final:
+        if removal.key in irreversible:
             graph.hold_up(removal)  # a directory cannot go before such a file
-    return [removal for removal in changing if removal.key not in final and not graph.waits_for(removal)]
+    return [removal for removal in changing if removal.key not in irreversible and not graph.waits_for(removal)]
 
 
 def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collection[str], run: str) -> None:
@@ -137,9 +138,10 @@ def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collect
     for scope, group in by_scope(each for each in named if each.claim.host in failed).items():
         entries = remover.ledger.entries(scope)
         suspects += (each.entry for each in group if not _has_changed(each, entries.get(each.key), run))
-    if suspects:
+    if suspects:  # the run's record keeps them, so that a later plan which fails can name them, too
         orders = {claim.order for entry in suspects for claim in entry.claims}
-        amend(remover.ledger, run, suspects=sorted(orders.union(read_run(remover.ledger, run).suspects)))
+        orders.update(read_run(remover.ledger, run).suspects)
+        amend(remover.ledger, run, suspects=sorted(orders))
     for line in suspects_note(remover.project.request, suspects):
         remover.print_line(line)
 
@@ -181,15 +183,25 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
         planned = [_unless_gone(removal, entries.get(removal.key), run) for removal in group]
         applied = (entry for entry in entries.values() if entry.run == run and entry.attributes is not None)
         needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
-        changing = (removal for removal in planned if removal.changes)
-        for removal in changing:
-            is_needed = removal.disposition is Disposition.REMOVE and removal.key.id in needed
-            if is_needed or _has_changed(removal, entries.get(removal.key), run):
-                reason = f"{describe(removal.entry)} is no longer an orphan"
-                remover.report_deviation(removal, f"{scope} no longer matches the plan, and was not pruned: {reason}")
-                break
-        else:
+        wanted_again = _first_wanted_again(planned, entries, needed, run)
+        if wanted_again is None:
             yield from planned
+        else:
+            reason = f"{describe(wanted_again.entry)} is no longer an orphan"
+            remover.report_deviation(wanted_again, f"{scope} no longer matches the plan, and was not pruned: {reason}")
+
+
+def _first_wanted_again(
+    removals: Sequence[Removal], entries: Mapping[Key, LedgerEntry], needed: Collection[ResourceId], run: str
+) -> Removal | None:
+    """Return the first of `removals` whose resource is `needed` now, or has changed in the current `entries`."""
+    for removal in removals:
+        if not removal.changes:
+            continue
+        is_needed = removal.disposition is Disposition.REMOVE and removal.key.id in needed
+        if is_needed or _has_changed(removal, entries.get(removal.key), run):
+            return removal
+    return None
 
 
 def _has_changed(removal: Removal, current: LedgerEntry | None, run: str) -> bool:

@@ -1,7 +1,5 @@
 """Print the output of `pyplay drift` as text. The input is the data that `pyplay drift --json` prints.
 
-*Drift* is what has changed in a resource since the last apply ended.
-
 A resource whose read has failed is listed with `?`, so that it is not taken for one without drift. One that can never
 be read is only counted, unless `-v` asks for it.
 """
@@ -40,11 +38,11 @@ def write_drift(document: JsonObject, output: Output) -> None:
 
 
 def write_entries(document: JsonObject, output: Output) -> list[str]:
-    """Write the report without the lines that sum it up, and return those."""
+    """Write the drift without the lines that sum it up, and return those."""
     sections = Sections(output, document)
     texts: list[HostLines] = []
-    for host, report in document["hosts"].items():
-        lines = _host_lines(host, report, sections.names, lists_all=output.verbosity > 0)
+    for host, result in document["hosts"].items():
+        lines = _host_lines(host, result, sections.names, lists_all=output.verbosity > 0)
         masked = [line._replace(text=output.mask(line.text), task=output.mask(line.task)) for line in lines]
         texts.append(HostLines([host], masked))
     sections.write(texts)
@@ -55,41 +53,42 @@ def write_entries(document: JsonObject, output: Output) -> list[str]:
     return [*sections.odd_host_lines(), _summary(document)]
 
 
-def _host_lines(host: str, report: JsonObject, names: HostNames, *, lists_all: bool) -> Iterator[Line]:
-    if report["status"] != "probed":
-        yield title("x", f"{report['status']}: {report['reason']}", "error")
-    for resource in report["drifted"]:
+def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: bool) -> Iterator[Line]:
+    if result["status"] != "probed":
+        yield title("x", f"{result['status']}: {result['reason']}", "error")
+    for resource in result["drifted"]:
         sign, colour, suffix = _SIGNS[resource["drift"]]
         others = [f"for {names.of(resource['for_hosts'])}"] if resource["for_hosts"] else []
         yield title(sign, _resource_name(host, resource) + suffix, colour, ", ".join(resource["tasks"] + others))
         if "reason" in resource:
             yield detail(resource["reason"])
         for attribute in resource["attributes"]:
-            applied, found = attribute["applied"], attribute["found"]
+            applied = attribute["applied"]
+            found = attribute["found"]
             # Values that are hidden, such as a file's content, look equal here.
             change = "differs" if applied == found else f"{format_value(applied)} -> {format_value(found)}"
             yield detail(f"{attribute['name']}: {change}")
         yield from diff_lines(resource.get("diff", ""))
-    for resource in report["not_probed"]:
+    for resource in result["not_probed"]:
         if resource["missed"] or lists_all:
             yield title("?", f"{_resource_name(host, resource)}: not probed ({resource['reason']})", "warn")
-    for resource in report.get("notes", ()):
+    for resource in result.get("notes", ()):
         yield title("?", f"{_resource_name(host, resource)}: note: {resource['reason']}", "warn")
 
 
 def _resource_name(host: str, resource: JsonObject) -> str:
-    return f"{resource['kind']} {resource.get('label', resource['id'])}" + (
-        "" if resource["scope"] == host else f" at {resource['scope']}"
-    )
+    name = f"{resource['kind']} {resource.get('label', resource['id'])}"
+    return name if resource["scope"] == host else f"{name} at {resource['scope']}"
 
 
 def _summary(document: JsonObject) -> str:
     """Return the last line, which starts like `Drift on 1 of 3 hosts`."""
-    totals, reports = document["totals"], document["hosts"].values()
-    statuses = Counter(report["status"] for report in reports)
+    totals = document["totals"]
+    results = document["hosts"].values()
+    statuses = Counter(result["status"] for result in results)
     probed_hosts = pluralize(statuses.pop("probed", 0), "host")
     if totals["drifted"]:
-        drifted_count = sum(bool(report["drifted"]) for report in reports)
+        drifted_count = sum(bool(result["drifted"]) for result in results)
         verdict = f"Drift on {drifted_count} of {probed_hosts}"
     elif document["complete"]:
         verdict = f"No drift on {probed_hosts}"

@@ -2,8 +2,6 @@
 
 A removal comes from the ledger, and its task may be deleted. The run may thus never have read its secrets, and cannot
 mask them by value. So whatever the ledger marks as secret is left out, too.
-
-A removal's *disposition* says whether the resource is removed, restored, forgotten or kept.
 """
 
 from __future__ import annotations
@@ -38,27 +36,28 @@ def orphans_document(
     `diff_text` turns a result's `diff` into a unified diff. It is needed only if the removals have diffs.
     """
     shown = [removal for removal in orphans.removals if _is_shown(removal)]
-    by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
+    items_by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
     removals_by_scope: defaultdict[str, list[Removal]] = defaultdict(list)
     for removal in shown:
-        entry = removal_document(removal, hide)
-        if orphans.defers_handlers and "handlers" in entry:
-            entry["handlers_pending"] = entry.pop("handlers")
+        item = removal_document(removal, hide)
+        if orphans.defers_handlers and "handlers" in item:
+            item["handlers_pending"] = item.pop("handlers")
         if removal.diff and diff_text:
             # The lines around a part of a file may be another task's secret.
             context = {} if removal.key.kind == "path" else {"context": 0}
-            entry["diff"] = diff_text(hide(dict(removal.diff)), **context)
-        by_scope[removal.key.scope].append(entry)
+            item["diff"] = diff_text(hide(dict(removal.diff)), **context)
+        items_by_scope[removal.key.scope].append(item)
         removals_by_scope[removal.key.scope].append(removal)
-    groups: dict[str, dict[str, Any]] = {}
-    scopes: defaultdict[str, list[str]] = defaultdict(list)  # of each group, unmasked
-    for scope, entries in by_scope.items():
-        group = groups.setdefault(text := json.dumps(entries), {"hosts": [], "removals": entries})
-        group["hosts"].append(hide(scope))
-        scopes[text].append(scope)
-    for text, group in groups.items() if orphans.prunes and orphans.forget_command else ():
-        for entry, removal in zip(group["removals"], removals_by_scope[scopes[text][0]], strict=True):
-            entry.update(hide(_commands(orphans, removal, scopes[text])))
+    alike: defaultdict[str, list[str]] = defaultdict(list)  # the scopes whose removals look the same, by that JSON
+    for scope, items in items_by_scope.items():
+        alike[json.dumps(items)].append(scope)
+    groups: list[dict[str, Any]] = []
+    for scopes in alike.values():
+        items = items_by_scope[scopes[0]]
+        if orphans.prunes and orphans.forget_command:  # these commands name the scopes, so they come after the grouping
+            for item, removal in zip(items, removals_by_scope[scopes[0]], strict=True):
+                item.update(hide(_commands(orphans, removal, scopes)))
+        groups.append({"hosts": [hide(scope) for scope in scopes], "removals": items})
     notes = list(orphans.notes)
     if any(removal.sealed for removal in shown):
         notes += _OTHER_KEY
@@ -66,7 +65,7 @@ def orphans_document(
     return {
         "prunes": orphans.prunes,
         "totals": {disposition.value: counts[disposition] for disposition in _SHOWN},
-        "groups": list(groups.values()),
+        "groups": groups,
         "notes": hide(notes),
     }
 
@@ -87,7 +86,10 @@ def _commands(orphans: Orphans, removal: Removal, scopes: Iterable[str]) -> dict
     keys = [shlex.quote(str(removal.entry.shown._replace(scope=scope))) for scope in scopes]
     commands = {"forget_command": " ".join((orphans.forget_command, *keys))}
     if removal.remains and removal.removable_with is not None:
-        commands["command"] = " --only ".join((" ".join((orphans.destroy_command, *removal.removable_with)), *keys))
+        words = [orphans.destroy_command, *removal.removable_with]
+        for key in keys:
+            words += ["--only", key]
+        commands["command"] = " ".join(words)
     return commands
 
 
@@ -101,7 +103,8 @@ def _is_shown(removal: Removal) -> bool:
 
 def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
-    entry, claim = removal.entry, removal.claim
+    entry = removal.entry
+    claim = removal.claim
     is_absent = removal.returns and entry.attributes is None
     is_restored = removal.disposition is Disposition.RESTORE and not is_absent
     document: dict[str, Any] = {
@@ -133,7 +136,8 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         document["returns"] = True
     if removal.command:
         document["command"] = hide(removal.command)
-    if notified := list(dict.fromkeys(name for _host, _play, name in removal.handlers)):
+    notified = list(dict.fromkeys(name for _host, _play, name in removal.handlers))
+    if notified:
         document["handlers"] = hide(notified)
     if removal.unnotified:
         document["handlers_not_run"] = hide(list(removal.unnotified))
@@ -142,7 +146,8 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
 
 def _restored_attributes(removal: Removal, hide: Callable[[Any], Any]) -> list[dict[str, Any]]:
     """Describe the attributes that get their former values back. Secret ones appear only by name."""
-    current, former = removal.entry.attributes or {}, removal.former or {}
+    current = removal.entry.attributes or {}
+    former = removal.former or {}
     secret = {"content", "password", *removal.entry.secret}
     return [
         {

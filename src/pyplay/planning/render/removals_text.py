@@ -1,10 +1,7 @@
 """Print the removals of `--prune`, `destroy` and `undo` as text. The input comes from `removals_document`.
 
-A removal's *disposition* says whether the resource is removed, restored, forgotten by the ledger or kept, or whether
-the removal fails. A resource is *implied* if a task affected it without naming it, such as a file from an archive.
-
-The user approves from this text, so an entry also gives its reason, and for a kept resource any command that removes
-it.
+The user approves from this text. So each removal, such as `- path /etc/motd`, also gives its reason, and a kept
+resource gets the command that removes it, if there is one.
 """
 
 from __future__ import annotations
@@ -61,7 +58,8 @@ _HANDLERS = (  # the key under which a removal lists them, their sign, their col
     ("handlers_pending", ".", "warn", "runs in the next apply"),
     ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
 )
-_MAX_CAUSES, _MAX_KINDS = 10, 4
+_MAX_CAUSES = 10
+_MAX_KINDS = 4
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
@@ -87,7 +85,7 @@ def write_removals(output: Output, document: JsonObject, heading: str = "", *, i
 
 
 def owed_lines(owed: Sequence[JsonObject]) -> list[str]:
-    """Return a line for each entry of an `owed_document`."""
+    """Return a line for each debt in an `owed_document`."""
     return [one_line(f"On {join_names(each['hosts'])}, {each['text']}.") for each in owed]
 
 
@@ -107,9 +105,10 @@ def _name_of(removal: JsonObject) -> str:
 
 def _style_of(removal: JsonObject) -> str:
     """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
-    if removal.get("returns"):
-        return {"restore": "return", "keep": "lost"}.get(removal["fate"]) or removal["fate"]
-    return "left" if removal.get("remains") else removal["fate"]
+    disposition = removal["fate"]
+    if removal.get("returns"):  # an undo is to bring the resource back
+        return {"restore": "return", "keep": "lost"}.get(disposition, disposition)
+    return "left" if removal.get("remains") else disposition
 
 
 def cause_lines(output: Output, document: JsonObject) -> list[str]:
@@ -127,7 +126,8 @@ def cause_lines(output: Output, document: JsonObject) -> list[str]:
     if len(lines) > _MAX_CAUSES and not output.verbosity:
         lines[_MAX_CAUSES:] = [f"- and {len(lines) - _MAX_CAUSES} more; -v lists them"]
     removals = (removal for group in document["groups"] for removal in group["removals"])
-    if lost := list(dict.fromkeys(_name_of(each) for each in removals if "loss" in each)):
+    lost = list(dict.fromkeys(_name_of(each) for each in removals if "loss" in each))
+    if lost:
         lines.append(f"No undo can fully bring back {join_names(lost)}.")
     risks = [(group, each) for group in document["groups"] for each in group["removals"] if "may_lock_out" in each]
     if risks:
@@ -143,7 +143,8 @@ def _counted(removals: Sequence[JsonObject]) -> str:
     counts = Counter(removal["kind"] for removal in removals)
     if len(counts) > _MAX_KINDS:
         counts = Counter(resource=len(removals))
-    text = ", ".join(f"{count} {kind}{'s' * (count != 1)}" for kind, count in reversed(counts.items()))
+    phrases = [f"1 {kind}" if count == 1 else f"{count} {kind}s" for kind, count in reversed(counts.items())]
+    text = ", ".join(phrases)
     left = sum("remains" in removal for removal in removals)
     return f"{text} ({left} left in place)" if left else text
 
@@ -159,7 +160,7 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
             implied_counts[removal["task"]] += 1
             if implied_counts[removal["task"]] > _MAX_IMPLIED_PATHS and not removal["after_destroy"]:
                 continue
-        yield from _entry_lines(removal, styles[_style_of(removal)])
+        yield from _resource_lines(removal, styles[_style_of(removal)])
         yield from _action_lines(removal, "after_destroy")
     for task, count in implied_counts.items():
         if count > _MAX_IMPLIED_PATHS:
@@ -169,7 +170,7 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
             yield title(sign, f"handler: {name}", colour, note)
 
 
-def _entry_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
+def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     """Yield a line such as `- path /etc/motd  [Greet]`, and the details below it."""
     task = ("came with: " if removal["implied"] else "") + removal["task"]
     is_overwriting_archive = removal["kind"] == "archive" and _style_of(removal) == "restore"

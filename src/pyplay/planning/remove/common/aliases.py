@@ -1,4 +1,4 @@
-"""Keep what is still managed under another name of the same machine."""
+"""Keep what is still managed under another inventory name of the same machine."""
 
 from __future__ import annotations
 
@@ -49,14 +49,15 @@ def keep_shared(
     by_key = {removal.key: removal for removal in removals}
     recorded = (entry for name in sorted(names) for entry in entries(name).values())
     managers = _managers_by_resource([*_planned_demands(plan, names), *_recorded_demands(recorded, by_key)])
-    spared: list[LedgerEntry] = []
+    kept: list[LedgerEntry] = []
     for removal in changing:
         manager_by_name = managers.get(removal.key.id, {})
-        if other_name := next((name for name in manager_by_name if name != removal.key.scope), None):
+        other_name = next((name for name in manager_by_name if name != removal.key.scope), None)
+        if other_name:
             reason = f"{manager_by_name[other_name]} manages it on {other_name}, which is the same machine"
             by_key[removal.key] = replace(removal, disposition=Disposition.KEEP, reason=reason)
-            spared.append(removal.entry)
-    keep_needed(by_key, spared)
+            kept.append(removal.entry)
+    keep_needed(by_key, kept)
     return list(by_key.values())
 
 
@@ -78,7 +79,10 @@ def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Dem
     for host, host_plan in planned_hosts(plan):
         for step in host_plan.steps:
             for resource in step.resources:
-                if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope in names:
+                if resource.change is Change.READ:
+                    continue
+                key = key_of(host, step, resource)
+                if key.scope in names:
                     yield _Demand(key, resource.needs, "a task")
 
 

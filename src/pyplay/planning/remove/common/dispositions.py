@@ -4,12 +4,12 @@ A task's claim on the resource then ends, and the resource gets a `Disposition`:
 
     REMOVE   pyplay has created it
     RESTORE  it was there before, and pyplay has changed it
-    FORGET   it was found as it is, or cannot be reverted; the ledger keeps it as *left*
+    FORGET   it was found as it is, or cannot be reverted; the ledger marks it as left
     KEEP     something that stays needs it, as a file needs its directory
     RELEASE  another task still manages it, so only the claim goes
 
-An *implied* resource is one that a task brought in without naming it, such as a package's dependency. `Claim.along`
-lists the named resources that it came with. It stays for as long as one of them stays.
+For an implied resource, such as a package's dependency, `Claim.along` lists the named resources that it came with. It
+stays for as long as one of them stays.
 """
 
 from __future__ import annotations
@@ -38,10 +38,10 @@ FORCE, WITH_DATA = "--force", "--with-data"
 
 def other_claims(entry: LedgerEntry, claims: Iterable[Claim]) -> tuple[Claim, ...]:
     """Return the claims of `entry` that are not among `claims`. There may be thousands of both."""
-    by_claimant: defaultdict[tuple[str, ...], list[Claim]] = defaultdict(list)
+    by_task: defaultdict[tuple[str, ...], list[Claim]] = defaultdict(list)
     for claim in claims:
-        by_claimant[claim.claimant].append(claim)
-    return tuple(claim for claim in entry.claims if claim not in by_claimant.get(claim.claimant, ()))
+        by_task[claim.claimant].append(claim)
+    return tuple(claim for claim in entry.claims if claim not in by_task.get(claim.claimant, ()))
 
 
 def own_disposition(
@@ -63,7 +63,8 @@ def own_disposition(
     is_absent = not removal.claim.present or entry.attributes is None  # as after `state: absent`
     if is_absent and undone is None:
         return replace(removal, disposition=Disposition.RELEASE)
-    if reason := _reason_to_forget(removal, is_own=undone is not None and undone.ownership is Ownership.OWNED):
+    was_created = undone is not None and undone.ownership is Ownership.OWNED
+    if reason := _reason_to_forget(removal, was_created=was_created):
         return left_in_place(removal, reason, _options_to_remove(removal))
     undo_data_digests = (entry.kept,) if entry.kept else ()
     removal = replace(removal, kept=undo_data_digests)
@@ -75,7 +76,8 @@ def own_disposition(
 def left_in_place(removal: Removal, reason: str, removable_with: tuple[str, ...] | None = None) -> Removal:
     """Return `removal` changed so that its resource stays on the host. `Removal` explains `removable_with`.
 
-    The ledger forgets it altogether if the user has asked for that, or if pyplay has only touched it on the side.
+    Its entry is marked as left. The entry is dropped instead if the task has `destroy: false`, or if the resource is
+    implied and pyplay has not created it.
     """
     is_side_effect = removal.is_implied and removal.entry.ownership is not Ownership.OWNED
     remains = not (removal.is_spared or is_side_effect)
@@ -92,7 +94,9 @@ def _options_to_remove(removal: Removal) -> tuple[str, ...] | None:
         return None
     if not removal.rule.data:
         return (FORCE,)
-    return (WITH_DATA,) if removal.entry.ownership is Ownership.OWNED else (WITH_DATA, FORCE)
+    if removal.entry.ownership is Ownership.OWNED:
+        return (WITH_DATA,)
+    return (WITH_DATA, FORCE)
 
 
 def can_be_forced(removal: Removal) -> bool:
@@ -103,17 +107,27 @@ def can_be_forced(removal: Removal) -> bool:
 
 def forced(removal: Removal) -> Removal:
     """Return `removal` changed so that it removes its resource, whoever has made it."""
-    if not removal.is_work or not can_be_forced(removal) or (removal.rule.data and not removal.with_data):
+    if not removal.is_work or not can_be_forced(removal):
         return removal
-    kept = removal.kept if removal.disposition is Disposition.REMOVE else ()
+    if removal.rule.data and not removal.with_data:
+        return removal
+    undo_data_digests = removal.kept if removal.disposition is Disposition.REMOVE else ()
     return replace(
-        removal, disposition=Disposition.REMOVE, force=True, former=None, kept=kept, reason="", remains=False
+        removal,
+        disposition=Disposition.REMOVE,
+        force=True,
+        former=None,
+        kept=undo_data_digests,
+        reason="",
+        remains=False,
     )
 
 
-def _reason_to_forget(removal: Removal, *, is_own: bool) -> str:
-    """Return why the resource must be left on the host, or "". `is_own` says that some run has created it."""
-    entry, rule, claim = removal.entry, removal.rule, removal.claim
+def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
+    """Return why the resource must be left on the host, or "". `was_created` says that some run has created it."""
+    entry = removal.entry
+    rule = removal.rule
+    claim = removal.claim
     owned = entry.ownership is Ownership.OWNED
     can_restore = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     is_restorable = can_restore and entry.original is not None
@@ -122,7 +136,7 @@ def _reason_to_forget(removal: Removal, *, is_own: bool) -> str:
         "pyplay found it like this": entry.ownership is Ownership.OBSERVED,
         "no task named it": all(ended.implied and not ended.along for ended in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
-        "cannot be undone: it may have existed before pyplay changed it": not (owned or is_own or is_restorable),
+        "cannot be undone: it may have existed before pyplay changed it": not (owned or was_created or is_restorable),
         f"cannot be undone: {claim.module} has no way to revert a change": not (owned or is_restorable),
         "it may contain data (use --with-data to remove it)": owned and rule.data and not removal.with_data,
     }
@@ -135,22 +149,22 @@ def describe(entry: LedgerEntry) -> str:
 
 
 def waiting_for(cause: Removal) -> str:
-    """Return why a removal is not made that the failed removal `cause` holds up."""
+    """Return the reason for a removal that is not made because the removal `cause` has failed."""
     return f"it waits for {describe(cause.entry)}"
 
 
-def hand_over(removal: Removal, dependent: ResourceId, stack: str, reason: str) -> Removal:
+def keep_for(removal: Removal, dependent: ResourceId, stack: str, reason: str) -> Removal:
     """Return `removal` changed so that its resource is kept, because the resource `dependent` needs it.
 
-    The claim passes to `stack`, a playbook's share of the ledger, and is tied to `dependent` through `Claim.along`. So
-    it ends when that is removed.
+    The resource gets a new claim in `stack`, or in its present stack if that is "". The claim is tied to `dependent`
+    through `Claim.along`, so it ends when `dependent` is removed.
     """
-    heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(dependent,))
-    return replace(removal, disposition=Disposition.KEEP, reason=reason, heir=heir)
+    tied_claim = replace(removal.claim, stack=stack or removal.claim.stack, along=(dependent,))
+    return replace(removal, disposition=Disposition.KEEP, reason=reason, heir=tied_claim)
 
 
-def holds_its_needs(removal: Removal) -> bool:
-    """Whether `removal` leaves a resource that is not to lose what it needs.
+def keeps_its_dependencies(removal: Removal) -> bool:
+    """Whether `removal` leaves its resource on the host, and what that resource needs must stay there, too.
 
     A file can do without its owner's account, but a server refuses to drop the owner of a database.
     """
@@ -166,7 +180,7 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
     while staying:
         dependent = staying.pop()
         needs = [Key(dependent.key.scope, *need) for need in needs_of(dependent.key.id, dependent.needs)]
-        if target := dependent.link_target:  # such as the release that is served
+        if target := dependent.link_target:  # the link `current` keeps the files of the release that it points to
             needs += (key for key in removals if target in needs_of(key.id, ()))
         for key in (*needs, *implied_by[dependent.key.scope, dependent.key.id]):
             if key in removals and removals[key].disposition is Disposition.REMOVE:
@@ -177,7 +191,7 @@ def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> Non
 
 
 def lost_as_a_whole(removal: Removal, arguments: ModuleOptions) -> str:
-    """Return why repeating the call with `arguments` would make another resource than the removed one, or ""."""
+    """Return what is lost with the resource although an undo repeats the call with `arguments`, or ""."""
     if removal.rule.data:
         return "its data"
     return "its id, and whatever it holds" if IDS in arguments else ""

@@ -79,8 +79,11 @@ def new_service_state(removal: Removal) -> str | None:
         return None
     if removal.disposition is Disposition.REMOVE:
         return "stopped"
-    applied, former = ((attributes or {}).get("state") for attributes in (removal.entry.attributes, removal.former))
-    return former if applied not in (None, former) else None
+    applied_state = (removal.entry.attributes or {}).get("state")
+    former_state = (removal.former or {}).get("state")
+    if applied_state is None or applied_state == former_state:
+        return None
+    return former_state
 
 
 def starts_service(removal: Removal) -> bool:

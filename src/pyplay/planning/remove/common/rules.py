@@ -54,7 +54,7 @@ def module_of(entry: LedgerEntry, claim: Claim) -> str:
 def rule_of(ledger: Ledger, declarations: Declarations, entry: LedgerEntry, claim: Claim) -> UndoRule:
     """Return the undo rule for the ledger's `entry`, or an empty rule if none is declared.
 
-    `claim` is the part of the entry that names the task that manages the resource.
+    `claim` is that of the task that manages the resource.
     """
     module = bare_name(module_of(entry, claim))
     kind = entry.key.kind
@@ -98,9 +98,9 @@ def _option_for_one(declaration: Declaration, identity: str, arguments: ModuleOp
     _file, _, name_in_file = identity.partition("#")  # a part of a file has the identity `FILE#NAME`
     for option in arguments.keys() & spellings.split("|"):
         value = arguments[option]
-        members = value if value.__class__ is list else str(value).split(",")
-        for member in members:
-            desired = declaration.desired_resources({**arguments, option: member})
+        items = value if value.__class__ is list else str(value).split(",")
+        for item in items:
+            desired = declaration.desired_resources({**arguments, option: item})
             if desired is not None and desired.names[0] in (identity, name_in_file):
-                return {option: member}
+                return {option: item}
     return {}

@@ -1,10 +1,15 @@
-"""`pyplay destroy --only KEY`, which reverts single resources.
+"""`pyplay destroy --only KEY`, which reverts single resources, and the commands that pyplay suggests to the user.
 
-A prune keeps a resource whenever it is in doubt, so the user needs a way to say "this one may go". `removal_command`
-writes the command that the prune prints for that, and `Selection` restricts the destroy to what it names.
+If a prune has a doubt about `/etc/motd`, it keeps the file. So the user needs a way to say "this one may go":
 
-A resource that a prune or destroy does not remove is *left*: its entry stays, with its claims set aside as ended. It is
-looked at again only if the user names it, or allows its data to go.
+    pyplay destroy site.yml -i hosts --only web1:path:/etc/motd
+
+`removal_command` writes that line for the prune to print. When the user runs it, `Selection` restricts the destroy to
+that file.
+
+A resource that a prune or destroy gives up on, such as an edited file, is *left*. Its claims move from
+`LedgerEntry.claims` to `LedgerEntry.ended`, and later commands pass it over. `reopened` moves them back if the user
+names the resource, or allows its data to go.
 """
 
 from __future__ import annotations
@@ -42,85 +47,117 @@ class Selection:
     """
 
     def __init__(self, ledger: Ledger, stack: str, names: Sequence[str]) -> None:
-        keys = {str(entry.shown): entry.key for entry in matching_entries(ledger, names, stack)} if names else {}
+        keys_by_name: dict[str, Key] = {}
+        if names:
+            keys_by_name = {str(entry.shown): entry.key for entry in matching_entries(ledger, names, stack)}
+        self._names: dict[Key, str] = {}  # what the user has typed for each resource
         for name in names:
-            if name not in keys:
+            if name not in keys_by_name:
                 hint = "--only takes a whole key, such as web1:path:/etc/motd; `pyplay ledger list` shows them"
                 raise LedgerError.of("no-entry", f"the stack {stack} has no resource '{name}'", help=hint)
-        self._keys = {keys[name]: name for name in names}
+            self._names[keys_by_name[name]] = name
 
     @property
     def named(self) -> Collection[Key]:
         """The resources that the user has named."""
-        return self._keys.keys()
+        return self._names.keys()
 
     def has(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the resource is selected, or came along with one that is, as the files of an archive do."""
-        if not self._keys or entry.key in self._keys:
+        if not self._names or entry.key in self._names:
             return True
-        return any(Key(entry.key.scope, *name) in self._keys for name in claim.along)
+        came_with = (Key(entry.key.scope, *resource) for resource in claim.along)
+        return any(key in self._names for key in came_with)
 
     def without_heirs(self, removals: Iterable[Removal]) -> list[Removal]:
-        """Return `removals`, in which a named resource that is kept does not pass to the one that needs it.
+        """Return `removals`, changed so that no later command removes a named resource unasked.
 
-        It would otherwise go with that one, in a later command that has not named it.
+        Say that `--only` names a directory, which has to stay because a managed file is in it. Normally the directory
+        would get a new claim that ties it to the file, and would go when the file goes. Here it keeps its old claim.
         """
-        return [replace(removal, heir=None) if removal.key in self._keys else removal for removal in removals]
+        return [replace(removal, heir=None) if removal.key in self._names else removal for removal in removals]
 
     def not_reverted(self, removals: Iterable[Removal], *, force: bool) -> list[str]:
-        """Return the names of the resources that keep pyplay's changes in spite of the probed `removals`."""
-        reverted = {
-            removal.key
-            for removal in removals
-            if removal.changes or removal.gone or _has_nothing_to_revert(removal.entry, force=force)
-        }
-        return [name for key, name in self._keys.items() if key not in reverted]
+        """Return the names given to `--only` whose resources will still have pyplay's changes after `removals`."""
+        reverted: set[Key] = set()
+        for removal in removals:
+            if removal.changes or removal.gone or _has_nothing_to_revert(removal.entry, force=force):
+                reverted.add(removal.key)
+        return [name for key, name in self._names.items() if key not in reverted]
 
 
 def _has_nothing_to_revert(entry: LedgerEntry, *, force: bool) -> bool:
-    return entry.attributes is None or (entry.ownership is Ownership.OBSERVED and not force)
+    if entry.attributes is None:  # the resource does not exist
+        return True
+    # pyplay has never changed an observed resource. But `--force` asks to remove it all the same.
+    return entry.ownership is Ownership.OBSERVED and not force
 
 
 def reopened(entries: Iterable[LedgerEntry], is_asked_for: Callable[[LedgerEntry, Claim], bool]) -> list[LedgerEntry]:
-    """Return `entries`, in which the left ones that the user asks for have their claims again."""
-    return [
-        replace(entry, claims=entry.ended, ended=()) if entry.ended and is_asked_for(entry, entry.ended[0]) else entry
-        for entry in entries
-    ]
+    """Return `entries`. A left resource that `is_asked_for` gets its ended claims back, so that it is decided anew."""
+    result: list[LedgerEntry] = []
+    for entry in entries:
+        if entry.ended and is_asked_for(entry, entry.ended[0]):
+            result.append(replace(entry, claims=entry.ended, ended=()))
+        else:
+            result.append(entry)
+    return result
 
 
 def count_left(entries: Collection[LedgerEntry], stack: str, managed: Collection[ResourceId] = ()) -> int:
-    """Return how many of one scope's `entries` `stack` has left, apart from those that are `managed` again."""
-    left = [entry for entry in entries if entry.attributes is not None and any(c.stack == stack for c in entry.ended)]
-    in_use = {*managed, *(entry.key.id for entry in entries if entry.claims)} if left else set["ResourceId"]()
-    return sum(in_use.isdisjoint((entry.key.id, *entry.ended[0].along)) for entry in left)
+    """Return how many resources among one scope's `entries` were left by `stack`, and are still without a task.
+
+    A resource has a task again if it has a claim, or is among those that a plan has `managed`. The same goes for what
+    came along with such a resource, as a package's dependency does.
+    """
+    left = [entry for entry in entries if _was_left_by(stack, entry)]
+    if not left:
+        return 0
+    with_task = set(managed)
+    with_task.update(entry.key.id for entry in entries if entry.claims)
+    count = 0
+    for entry in left:
+        came_with = entry.ended[0].along
+        if entry.key.id not in with_task and with_task.isdisjoint(came_with):
+            count += 1
+    return count
+
+
+def _was_left_by(stack: str, entry: LedgerEntry) -> bool:
+    exists = entry.attributes is not None
+    return exists and any(claim.stack == stack for claim in entry.ended)
 
 
 def left_note(count: int) -> tuple[str, ...]:
-    """Return the note on so many left resources, if there are any."""
+    """Return the line that tells the user of `count` left resources, or no line if there are none."""
+    if not count:
+        return ()
     subject = "1 resource without a task remains" if count == 1 else f"{count} resources without a task remain"
-    return (f"{subject} on the hosts, marked (left) in `pyplay ledger list`.",) if count else ()
+    return (f"{subject} on the hosts, marked (left) in `pyplay ledger list`.",)
 
 
 def with_commands(orphans: Orphans, request: RunRequest, stack: str) -> Orphans:
-    """Return `orphans` with the beginnings of the commands that remove and forget a resource of `stack`."""
+    """Return `orphans` with the commands that remove and forget a resource of `stack`, still without its key."""
     forget = shlex.join(("pyplay", "ledger", "forget", "--stack", stack, *_options(request, _LEDGER_OPTIONS)))
     destroy = removal_command(replace(request, with_data=False), ())
     return replace(orphans, destroy_command=destroy, forget_command=forget)
 
 
 def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
-    """Return the command that removes the resources of `entries`, and finds the ledger and hosts as `request` does."""
-    options = _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS, "stack", "with_data"))
-    selection = (word for entry in entries for word in ("--only", str(entry.shown)))
-    return shlex.join(("pyplay", "destroy", *request.playbooks, *options, *selection))
+    """Return the command that removes the resources of `entries`. It uses the same ledger and hosts as `request`."""
+    words = ["pyplay", "destroy", *request.playbooks]
+    words += _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS, "stack", "with_data"))
+    for entry in entries:
+        words += ["--only", str(entry.shown)]
+    return shlex.join(words)
 
 
 def suspects_note(request: RunRequest, orphans: Sequence[LedgerEntry]) -> tuple[str, ...]:
     """Return the lines that name the `orphans` of hosts that fail, and the command that removes them."""
     if not orphans:
         return ()
-    names = join_names(list(dict.fromkeys(map(describe, orphans))))
+    descriptions = [describe(entry) for entry in orphans]
+    names = join_names(list(dict.fromkeys(descriptions)))  # several hosts may have the same orphan
     return (
         f"These orphans are still there, and may cause the failure: {names}.",
         "If they do, remove them with this command, and apply again:",
@@ -129,19 +166,27 @@ def suspects_note(request: RunRequest, orphans: Sequence[LedgerEntry]) -> tuple[
 
 
 def undo_command(request: RunRequest, run: str) -> str:
-    """Return the command that undoes `run`, which `request` has made, and runs its handlers."""
+    """Return the command that undoes `run` and runs its handlers. It uses the same ledger and hosts as `request`."""
     options = _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS))
     return shlex.join(("pyplay", "undo", run, *request.playbooks, "--run-handlers", *options))
 
 
 def _options(request: RunRequest, names: Iterable[str]) -> Iterator[str]:
-    """Yield the words that repeat options of `request`. Of `-e`, only files are, because a value may be a password."""
+    """Yield the command-line words that repeat the options `names` of `request`, such as `--user`, `ann`."""
     for name in names:
-        option, given = "--" + name.replace("_", "-"), getattr(request, name)
+        option = "--" + name.replace("_", "-")
+        setting = getattr(request, name)  # a flag, a string, or a list if the option can be repeated
         if name == "extra_vars":
-            option, given = "-e", [value for value in given if value.startswith("@")]
-        if given is True:
+            # Only `-e @FILE` is repeated, because `-e NAME=VALUE` may hold a password.
+            option = "-e"
+            setting = [value for value in setting if value.startswith("@")]
+        if not setting:
+            continue
+        if setting is True:
             yield option
-        elif given:
-            for value in filter(None, [given] if isinstance(given, str) else given):
-                yield from (option, value)
+            continue
+        values = [setting] if isinstance(setting, str) else setting
+        for value in values:
+            if value:
+                yield option
+                yield value

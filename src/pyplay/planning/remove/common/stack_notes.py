@@ -1,7 +1,7 @@
 """Explain why a prune or a destroy leaves resources alone that belong to another stack, and what to do about it.
 
-A *stack* is one playbook's share of the ledger, and is named after the playbook's file. So after `site.yml` is renamed
-to `web.yml`, the old stack still holds every resource, and `destroy web.yml` would remove nothing without saying why.
+A stack is named after its playbook's file. So after `site.yml` is renamed to `web.yml`, the old stack still holds every
+resource, and `destroy web.yml` would remove nothing without saying why.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence[Removal]) -> Iterator[str]:
     """Yield the notes for the `removals` of `stack`."""
-    kept_by_stack = Counter(name for removal in removals for name in _keepers(removal, stack))
+    kept_by_stack = Counter(name for removal in removals for name in _stacks_that_keep(removal, stack))
     for other, count in sorted(kept_by_stack.items()):
         resources_stay = "1 resource stays" if count == 1 else f"{count} resources stay"
         yield (
@@ -41,9 +41,9 @@ def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence
         )
 
 
-def _keepers(removal: Removal, stack: str) -> set[str]:
+def _stacks_that_keep(removal: Removal, stack: str) -> set[str]:
     """Return the other stacks for whose sake the resource of `removal` stays on its host."""
-    if removal.heir is not None:  # it passes to the stack of a resource that needs it
+    if removal.heir is not None:  # its new claim is in the stack of a resource that needs it
         return {removal.heir.stack} - {stack}
     if removal.disposition is not Disposition.RELEASE or removal.entry.attributes is None:
         return set()
@@ -54,7 +54,8 @@ def _keepers(removal: Removal, stack: str) -> set[str]:
 
 def _without_playbook(project: Project, ledger: Ledger, stack: str) -> Iterator[str]:
     """Yield the project's other stacks that have resources, and are named after a playbook that does not exist."""
-    settings, request = project.settings, project.request
+    settings = project.settings
+    request = project.request
     root = root_of(settings, request)
     last_runs = {run.stack: run for run in read_runs(ledger)}
     for name, run in sorted(last_runs.items()):

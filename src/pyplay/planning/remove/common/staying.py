@@ -1,13 +1,11 @@
-"""Decide the removals of one machine or server (a *scope*) together, so that nothing goes that is still needed.
+"""Decide the removals of one scope together, so that nothing goes that is still needed.
 
-An *orphan*, whose claims have all ended, would normally be removed or restored (see `dispositions`). But a directory
-stays while a managed file is in it, and a user while a task runs as that user. It is then *handed over* to what needs
-it, and goes when that does.
+An orphan would normally be removed or restored (see `dispositions`). But a directory stays while a managed file is in
+it, and a user while a task runs as that user. The orphan then gets a new claim that ties it to what needs it, and it
+goes when that does.
 
-An *implied* resource is one that a task brought in without naming it, such as a package's dependency. `Claim.along`
-lists the named resources that it came with. It stays for as long as one of them stays.
-
-A *part* is a line or block of a file. A *stack* is one playbook's share of the ledger. Run names sort by time.
+An implied resource, such as a package's dependency, stays for as long as a resource that it came with stays.
+`Claim.along` lists those.
 """
 
 from __future__ import annotations
@@ -27,8 +25,8 @@ from pyplay.planning.remove.common.dispositions import (
     Rules,
     describe,
     forced,
-    hand_over,
-    holds_its_needs,
+    keep_for,
+    keeps_its_dependencies,
     left_in_place,
     other_claims,
     own_disposition,
@@ -41,7 +39,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.resources.model import Resource, ResourceId
 
-FUTURE_RUN = "~"  # sorts after the name of any run
+FUTURE_RUN = "~"  # the names of runs sort by time, and this sorts after all of them
 _PLANNED_STACK = ""  # stands for the stack that is being planned
 
 
@@ -80,35 +78,35 @@ def decide(
     if not any(ending.values()):
         return []
     scope = _ScopeDecider(by_id, ending, wanted)
-    orphans = {
-        name: own_disposition(entry, ending[name], rules, with_data=with_data)
-        for name, entry in by_id.items()
-        if ending[name] and name not in scope.holders
-    }
-    orphans |= {name: forced(removal) for name, removal in orphans.items() if removal.key in force}
+    orphans: dict[ResourceId, Removal] = {}
+    for name, entry in by_id.items():
+        if ending[name] and name not in scope.staying:
+            removal = own_disposition(entry, ending[name], rules, with_data=with_data)
+            orphans[name] = forced(removal) if removal.key in force else removal
     releases = scope.releases()
     # A resource whose record cannot be decrypted stays, and so does all that it needs.
     sealed = [removal for removal in orphans.values() if removal.sealed]
-    scope.holders |= {removal.key.id: removal.claim.stack for removal in sealed}
+    scope.staying |= {removal.key.id: removal.claim.stack for removal in sealed}
     kept = [*sealed, *scope.keep_needed(orphans)]
-    leaving = _spare_for_forgotten({name: removal for name, removal in orphans.items() if name not in scope.holders})
-    return [*releases, *kept, *in_order(map(scope.protect_neighbours, leaving), depends_on)]
+    not_kept = {name: removal for name, removal in orphans.items() if name not in scope.staying}
+    leaving = [scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)]
+    return [*releases, *kept, *in_order(leaving, depends_on)]
 
 
-def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
+def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
     """Return `removals`, adjusted for the resources that are forgotten, and so stay on the host.
 
     The dependencies of a database, or of a resource with `destroy: false`, stay too. So do the implied resources that
     came with any forgotten resource.
     """
     result = dict(removals)
-    pending = [removal for removal in removals.values() if holds_its_needs(removal)]
+    pending = [removal for removal in removals.values() if keeps_its_dependencies(removal)]
     while pending:
-        holder = pending.pop()
-        for name in needs_of(holder.key.id, holder.entry.needs):
+        dependent = pending.pop()
+        for name in needs_of(dependent.key.id, dependent.entry.needs):
             if name in result and result[name].disposition is Disposition.REMOVE:
-                left = left_in_place(result[name], f"{describe(holder.entry)} needs it", (FORCE,))
-                result[name] = replace(left, remains=holder.remains)
+                left = left_in_place(result[name], f"{describe(dependent.entry)} needs it", (FORCE,))
+                result[name] = replace(left, remains=dependent.remains)
                 pending.append(result[name])
     for name, removal in result.items():
         only_came_along = all(claim.along and claim.implied for claim in removal.claims)
@@ -123,7 +121,8 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
 class _ScopeDecider:
     """Works out which resources of one scope must stay.
 
-    `ending` has the claims that end, by resource. `holders` maps each resource that stays to a stack that keeps it.
+    `ending` has the claims that end, by resource. The attribute `staying` maps each resource that stays to a stack
+    that keeps it.
     """
 
     def __init__(
@@ -132,23 +131,27 @@ class _ScopeDecider:
         ending: Mapping[ResourceId, tuple[Claim, ...]],
         wanted: PlannedResources,
     ) -> None:
-        self._entries, self._ending, self._wanted = entries, ending, wanted
-        self._staying = {name: other_claims(entry, ending[name]) for name, entry in entries.items()}
-        self.holders = {
-            name: claim.stack for name, claims in self._staying.items() for claim in claims if claim.present
-        }
-        self.holders |= dict.fromkeys(wanted.resources, _PLANNED_STACK)
-        # The rest is what `protect_neighbours` preserves: the parts that stay in each file, and the services.
+        self._entries = entries
+        self._ending = ending
+        self._wanted = wanted
+        self._remaining_claims = {name: other_claims(entry, ending[name]) for name, entry in entries.items()}
+        self.staying: dict[ResourceId, str] = {}
+        for name, claims in self._remaining_claims.items():
+            for claim in claims:
+                if claim.present:
+                    self.staying[name] = claim.stack
+        self.staying |= dict.fromkeys(wanted.resources, _PLANNED_STACK)
+        # The rest is what `protect_managed` preserves: the parts that stay in each file, and the services.
         parts: defaultdict[str, dict[str, str]] = defaultdict(dict)
         self._relied_on: dict[str, str] = {}  # by file: the latest result of `_relies_on_runs_before` for its parts
-        for name in self.holders:
+        for name in self.staying:
             if kind_of(name.kind).is_part:
                 file = _file_of(name)
                 parts[file][name.identity] = name.kind
                 self._relied_on[file] = max(self._relied_on.get(file, ""), self._relies_on_runs_before(name))
         self._parts = {file: Neighbours(kinds) for file, kinds in parts.items()}
         self._services = Neighbours(
-            {name.identity: name.kind for name in self.holders if name.kind == "service" and self._is_present(name)}
+            {name.identity: name.kind for name in self.staying if name.kind == "service" and self._is_present(name)}
         )
 
     def _is_present(self, name: ResourceId) -> bool:
@@ -160,7 +163,7 @@ class _ScopeDecider:
         """Return a `RELEASE` for each resource on which some claims end while others remain."""
         releases: list[Removal] = []
         for name, claims in self._ending.items():
-            if name not in self.holders:
+            if name not in self.staying:
                 continue
             if ended := tuple(claim for claim in claims if not self._is_still_implied(claim)):
                 releases.append(Removal(entry=self._entries[name], claims=ended, disposition=Disposition.RELEASE))
@@ -168,20 +171,19 @@ class _ScopeDecider:
 
     def _is_still_implied(self, claim: Claim) -> bool:
         """Whether `claim` came with a resource that its own stack, or the one being planned, keeps."""
-        return any(self.holders.get(name) in (_PLANNED_STACK, claim.stack) for name in claim.along)
+        return any(self.staying.get(name) in (_PLANNED_STACK, claim.stack) for name in claim.along)
 
     def keep_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
-        """Return a `KEEP` removal for each orphan that must stay, and add those orphans to `holders`.
+        """Return a `KEEP` removal for each orphan that must stay, and add those orphans to `staying`.
 
         An orphan must stay if a remaining resource needs or implies it, or if a task uses it.
         """
-        needed = self._keep_dependencies(list(self.holders) if orphans else [], orphans)
-        used = {
-            name: replace(orphans[name], disposition=Disposition.KEEP, reason=f"the task '{task}' uses it")
-            for name, task in self._wanted.used.items()
-            if name in orphans and name not in self.holders and orphans[name].disposition is Disposition.REMOVE
-        }
-        self.holders |= dict.fromkeys(used, _PLANNED_STACK)
+        needed = self._keep_dependencies(list(self.staying) if orphans else [], orphans)
+        used: dict[ResourceId, Removal] = {}
+        for name, task in self._wanted.used.items():
+            if name in orphans and name not in self.staying and orphans[name].disposition is Disposition.REMOVE:
+                used[name] = replace(orphans[name], disposition=Disposition.KEEP, reason=f"the task '{task}' uses it")
+        self.staying |= dict.fromkeys(used, _PLANNED_STACK)
         return [*needed, *used.values(), *self._keep_dependencies(list(used), orphans)]
 
     def _keep_dependencies(self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
@@ -196,25 +198,25 @@ class _ScopeDecider:
         while pending:
             dependent = pending.pop()
             for name in (*implied_by[dependent], *self._needed_by(dependent, orphans, implied)):
-                if name not in self.holders:
-                    self.holders[name] = self.holders[dependent]
+                if name not in self.staying:
+                    self.staying[name] = self.staying[dependent]
                     kept_for.append((orphans[name], dependent))
                     pending.append(name)
         return [
-            self._hand_over_to(orphan, dependent)
+            self._keep_for(orphan, dependent)
             for orphan, dependent in kept_for
             if not any(map(self._is_still_implied, orphan.claims))
         ]
 
-    def _hand_over_to(self, removal: Removal, dependent: ResourceId) -> Removal:
-        """Return `removal` changed to keep its resource for `dependent`, normally with `hand_over`."""
+    def _keep_for(self, removal: Removal, dependent: ResourceId) -> Removal:
+        """Return `removal` changed to keep its resource for `dependent`, normally with a claim that ties the two."""
         entry = self._entries.get(dependent)
         reason = f"{describe(entry) if entry else 'a new task'} needs it"
         is_at_endpoint = removal.key.scope != removal.claim.machine  # such as a cloud or a database server
-        if is_at_endpoint and self.holders[dependent] in (_PLANNED_STACK, removal.claim.stack):
+        if is_at_endpoint and self.staying[dependent] in (_PLANNED_STACK, removal.claim.stack):
             # It stays an orphan, because the need may end first: an instance can leave its security group.
             return replace(removal, disposition=Disposition.KEEP, reason=reason)
-        return hand_over(removal, dependent, self.holders[dependent], reason)
+        return keep_for(removal, dependent, self.staying[dependent], reason)
 
     def _needed_by(
         self, dependent: ResourceId, orphans: Mapping[ResourceId, Removal], implied: PathIndex[ResourceId]
@@ -225,7 +227,7 @@ class _ScopeDecider:
         planned = self._wanted.resources.get(dependent)
         needs = needs_of(dependent, (planned or self._entries[dependent]).needs)
         if planned is None:
-            for claim in self._staying[dependent]:
+            for claim in self._remaining_claims[dependent]:
                 needs.update(users_of(claim.route))
         elif kind_of(dependent.kind).is_tree:
             needs.update(_files_of_tree(planned, implied))
@@ -238,7 +240,7 @@ class _ScopeDecider:
 
         return sorted(filter(would_harm_dependent, needs & orphans.keys()))
 
-    def protect_neighbours(self, removal: Removal) -> Removal:
+    def protect_managed(self, removal: Removal) -> Removal:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
         kind = removal.key.kind
         may_provide_service = kind == "package" or is_unit_file(removal.key)
@@ -263,22 +265,23 @@ class _ScopeDecider:
             return ""
         if (entry := self._entries.get(part)) is None:
             return FUTURE_RUN
-        is_observed = entry.ownership is Ownership.OBSERVED
-        return min((claim.run for claim in entry.claims), default=FUTURE_RUN) if is_observed else ""
+        if entry.ownership is not Ownership.OBSERVED:
+            return ""
+        return min((claim.run for claim in entry.claims), default=FUTURE_RUN)
 
 
 def _files_of_tree(tree: Resource, implied: PathIndex[ResourceId]) -> list[ResourceId]:
     """Return the paths in `implied` that may belong to `tree`, such as an archive that the plan unpacks.
 
     A newer archive or tree does not claim the files that it has in common with the old one, so they look like orphans.
-    If its members are unknown, all paths in its directories count, and are taken out of `implied`.
+    If its files are unknown, all paths in its directories count, and are taken out of `implied`.
     """
     directories = [path for path in tree.writes if path.endswith("/")]
-    member_digests = set(tree.members.split())
-    if not member_digests:
+    file_digests = set(tree.members.split())
+    if not file_digests:
         return [name for directory in directories for name in implied.take(directory)]
     inside = (name for directory in directories for name in implied.starting_with(directory))
-    return [name for name in inside if text_digest(name.identity)[:12] in member_digests]
+    return [name for name in inside if text_digest(name.identity)[:12] in file_digests]
 
 
 def _file_of(part: ResourceId) -> str:

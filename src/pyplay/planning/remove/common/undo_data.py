@@ -1,6 +1,6 @@
-"""Read a removal's *undo data*: what the ledger has saved with a change, such as the former content of a file.
+"""Read the undo data of a removal from the ledger.
 
-The host uses it to restore the resource, and to check that nobody else has changed it. Parts of it are encrypted. If
+The host uses it to restore the resource, and to check that nobody else has changed it. Some values are encrypted. If
 their key is not available, they are replaced by the values with which the host deletes the least.
 
 `ledger/resources/kept.py` lists all keys.
@@ -59,7 +59,9 @@ def applied_and_former(removal: Removal, undo_data: JsonObject) -> tuple[Attribu
 
     If a task has set only a file's mode, and somebody else its owner, the owner is not put back.
     """
-    entry, former, applied = removal.entry, removal.former, removal.entry.attributes
+    entry = removal.entry
+    former = removal.former
+    applied = entry.attributes
     if entry.key.kind == "path" and applied is not None and "altered" in undo_data:
         altered = undo_data["altered"]  # the attributes that pyplay has changed, with their new values
         applied = {**applied, **altered}

@@ -4,7 +4,7 @@ A task may say "stop the service before my unit file is removed". When that time
 So its actions are stored in its claim, and are taken from there.
 
 Several machines may claim one resource on a server, such as a database, but only the first removes it. An action holds
-one host's data and secrets, so it still runs on the machine of its own claim.
+the data and secrets of one host, so it still runs on the machine of its own claim.
 """
 
 from __future__ import annotations
@@ -23,21 +23,22 @@ if TYPE_CHECKING:
 def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[Removal]:
     """Return `removals` with each task's actions placed before its first removal and after its last."""
     result = list(removals)
-    # A *claimant* is one task or loop item on one host.
-    claims_with_actions: dict[tuple[str, ...], Claim] = {}  # by claimant and run
-    positions: dict[tuple[str, ...], list[int]] = {}  # by claimant: where its removals are in `result`
-    for position, removal in enumerate(result):
+    # `Claim.claimant` identifies one task or loop item on one host.
+    claims_with_actions: dict[tuple[str, ...], Claim] = {}  # by task and run
+    indexes: dict[tuple[str, ...], list[int]] = {}  # by task: where its removals are in `result`
+    for index, removal in enumerate(result):
         # Taking a user out of groups destroys nothing. Nor does an undo that restores a resource.
         is_update = removal.revoked or (undoing and removal.disposition is Disposition.RESTORE)
         if not removal.changes or is_update:
             continue
         for claim in removal.claims:
-            positions.setdefault(claim.claimant, []).append(position)
+            indexes.setdefault(claim.claimant, []).append(index)
             if ON_DESTROY in claim.lifecycle and not claim.implied:
                 claims_with_actions[*claim.claimant, claim.run] = claim
     for claim in claims_with_actions.values():
         actions = claim.lifecycle[ON_DESTROY]
-        first, last = positions[claim.claimant][0], positions[claim.claimant][-1]
+        first = indexes[claim.claimant][0]
+        last = indexes[claim.claimant][-1]
         if not is_map(actions):
             result[first] = replace(
                 result[first], disposition=Disposition.FAIL, reason="its actions are encrypted with another key"

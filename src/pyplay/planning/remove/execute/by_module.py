@@ -6,7 +6,8 @@ pyplay knows no general way to remove a user or a database, but the module that 
 A module does whatever it is told, so the call is first tried in check mode. It is not made if somebody has changed the
 resource since pyplay applied it, or if it would also affect a resource that stays.
 
-A removed resource *returns* in the same way: with its former version or attributes, or else by the call that made it.
+An undo brings a removed resource back in the same way: with its former version or attributes, or else by repeating the
+call that made it.
 """
 
 from __future__ import annotations
@@ -55,31 +56,40 @@ def with_loss(change: Resource, loss: str) -> Resource:
 class ModuleUndo:
     """The module call that removes or restores one resource.
 
-    `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
-    `former` holds the values from before those changes, and `applied` the state that the ledger has now.
-    The attribute `resources` has what the call has changed, or would.
+    `arguments` are those of the last applied call. The attribute `resources` has what this call has changed, or would.
+
+    Three sets of attributes are compared here. `altered` holds the values that pyplay's changes have set, `former` the
+    values from before those changes, and `applied` the state that the ledger has now.
     """
 
     def __init__(self, removal: Removal, arguments: ModuleOptions, undo_data: JsonObject) -> None:
-        self._removal, self._undo_data, self._kind = removal, undo_data, kind_of(removal.key.kind)
+        self._removal = removal
+        self._undo_data = undo_data
+        self._kind = kind_of(removal.key.kind)
         self.resources: tuple[Resource, ...] = ()
         self._module = module_of(removal.entry, removal.claim)
         rule = removal.rule
-        former, applied = removal.former or {}, removal.entry.attributes or {}
+        former = removal.former or {}
+        applied = removal.entry.attributes or {}
         altered = undo_data.get("altered", applied)
-        self._is_absent = removal.returns and removal.entry.attributes is None
+        self._is_absent = removal.returns and removal.entry.attributes is None  # so an undo has to make it again
         # What the host must still show. Any other value is somebody's later change, which is not reverted.
         self._expected = {name: applied[name] for name in rule.same if name in applied}
+        # The files of the project that the recorded call has sent to the host: the path of each, by its blob's name.
         self._sent: dict[str, str | None] = dict(arguments.get(SENT_FILES, {}))
         if blob := arguments.get("_content"):  # older releases did not record its file
             self._sent.setdefault(blob, None)
-        self._blobs = {name: str(project_directory() / path) for name, path in self._sent.items() if path} or None
-        self._original_args = arguments = {name: value for name, value in arguments.items() if name != SENT_FILES}
-        self._unrestorable: list[str] = []
+        blobs = {name: str(project_directory() / path) for name, path in self._sent.items() if path}
+        self._blobs = blobs or None
+        arguments = {name: value for name, value in arguments.items() if name != SENT_FILES}
+        self._original_args = arguments
+        self._unrestorable: list[str] = []  # the attributes that the call cannot give their former values
+        # Choose the options that revert the resource, such as `state: absent`.
+        is_from_file_or_url = "/" in str(arguments.get("name", ""))
         if removal.disposition is Disposition.REMOVE and not isinstance(rule.remove, bool):
             self._undo_options = self._fill_placeholders(rule.remove)
-        elif self._is_absent and removal.claim.present and rule.roll_back and "/" in str(arguments.get("name", "")):
-            self._undo_options = dict(arguments)  # from a file or URL; a repository's package of that name is another
+        elif self._is_absent and removal.claim.present and rule.roll_back and is_from_file_or_url:
+            self._undo_options = dict(arguments)  # a repository's package of that name would be another one
         elif rule.roll_back:  # back to an earlier version
             self._undo_options = self._fill_placeholders(rule.roll_back)
             self._expected = dict(applied)
@@ -87,25 +97,29 @@ class ModuleUndo:
             self._undo_options = self._returning_options(former)
         else:
             self._undo_options = self._restoring_options(former, altered)
+        # The call has the recorded arguments that the rule allows, overridden by the options that revert them.
         repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
         self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
         if IDS in arguments:  # the call may have managed several resources
             self._args[IDS] = [removal.key.identity]
-        is_regrouping = removal.key.kind == "user" and "groups" in self._undo_options
-        self._granted = _granted_groups(former, applied, altered) if is_regrouping else None
+        self._granted: set[str] | None = None  # for a user, the groups to leave
+        if removal.key.kind == "user" and "groups" in self._undo_options:
+            self._granted = _granted_groups(former, applied, altered)
 
     def _known(self, former: Attributes) -> dict[str, Any]:
         """Return those of the `former` attributes whose values are known."""
         known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
-        for name in self._kind.saved:
+        for name in self._kind.saved:  # the ledger has only the digest of such a value, and the undo data its text
             digest = known.pop(name, None)
-            if isinstance(saved := self._undo_data.get(name), str) and text_digest(saved) == digest:
+            saved = self._undo_data.get(name)
+            if isinstance(saved, str) and text_digest(saved) == digest:
                 known[name] = saved
         return known
 
     def _returning_options(self, former: Attributes) -> dict[str, Any]:
         """Return the options that make the resource again, as it was."""
-        fixed, restorable = self._kind.returns_with, self._removal.rule.restore
+        fixed = self._kind.returns_with
+        restorable = self._removal.rule.restore
         if fixed is None or isinstance(restorable, bool):
             return dict(self._original_args)
         options = {name: value for name, value in self._known(former).items() if name in restorable}
@@ -114,16 +128,19 @@ class ModuleUndo:
 
     def _restoring_options(self, former: Attributes, altered: Attributes) -> dict[str, Any]:
         """Return the options that give the `altered` attributes their `former` values. Note those that have none."""
-        rule, known = self._removal.rule, self._known(former)
+        rule = self._removal.rule
+        known = self._known(former)
         restorable = () if isinstance(rule.restore, bool) else rule.restore
         differing = [name for name in altered if former.get(name) != altered[name]]
         options = {name: known[name] for name in differing if name in restorable and name in known}
         self._expected |= {name: altered[name] for name in options}
         undecryptable = [name for name in self._removal.claim.watched if isinstance(former.get(name), Unreadable)]
         self._unrestorable = sorted({*differing, *undecryptable} - options.keys() - _DERIVED_ATTRIBUTES)
+        if not options:
+            return {}
         # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
         unaltered = {name: value for name, value in self._expected.items() if name in restorable}
-        return unaltered | self._kind.restoring(options, known, self._undo_data) if options else {}
+        return unaltered | self._kind.restoring(options, known, self._undo_data)
 
     def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
         """Replace placeholders such as `{name}` in `options` with the resource's name and former attributes."""
@@ -151,6 +168,7 @@ class ModuleUndo:
                 return RemovalAnswer(Status.FAILED, quote=reason, obstacle=Obstacle.REFUSED)
         if self._granted is not None:
             await self._keep_other_groups(remote, self._granted)
+
         probe = await self._call(remote, self._args)
         outcome = self._reason_to_skip(probe, leaving)
         if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
@@ -158,11 +176,13 @@ class ModuleUndo:
         if outcome is not None:
             is_there = any(each.id == self._removal.key.id and each.before for each in probe.resources)
             if outcome.status is Status.GONE and is_there and self._removal.key.kind == "service":
-                save(self._change_among(probe.resources))  # its package would start it on coming back
+                # Save even the state of a stopped service: when an undo brings its package back, that would start it.
+                save(self._change_among(probe.resources))
             return outcome
         self.resources = probe.resources
         if check:
             return RemovalAnswer(Status.DONE, note, loss=self._loss())
+
         save(self._change_among(probe.resources))
         # The host makes the real call only if it still does what the probe has shown.
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
@@ -219,10 +239,12 @@ class ModuleUndo:
         removal = self._removal
         target = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
         if target is not None and target.before is None and removal.entry.attributes is not None:
-            return _not_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
+            return _cannot_return_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
-            return _not_yet(failed.quote) if removal.returns or (removal.former and removal.rule.roll_back) else failed
+            if removal.returns or (removal.former and removal.rule.roll_back):
+                return _cannot_return_yet(failed.quote)
+            return failed
         if not probe.result.get("changed"):
             if target is not None and "side_by_side" in (target.before or ()):
                 return RemovalAnswer(Status.LEFT, "several versions of it are installed side by side")
@@ -230,10 +252,13 @@ class ModuleUndo:
         affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
         if target is None or affects_others:
             return RemovalAnswer(Status.LEFT, "its module would change another resource, too")
-        observed, former = target.before or {}, removal.former or {}
+        observed = target.before or {}
+        former = removal.former or {}
         if self._is_absent and observed and removal.rule.same:
             return RemovalAnswer(Status.LEFT, "it has been created again since, and differs")
-        for name, expected in () if removal.force else self._expected.items():
+        if removal.force:
+            return None
+        for name, expected in self._expected.items():
             # An attribute that is already back at its former value is no obstacle.
             if name in observed and observed[name] not in (expected, former.get(name)):
                 return _CHANGED
@@ -268,7 +293,8 @@ def _why_not_sendable(blob: str, path: str | None) -> str:
     return ""
 
 
-def _not_yet(quote: str) -> RemovalAnswer:
+def _cannot_return_yet(quote: str) -> RemovalAnswer:
+    """Return the outcome for a resource that may come back once another one has, as a line needs its file."""
     return RemovalAnswer(Status.LEFT, "cannot be undone", quote=quote, obstacle=Obstacle.MISSING)
 
 
@@ -287,7 +313,7 @@ def _granted_groups(former: Attributes, applied: Attributes, altered: Attributes
 
 
 def _is_affected(resource: Resource) -> bool:
-    """Whether a call changes `resource`. For one that it does not name (an *implied* one), only a removal counts."""
+    """Whether a call changes `resource`. For an implied one, only a removal counts."""
     if resource.implied:  # a user's own group does not count, since `_recreate_group` brings it back
         return resource.change is Change.REMOVE and resource.id.kind != "group"
     return resource.changes

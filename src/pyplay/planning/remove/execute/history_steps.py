@@ -25,11 +25,12 @@ if TYPE_CHECKING:
 class HistorySteps:
     """Writes to the history of `console`, if it has one. `machines` are the names of the ledger's machines.
 
-    Removals become steps that are named after the tasks which they revert.
+    Removals are listed like tasks, under the names of the tasks which they revert.
     """
 
     def __init__(self, console: Console, machines: Collection[str]) -> None:
-        self._console, self._machines = console, machines
+        self._console = console
+        self._machines = machines
 
     @contextmanager
     def reverting(
@@ -42,7 +43,10 @@ class HistorySteps:
         *,
         more_hosts: Iterable[str],
     ) -> Generator[None]:
-        """Record the hosts of a destroy or undo before the block, and then those whose `removals` are `completed`."""
+        """Tell the history that the block reverts `stack` on the hosts of `removals`, and on `more_hosts`.
+
+        Afterwards, a host counts as reverted if all its removals are among the `completed` ones by then.
+        """
         if self._console.history is None:
             yield
             return
@@ -86,8 +90,10 @@ class HistorySteps:
     def _add_step(self, removal: Removal, resources: Sequence[tuple[str, str]], failure: str = "") -> None:
         if self._console.history is None:
             return
-        host, claim = self._host_of(removal), removal.claim
-        changes = [(name, *resource) for name in dict.fromkeys((host, removal.machine)) for resource in resources]
+        host = self._host_of(removal)
+        claim = removal.claim
+        names = dict.fromkeys((host, removal.machine))  # one name, unless the host is the controller under another
+        changes = [(name, *resource) for name in names for resource in resources]
         self._console.history().reverted(host, _step_name(removal), claim.action, changes, failure)
 
 
@@ -102,7 +108,8 @@ def _resources(removal: Removal) -> list[tuple[str, str]]:
     """Return the kinds and names that the history has for `removal`. A part of a file goes by the file's path."""
     if IDENTITY in removal.entry.secret:
         return [("", "")]
-    kind, identity = removal.key.kind, removal.entry.shown.identity
+    kind = removal.key.kind
+    identity = removal.entry.shown.identity
     belongs_to_file = kind_of(kind).is_part or kind == "acl"
     if not belongs_to_file or not identity.startswith("/"):  # a user's crontab has no path
         return [(kind, identity)]

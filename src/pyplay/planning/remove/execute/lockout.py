@@ -39,25 +39,36 @@ class _Login(NamedTuple):
 async def with_lockouts(
     connect: DirectAccess, removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer]
 ) -> list[RemovalAnswer]:
-    """Return the `outcomes` of check mode, with `may_lock_out` set. Those fail if the account itself is to go."""
+    """Return the `outcomes` of check mode, with `may_lock_out` set on those of the risky removals.
+
+    If the account that pyplay logs in with is itself to be removed, all risky removals fail instead.
+    """
     logins: dict[str, _Login] = {}  # by route
     risky: dict[int, Removal] = {}
     for number, (removal, outcome) in enumerate(zip(removals, outcomes, strict=False)):
-        account, route = _account_of(removal, outcome), removal.claim.route
+        account = _account_of(removal, outcome)
         if outcome.status is not Status.DONE or removal.returns:
             continue
         if is_ssh_server(removal.key) and (removal.former is None or new_service_state(removal) == "stopped"):
             risky[number] = removal
         if not (account or may_grant_sudo(removal)):
             continue
-        if dumps(route) not in logins:
-            logins[dumps(route)] = await _login_of(connect, route)
-        login = logins[dumps(route)]
-        if login.user == account if account else _may_lose_sudo(login, outcome.diff or {}):
+        route_key = dumps(removal.claim.route)
+        if route_key not in logins:
+            logins[route_key] = await _login_of(connect, removal.claim.route)
+        login = logins[route_key]
+        loses_login = bool(account) and account == login.user
+        loses_sudo = not account and _may_lose_sudo(login, outcome.diff or {})
+        if loses_login or loses_sudo:
             risky[number] = removal
-    if any(removal.key.kind == "user" and removal.former is None for removal in risky.values()):
-        return [RemovalAnswer(Status.FAILED, _OWN_ACCOUNT) if n in risky else each for n, each in enumerate(outcomes)]
-    return [replace(each, may_lock_out=True) if n in risky else each for n, each in enumerate(outcomes)]
+    removes_own_account = any(removal.key.kind == "user" and removal.former is None for removal in risky.values())
+    result = list(outcomes)
+    for number in risky:
+        if removes_own_account:
+            result[number] = RemovalAnswer(Status.FAILED, _OWN_ACCOUNT)
+        else:
+            result[number] = replace(outcomes[number], may_lock_out=True)
+    return result
 
 
 def may_grant_sudo(removal: Removal) -> bool:
@@ -73,22 +84,28 @@ def _may_lose_sudo(login: _Login, diff: JsonObject) -> bool:
         return False
     if not login.user or "before" not in diff:
         return True
-    before, after = (set(map(str.strip, str(diff.get(side)).splitlines())) for side in ("before", "after"))
-    grantees = (_GRANTEE.match(line) for line in before ^ after if not _COMMENT.match(line))
+    before = {line.strip() for line in str(diff.get("before")).splitlines()}
+    after = {line.strip() for line in str(diff.get("after")).splitlines()}
+    changed_rules = [line for line in before ^ after if not _COMMENT.match(line)]
+    grantees = [_GRANTEE.match(line) for line in changed_rules]  # None if a line does not name one user or group
     own = {login.user, *(f"%{group}" for group in login.groups)}
     return any(grantee is None or grantee[1] in own for grantee in grantees)
 
 
 def _account_of(removal: Removal, outcome: RemovalAnswer) -> str:
     """Return the user whose key, home, group, password, shell or account `removal` takes away, or ""."""
-    applied, former = removal.entry.attributes or {}, removal.former or {}
+    applied = removal.entry.attributes or {}
+    former = removal.former or {}
     if removal.key.kind == "user":
         loses_login = not former or any(applied.get(name) != former.get(name) for name in ("password", "shell"))
-        return removal.key.identity if loses_login or groups_of(applied) - groups_of(former) else ""
+        loses_group = bool(groups_of(applied) - groups_of(former))
+        return removal.key.identity if loses_login or loses_group else ""
     if outcome.contents and removal.rule.data:  # a home
         return str(applied.get("owner", ""))
     match = _KEYS.search(removal.key.id.file)
-    return (match[1] or match[2]) if match else ""
+    if match is None:
+        return ""
+    return match[1] or match[2]  # from `/home/USER/.ssh/authorized_keys`, or from `…/authorized_keys/USER`
 
 
 async def _login_of(connect: DirectAccess, route: JsonObject) -> _Login:

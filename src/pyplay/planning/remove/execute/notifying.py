@@ -1,9 +1,17 @@
 """Run the handlers of removed resources: nginx must be reloaded when a site's file goes, as it was when it came.
 
-The task may be deleted by then, so the ledger stores the names that it notified. A prune looks those up in the host's
-plays, and then runs the plays once more without their tasks, which only flushes the handlers. An undo does the same,
-or leaves them pending. So does `destroy --only`. A whole destroy only names them. But any of these runs the handlers
-of a host that refuses the login without them.
+The task may be deleted by then, so its claim stores the names that it notified. To run those handlers, the host's plays
+run once more without their tasks.
+
+    a prune           runs the handlers
+    an undo           runs them with `--run-handlers`, and otherwise leaves them pending
+    `destroy --only`  leaves them pending
+    a whole destroy   only names them
+
+If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may mend that.
+
+Removals also leave debts. Say that a command with `when: rules is changed` loads a firewall's rules. Once the file of
+rules is reverted, the host is owed that command, so the next apply reports the task that writes it as changed.
 """
 
 from __future__ import annotations
@@ -65,14 +73,21 @@ if TYPE_CHECKING:
 
 
 def _is_emptied(removal: Removal, claim: Claim) -> bool:
-    """Whether `removal` takes away a path that was made only to hold the lines of the task of `claim`."""
+    """Whether `removal` deletes a file that was created only to hold the lines of the task of `claim`."""
     holds_parts = bool(claim.along) and all(kind_of(name.kind).is_part for name in claim.along)
     return removal.disposition is Disposition.REMOVE and removal.key.kind == "path" and claim.implied and holds_parts
 
 
-def _notifying(removal: Removal) -> list[Claim]:
-    """Return the claims whose handlers `removal` notifies. An emptied file leaves that to its lines."""
-    return [claim for claim in removal.claims if removal.changes and not _is_emptied(removal, claim)]
+def _notifying_claims(removal: Removal) -> list[Claim]:
+    """Return the claims whose handlers `removal` notifies. For an emptied file, the removals of its lines do that."""
+    if not removal.changes:
+        return []
+    return [claim for claim in removal.claims if not _is_emptied(removal, claim)]
+
+
+def _task_of(claim: Claim) -> tuple[str, str, str]:
+    """Return what all loop items of the task of `claim` have in common on its host."""
+    return claim.stack, claim.host, claim.address
 
 
 def _read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
@@ -80,19 +95,22 @@ def _read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
 
     A handler such as postmap must find its file empty, or the removed lines stay in force.
     """
-    notifying = {removal.claim.claimant[:3] for removal in removals if removal.handlers}  # without the loop item
-    emptied = [each for each in removals if _is_emptied(each, each.claim) and each.claim.claimant[:3] in notifying]
-    graph = Graph(removals if emptied else ())
+    notifying_tasks = {_task_of(removal.claim) for removal in removals if removal.handlers}
+    emptied = [each for each in removals if _is_emptied(each, each.claim) and _task_of(each.claim) in notifying_tasks]
+    if not emptied:
+        return set()
+    graph = Graph(removals)
     for removal in emptied:
         graph.hold_up(removal)
-    return {removal.key for removal in (*emptied, *filter(graph.waits_for, removals))} if emptied else set()
+    needed_by_emptied = [removal for removal in removals if graph.waits_for(removal)]
+    return {removal.key for removal in (*emptied, *needed_by_emptied)}
 
 
 def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
     """Return `removals`, each with the names that its tasks notify as `unnotified`."""
     named: list[Removal] = []
     for removal in removals:
-        names = tuple(dict.fromkeys(name for claim in _notifying(removal) for name in claim.notify))
+        names = tuple(dict.fromkeys(name for claim in _notifying_claims(removal) for name in claim.notify))
         named.append(replace(removal, unnotified=names) if names else removal)
     return named
 
@@ -100,7 +118,7 @@ def naming_handlers(removals: Iterable[Removal]) -> list[Removal]:
 def with_handlers(
     project: Project, plays_by_host: Mapping[str, Sequence[str]], removals: Sequence[Removal]
 ) -> list[Removal]:
-    """Return `removals` with the handlers that they notify, and with those that no play of their hosts has."""
+    """Return `removals` with the `handlers` that they notify. A name that no play of the host has is `unnotified`."""
 
     @cache
     def handlers_of(address: str) -> Handlers:
@@ -111,12 +129,13 @@ def with_handlers(
 
     def resolved(removal: Removal) -> Removal:
         handlers: dict[tuple[str, str, str], None] = {}  # an ordered set of (host, play, name)
-        for claim in _notifying(removal):  # the ledger's record of each task that managed the resource
+        for claim in _notifying_claims(removal):
             plays = plays_by_host.get(claim.host, ())
             own_plays = [play for play in plays if claim.address.startswith(play + SEPARATOR)]
             searched = [*own_plays, *plays]  # the others count, too, since the task's play may have been renamed
             for name in claim.notify:
-                if play := next((play for play in searched if handlers_of(play).has_handler(name)), None):
+                play = next((play for play in searched if handlers_of(play).has_handler(name)), None)
+                if play:
                     handlers[claim.host, play, name] = None
         notified = {name for _, _, name in handlers}
         unnotified = tuple(name for name in removal.unnotified if name not in notified)
@@ -127,19 +146,23 @@ def with_handlers(
 
 def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     """Return `removals` with the handlers of their tasks, in whichever play those are."""
-    return [
-        replace(
-            removal, handlers=tuple((claim.host, "", name) for claim in _notifying(removal) for name in claim.notify)
-        )
-        for removal in removals
-    ]
+    result: list[Removal] = []
+    for removal in removals:
+        handlers = tuple((claim.host, "", name) for claim in _notifying_claims(removal) for name in claim.notify)
+        result.append(replace(removal, handlers=handlers))
+    return result
 
 
 class RemovalHandlers(Observer):
-    """Records what removals leave a host owed, and runs their handlers in `playbooks`, if there are any.
+    """Carries out removals together with their handlers, and records the debts that they leave.
 
-    A prune has the `recording` of its apply, and the `answers` that this has got for `vars_prompt`, by the play's
-    address and the variable.
+    The handlers are those of `playbooks`. Without playbooks, they are left pending. A prune also passes the `recording`
+    of its apply, and the apply's `answers` to `vars_prompt`, by the play's address and the variable.
+
+    Attributes:
+        loaded: The `task_key` of each task whose changes another task loads, as with `when: rules is changed`.
+        put_back: The removals that somebody has already made by hand. The service may not have been reloaded since,
+            so they notify their handlers, too.
     """
 
     def __init__(
@@ -150,29 +173,35 @@ class RemovalHandlers(Observer):
         recording: Recording | None = None,
         answers: Mapping[tuple[str, str], object] | None = None,
     ) -> None:
-        self._remover, self._recording, self._answers = remover, recording, answers
+        self._remover = remover
+        self._recording = recording
+        self._answers = answers
         self._history = remover.console.history() if remover.console.history else None
-        self._project, self._playbooks, self._is_deferring = remover.project, playbooks, not playbooks
+        self._project = remover.project
+        self._playbooks = playbooks
+        self._is_deferring = not playbooks
         self._mode = partial(plain_mode, recording.recorder.ledger_view if recording else None)
         self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
         self._undone: Collection[Claim] = ()
-        self._is_giving_up = False  # whether the result that comes next is that of a handler which is given up
+        # A handler is given up, and no longer pending, if it fails because it needs something that was removed.
+        self._is_giving_up = False  # whether the next result is that of such a handler
         self._failures: list[bool] = []  # for each failure in the latest flush, whether its handler was given up
-        self.loaded = loaded_tasks(remover.ledger, stack)  # the tasks whose changes other tasks wait for
-        self._unloaded = set[str]()  # those of them that had a change to load before the removals
-        self._earlier: ByHost = {}
-        # The removals that somebody has made by hand. Nothing says that a service has noticed, so they notify, too.
+        self.loaded = loaded_tasks(remover.ledger, stack)
+        self._unloaded = set[str]()  # the tasks that had a change still to be loaded before the removals
+        self._earlier: ByHost = {}  # the handlers that were already pending, and run together with the new ones
         self.put_back: Sequence[Removal] = ()
 
     def take_over(self, undone: Collection[Claim]) -> list[str]:
         """Also run the handlers that are pending for the tasks of the `undone` claims. Return their hosts."""
-        notifiers = {(claim.host, task_key(claim.address)) for claim in undone}
-        stored = {host: self._stored.stored(host).items() for host, _ in notifiers}
-        own = {
-            host: {key: by for key, by in stored[host] if (host, by.partition(" ")[0]) in notifiers} for host in stored
-        }
+        undone_tasks = {(claim.host, task_key(claim.address)) for claim in undone}
+        pending: dict[str, dict[str, str]] = {}
+        for host in {host for host, _ in undone_tasks}:
+            for handler, notifier in self._stored.stored(host).items():
+                notifying_task = notifier.partition(" ")[0]
+                if (host, notifying_task) in undone_tasks:
+                    pending.setdefault(host, {})[handler] = notifier
         self._undone = undone
-        self.also_run({host: handlers for host, handlers in own.items() if handlers})
+        self.also_run(pending)
         return sorted(self._earlier)
 
     def also_run(self, pending: ByHost) -> None:
@@ -186,71 +215,93 @@ class RemovalHandlers(Observer):
         Handlers that were to stay pending still run on a host that then refuses the login, since no later command could
         run them. `find_playbooks` returns the playbooks that have them.
         """
-        remover, planned = self._remover, _pending_for(removals, self._earlier)
+        remover = self._remover
+        planned = _pending_for(removals, self._earlier)
         with suppress(AuthorError):  # the handlers report that, if they are to run
             self._log_in_ahead(removals, find_playbooks)
-        moved_on = self._moved_on(removals)
-        owed = self._debts_of([*removals, *self.put_back], moved_on)
-        debts = {(host, debt) for host, debt in owed if debt not in self._stored.debts(host)}
-        self._unloaded = tasks_to_load(
-            {host: self._stored.debts(host) for host in {each.claim.host for each in removals}}
-        )
-        for host, debt in debts:
+
+        # Record all debts and handlers before the removals, so that a crash cannot lose them.
+        already_loaded = self._tasks_with_new_resources(removals)
+        owed = self._debts_of([*removals, *self.put_back], already_loaded)
+        new_debts = {(host, debt) for host, debt in owed if debt not in self._stored.debts(host)}
+        hosts = {removal.claim.host for removal in removals}
+        self._unloaded = tasks_to_load({host: self._stored.debts(host) for host in hosts})
+        for host, debt in new_debts:
             self._stored.owe(host, debt)
-        self._stored.save(planned)  # first, so that a crash cannot lose them
-        late = set["Key"]() if self._is_deferring else _read_by_handlers(removals)
+        self._stored.save(planned)
+
+        late_keys = set["Key"]() if self._is_deferring else _read_by_handlers(removals)
+        after_handlers = [removal for removal in removals if removal.key in late_keys]
         done_before = len(remover.done)
-        remover.carry_out([removal for removal in removals if removal.key not in late])
+        remover.carry_out([removal for removal in removals if removal.key not in late_keys])
         done = remover.done[done_before:]
+
+        # Drop the debts and handlers of the removals that have failed.
         changed_machines = {removal.machine for removal in done}
-        waiting = [removal for removal in removals if removal.key in late]
-        notifying = [*done, *self.put_back, *(each for each in waiting if each.machine in changed_machines)]
-        for host, debt in debts.difference(self._debts_of(notifying, moved_on)):  # those of failed removals are dropped
+        notifying = [*done, *self.put_back, *(each for each in after_handlers if each.machine in changed_machines)]
+        for host, debt in new_debts.difference(self._debts_of(notifying, already_loaded)):
             self._stored.settle(host, debt, is_told=False)
         due = _pending_for(notifying, self._earlier)
         self._stored.save({host: due.get(host, {}) for host in planned})
+
         code = self._run_handlers(notifying, due)
-        remover.carry_out([each for each in waiting if not (code and each.claim.host in remover.waiting_hosts)])
+        if code:  # a handler that is still pending will need its file
+            after_handlers = [each for each in after_handlers if each.claim.host not in remover.waiting_hosts]
+        remover.carry_out(after_handlers)
         self._earlier = {}
         return code
 
     def around_destroy(self, removals: Sequence[Removal]) -> int:
         """Like `around`, for a whole destroy, which leaves no handler pending.
 
-        Handlers run only on the hosts that refuse a login which the destroy has not said that it may end.
+        Handlers run only on the hosts that refuse a login afterwards, unless the user was warned of that lockout.
         """
-        remover, announced = self._remover, {each.machine for each in removals if each.may_lock_out}
+        remover = self._remover
+        warned_of = {removal.machine for removal in removals if removal.may_lock_out}
 
         def notifying(removals: Iterable[Removal]) -> list[Removal]:
-            return with_all_handlers(each for each in removals if each.machine not in announced)
+            return with_all_handlers(removal for removal in removals if removal.machine not in warned_of)
 
         with suppress(AuthorError):  # the playbook may be gone
             self._log_in_ahead(notifying(removals), lambda: remover.project.request.playbooks)
         code = self.around(removals)
-        due = _pending_for(done := notifying(remover.done), {})
-        refusing = remover.guard.refusing(due) if remover.guard and self._playbooks else ()
-        return self._run_handlers(done, {host: due[host] for host in refusing}) if refusing else code
+        done = notifying(remover.done)
+        due = _pending_for(done, {})
+        if not remover.guard or not self._playbooks:
+            return code
+        refusing = remover.guard.refusing(due)
+        if not refusing:
+            return code
+        return self._run_handlers(done, {host: due[host] for host in refusing})
 
     def _log_in_ahead(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None) -> None:
         """Open the handlers' connections. Until its restart, sshd may refuse logins for a file that is gone."""
-        guard, known = self._remover.guard, self._project.inventory.hosts
-        claims = [each.claim for each in removals if each.handlers and each.machine == each.claim.host in known]
+        guard = self._remover.guard
+        known_hosts = self._project.inventory.hosts
+        claims = [
+            removal.claim
+            for removal in removals
+            if removal.handlers and removal.machine == removal.claim.host and removal.claim.host in known_hosts
+        ]
         if not (claims and guard and guard.opens_connections):
             return
-        if self._is_deferring and find_playbooks:
-            own = self._remover.project
-            self._project = Project(replace(own.request, playbooks=find_playbooks()), own.caller, earlier=own)
-            self._project.inventory = deepcopy(own.inventory)
+        if self._is_deferring and find_playbooks:  # the handlers may have to run after all, so load their plays
+            project = self._remover.project
+            request = replace(project.request, playbooks=find_playbooks())
+            self._project = Project(request, project.caller, earlier=project)
+            self._project.inventory = deepcopy(project.inventory)
             self._playbooks = self._project.load_plays()
-        if plays := [play for _, plays in self._playbooks for play in plays]:
-            by_play = defaultdict["Play", set[str]](set)
-            for claim in claims:
-                own = (play for play in plays if claim.address.startswith(play.address + SEPARATOR))
-                by_play[next(own, plays[0])].add(claim.host)
-            hosts = sorted({*self._earlier, *(removal.claim.host for removal in removals)})
-            follow_recorded_way(self._project, self._remover.ledger, hosts)
-            run = guard.start_ahead(self._project, quiet_console(self._project), self._mode, self._tracking(hosts))
-            run.log_in(by_play, {each.machine for each in removals if each.may_lock_out}, plain_mode())
+        plays = [play for _, plays in self._playbooks for play in plays]
+        if not plays:
+            return
+        hosts_by_play = defaultdict["Play", set[str]](set)
+        for claim in claims:
+            own_plays = (play for play in plays if claim.address.startswith(play.address + SEPARATOR))
+            hosts_by_play[next(own_plays, plays[0])].add(claim.host)
+        hosts = sorted({*self._earlier, *(removal.claim.host for removal in removals)})
+        follow_recorded_way(self._project, self._remover.ledger, hosts)
+        run = guard.start_ahead(self._project, quiet_console(self._project), self._mode, self._tracking(hosts))
+        run.log_in(hosts_by_play, {removal.machine for removal in removals if removal.may_lock_out}, plain_mode())
 
     def end_unloaded(self) -> None:
         """End the debts for the changes that an undo has reverted before anything has loaded them."""
@@ -269,8 +320,8 @@ class RemovalHandlers(Observer):
             self._remover.print_line(line)
 
     def drop_all(self, hosts: Collection[str]) -> None:
-        """End all that `hosts` are owed for the sake of their tasks, whose resources a destroy has removed."""
-        if self._unloaded:  # so that its undo owes that again
+        """Drop the pending handlers and debts of `hosts` after a destroy. Only a service to be stopped stays owed."""
+        if self._unloaded:  # so that an undo of the destroy owes those loads again
             amend(self._remover.ledger, self._remover.project.run_id, loaded=sorted(self._unloaded))
         for host in hosts:
             for key in self._stored.stored(host):
@@ -279,52 +330,72 @@ class RemovalHandlers(Observer):
                 if debt.kind is not Owing.UNIT:
                     self._stored.settle(host, debt)
 
-    def _moved_on(self, removals: Sequence[Removal]) -> set[tuple[str, ...]]:
-        """Return the tasks and items whose pruned resources have successors, for which all that waits has run.
+    def _tasks_with_new_resources(self, removals: Sequence[Removal]) -> set[tuple[str, ...]]:
+        """In a prune, return the tasks and loop items that have nothing but new resources once `removals` are made.
 
-        A successor is what the apply of the prune has made anew, or a tree: a task has one release at a time.
+        Say that a task now writes `v2.conf`, and its `v1.conf` is pruned. The task has changed in this apply, so the
+        tasks that load its changes have already run, and the removal leaves no debt. A tree, such as an unpacked
+        archive, always counts as new, because a task has one release at a time.
         """
         if not (self._recording and self.loaded):
             return set()
-        ledger, leaving = self._remover.ledger, {removal.key for removal in removals}
+        ledger = self._remover.ledger
+        leaving = {removal.key for removal in removals}
         new = {change.entry.key for change in ledger.changes(self._recording.run) if change.before is None}
         entries = [entry for scope in by_scope(removals) for entry in ledger.entries(scope).values()]
         new |= {entry.key for entry in entries if kind_of(entry.key.kind).is_tree}
-        named = by_claimant(entry for entry in entries if entry.key not in leaving)
-        return {claimant for claimant, own in named.items() if all(entry.key in new for entry in own)}
+        staying_by_task = by_claimant(entry for entry in entries if entry.key not in leaving)
+        return {task for task, staying in staying_by_task.items() if all(entry.key in new for entry in staying)}
 
-    def _debts_of(self, removals: Iterable[Removal], moved_on: Collection[object]) -> Iterator[tuple[str, Debt]]:
-        for removal in (removal for removal in removals if removal.changes):
+    def _debts_of(self, removals: Iterable[Removal], already_loaded: Collection[object]) -> Iterator[tuple[str, Debt]]:
+        """Yield each debt that `removals` leave, with its host: a change to load, or a service to stop."""
+        for removal in removals:
+            if not removal.changes:
+                continue
             for claim in removal.claims:
-                if self.loaded and task_key(claim.address) in self.loaded and claim.claimant not in moved_on:
+                if self.loaded and task_key(claim.address) in self.loaded and claim.claimant not in already_loaded:
                     yield claim.host, load_debt(claim.address, claim.item, claim.shown_name)
             if removal.runs_on and not removal.entry.is_hidden:
                 unit = posixpath.basename(removal.key.identity)
                 yield removal.claim.host, Debt(Owing.UNIT, f"{removal.machine} {unit}", unit)
 
     def _run_handlers(self, removals: Sequence[Removal], due: ByHost) -> int:
-        """Run the handlers that are `due`, and return the exit code. An undo goes on after one that it gives up."""
-        code, guard = 0, self._remover.guard
-        urgent: Collection[str] = due if self._playbooks else ()
-        if urgent and guard and self._is_deferring and (urgent := guard.refusing(due)):
-            self._remover.print_line(f"A new login fails on {', '.join(sorted(urgent))}, so the handlers run now.")
-        deferred = {host: handlers for host, handlers in due.items() if host not in urgent}
-        due = {host: due[host] for host in urgent}
+        """Run the handlers that are `due`, or leave them pending. Return the exit code."""
+        hosts_to_run = self._hosts_to_run_now(due)
+        deferred = {host: handlers for host, handlers in due.items() if host not in hosts_to_run}
+        due = {host: due[host] for host in hosts_to_run}
+        code = 0
         while due:
             self._failures = []
             pending = PendingNotifications(self, due, self._stored.save, on_run=self._has_run, warn=self._warn)
             code = self._flush(removals, pending, sorted(due))
-            due = {host: dict(handlers) for host in due if (handlers := pending.of(host))}
-            if self._recording or not self._failures or not all(self._failures):
+            remaining = {host: dict(pending.of(host)) for host in due}
+            due = {host: handlers for host, handlers in remaining.items() if handlers}
+            # If only handlers have failed that are given up, an undo or destroy goes on with the remaining ones.
+            are_all_given_up = bool(self._failures) and all(self._failures)
+            if self._recording or not are_all_given_up:
                 break
             code = 0
-        due = {**deferred, **due}
-        self._remover.waiting_hosts = hosts = sorted(due)
+        still_pending = {**deferred, **due}
+        hosts = sorted(still_pending)
+        self._remover.waiting_hosts = hosts
         if hosts:
             apply = "the next apply" if code or self._is_deferring else "the next apply, if its playbook has them,"
-            names = ", ".join(sorted({self._stored.label(key) for host in hosts for key in due[host]}))
+            names = ", ".join(sorted({self._stored.label(key) for host in hosts for key in still_pending[host]}))
             self._remover.print_line(f"Handlers are still pending on {', '.join(hosts)}; {apply} runs them: {names}.")
         return code
+
+    def _hosts_to_run_now(self, due: ByHost) -> Collection[str]:
+        """Return the hosts whose `due` handlers do not stay pending."""
+        if not due or not self._playbooks:
+            return ()
+        guard = self._remover.guard
+        if not guard or not self._is_deferring:
+            return due.keys()
+        refusing = guard.refusing(due)
+        if refusing:
+            self._remover.print_line(f"A new login fails on {', '.join(sorted(refusing))}, so the handlers run now.")
+        return refusing
 
     def _has_run(self, host: str, handler: Task) -> None:
         self._stored.has_run(host, handler_key(handler))
@@ -336,13 +407,16 @@ class RemovalHandlers(Observer):
 
     def _flush(self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str]) -> int:
         """Run the plays that have the handlers of `removals`, and return the exit code."""
-        project, recorder = self._project, self._recording and self._recording.recorder
+        project = self._project
+        recorder = self._recording.recorder if self._recording else None
         guard = self._remover.guard
         addresses = {play for removal in removals for _, play, _ in removal.handlers}
-        plays = [play for play in project.loader.plays.values() if self._earlier or addresses & {play.address, ""}]
+        needs_all_plays = bool(self._earlier) or "" in addresses  # the play of such a handler is not known
+        plays = [play for play in project.loader.plays.values() if needs_all_plays or play.address in addresses]
         follow_recorded_way(project, self._remover.ledger, {*hosts, *(removal.claim.host for removal in removals)})
+        run = guard.run_playbooks if guard else run_playbooks
         try:
-            code = (guard.run_playbooks if guard else run_playbooks)(
+            code = run(
                 project,
                 quiet_console(project),
                 [("", plays)],
@@ -357,6 +431,7 @@ class RemovalHandlers(Observer):
         return code
 
     def _tracking(self, hosts: Sequence[str]) -> Tracking:
+        """Return the function that adapts a run of the plays, so that it only runs handlers."""
         return self._after_apply if self._recording else partial(self._without_apply, hosts)
 
     def batch_made(self, batch: object) -> None:
@@ -367,10 +442,12 @@ class RemovalHandlers(Observer):
         self._stored.labels.update(handler_labels(batch))
 
     def _without_apply(self, hosts: Sequence[str], context: RunContext) -> AbstractContextManager[RunContext]:
-        """Return `context`, changed so that the plays only find the variables of their handlers, and flush those."""
+        """Return `context`, changed so that the plays only set the variables of their handlers, and run those."""
         from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
 
-        project, changed = self._project, self._registered_names()
+        project = self._project
+        changed = self._registered_names()
+        # The notifying tasks do not run, so make up the results that a handler's `when: sites is changed` reads.
         notifying = (task for task in project.loader.tasks.values() if task.notify)
         for name in {task.register for task in notifying if isinstance(task.register, str)}:
             for host in hosts:
@@ -396,17 +473,24 @@ class RemovalHandlers(Observer):
         tasks = self._project.loader.tasks.values()
         names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
         claims = (*self._undone, *(claim for removal in self._remover.done for claim in removal.claims))
-        return {(claim.host, name) for claim in claims if (name := names.get(stable_address(claim.address)))}
+        registered: set[tuple[str, str]] = set()
+        for claim in claims:
+            if name := names.get(stable_address(claim.address)):
+                registered.add((claim.host, name))
+        return registered
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
         """Return the apply's answer instead of asking again."""
-        return ask() if self._answers is None else self._answers.get((play.address, str(entry["name"])))
+        if self._answers is None:
+            return ask()
+        return self._answers.get((play.address, str(entry["name"])))
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Report the result of a handler. A failure that is neither ignored nor rescued fails its host's status."""
         name = task.titled(result.name or task.action)
         is_handler = iterator.state(result.host).in_handlers
-        is_given_up, self._is_giving_up = self._is_giving_up, False
+        is_given_up = self._is_giving_up
+        self._is_giving_up = False
         if not is_handler and (result.ignored or not (result.failed or result.unreachable)):
             return
         if result.failed or result.unreachable:
@@ -436,9 +520,10 @@ def _no_task(_task: Task) -> bool:
 
 
 def _may_be_named(removal: Removal) -> bool:
-    """Whether a handler that fails with the name of the resource of `removal` is about that resource.
+    """Whether a handler whose error contains the name of the resource of `removal` has failed for lack of it.
 
-    A dependency may be called `file`, so it counts only if its name begins that of its package, as in `nginx-light`.
+    A package's dependency may have a common word as its name, such as `file`. So it counts only if the package's name
+    begins with it, as `nginx-light` does with `nginx`.
     """
     stem = removal.key.identity.partition(":")[0] + "-"
     is_named = not removal.is_implied or any(each.identity.startswith(stem) for each in removal.claim.along)
@@ -449,7 +534,9 @@ def _may_be_named(removal: Removal) -> bool:
 def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
     """Yield the host and the name of all that is gone after `removals`. A service goes with its unit file."""
     stopped = {each.key for each in removals if new_service_state(each) == "stopped"}
-    for removal in (each for each in removals if each.disposition is Disposition.REMOVE and _may_be_named(each)):
+    for removal in removals:
+        if removal.disposition is not Disposition.REMOVE or not _may_be_named(removal):
+            continue
         yield removal.claim.host, removal.key.identity.partition(":")[0]
         unit = posixpath.basename(removal.key.identity)
         if removal.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
@@ -457,7 +544,10 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
 
 
 def _pending_for(removals: Iterable[Removal], earlier: ByHost) -> dict[str, dict[str, str]]:
-    """Return the `earlier` notifications and those of `removals` by host, as the ledger stores pending ones."""
+    """Return the `earlier` notifications and those of `removals` by host, as the ledger stores pending ones.
+
+    Each also gets the names of what is removed, so that a handler which fails for lack of those can be given up.
+    """
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
     removed: defaultdict[str, list[str]] = defaultdict(list)
     removals = sorted(removals, key=lambda removal: removal.is_implied)

@@ -5,8 +5,8 @@ in check mode corrects the plan (`apply_probe`): a file that somebody has edited
 answer to the real call decides what the ledger holds afterwards (`batch_of`). In between, `save_changes` records
 what `pyplay undo` needs.
 
-A removal drops the claims that have ended. If the resource is kept because another one needs it, a new claim, the
-*heir*, ties it to that one.
+A removal drops the claims that have ended. If the resource is kept because another one needs it, it gets a new claim
+that ties it to that one.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from pyplay.planning.remove.common.dispositions import (
     FORCE,
     WITH_DATA,
     can_be_forced,
-    hand_over,
+    keep_for,
     left_in_place,
     other_claims,
 )
@@ -39,8 +39,8 @@ if TYPE_CHECKING:
 def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
     """Return the keys of the resources that, according to the host, still need the resource of `removal`.
 
-    The host gives only names. Each is of the same kind, as when a package needs a package, or is one of the
-    `neighbours`: the managed resources that the host was told not to harm, such as the services when a package goes.
+    The host gives only names. Each is one of the managed resources that the host was told to preserve, such as a
+    service when a package goes, or else is of the same kind, as when a package needs a package.
     """
     kinds = removal.neighbours.kinds
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
@@ -67,9 +67,9 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     for key in dependents_named(removal, outcome):
         dependent = entries.get(key)
         if dependent is not None and dependent.claims:
-            return hand_over(removal, dependent.key.id, dependent.claims[0].stack, outcome.reason)
+            return keep_for(removal, dependent.key.id, dependent.claims[0].stack, outcome.reason)
         if key.id in removal.neighbours:  # it is managed, but by a new task, so it is not in the ledger yet
-            return hand_over(removal, key.id, "", outcome.reason)
+            return keep_for(removal, key.id, "", outcome.reason)
     if outcome.status is Status.LEFT:
         return left_in_place(removal, outcome.reason, _options_against(outcome, removal))
     return replace(
@@ -92,7 +92,8 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
     """Return `entry` as it is after `removal`. The caller deletes an entry that has no `last_claims`.
 
     Three dispositions leave the host alone. `FORGET` drops the claims because pyplay gives the resource up, and
-    `RELEASE` because another task manages it or it is absent. `KEEP` holds on to them, unless an heir replaces them.
+    `RELEASE` because another task manages it or it is absent. `KEEP` holds on to them, unless the removal has a new
+    claim to replace them.
     """
     if removal.disposition is Disposition.KEEP and removal.heir is None:
         return entry
@@ -103,7 +104,8 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
     if removal.heir is not None and all(claim.claimant != removal.heir.claimant for claim in claims):
         claims += (removal.heir,)
     if removal.disposition is not Disposition.RELEASE:
-        entry = replace(entry, ended=removal.claims if removal.remains and not claims else ())
+        is_left = removal.remains and not claims
+        entry = replace(entry, ended=removal.claims if is_left else ())
     if removal.changes:  # nothing of pyplay's changes is left to undo
         return replace(
             entry, claims=claims, attributes=removal.former, ownership=Ownership.OBSERVED, original=None, kept=""
@@ -123,7 +125,7 @@ def batch_of(
     """Return the ledger writes that record the `completed` removals.
 
     `entries` are the current entries of the machine. `update_entry` returns an entry as it is after a removal.
-    `run` is the one among whose changes the removals count. It is empty for those of an undo.
+    The removals are recorded as changes of `run`, so that it can be undone. For those of an undo, `run` is empty.
     """
     after: dict[Key, LedgerEntry] = {}
     records: list[ChangeRecord] = []
@@ -141,9 +143,12 @@ def batch_of(
             current = after.get(removal.key) or entries.get(removal.key) or LedgerEntry(key=removal.key)
             entry = update_entry(current, removal)
             after[removal.key] = replace(entry, run=run) if run and removal.changes else entry
-            if run and not removal.is_work and (dropped := other_claims(current, entry.claims)):
-                record = record_of_claims(current, dropped, run) if entry.last_claims else _record_of(removal, run)
-                records.append(record)
+            if run and not removal.is_work:  # only claims are dropped; an undo of the run brings them back
+                dropped = other_claims(current, entry.claims)
+                if dropped and entry.last_claims:
+                    records.append(record_of_claims(current, dropped, run))
+                elif dropped:
+                    records.append(_record_of(removal, run))
     altered = [entry for key, entry in after.items() if entry != entries.get(key)]
     return Transaction(
         put=[entry for entry in altered if entry.last_claims],
@@ -153,7 +158,10 @@ def batch_of(
 
 
 def _record_of(removal: Removal, run: str) -> ChangeRecord:
-    """Return the record that confirms `removal`. With it alone, an undo brings back only the ledger's entry."""
+    """Return the record that `removal` was made.
+
+    An undo brings back the ledger's entry from it. To bring back the resource, it needs that of `save_changes`, too.
+    """
     entry = replace(removal.entry, claims=(removal.claim,), attributes=None, original=None, kept="", run=run)
     return ChangeRecord(change=Change.NONE, entry=entry, previous=removal.entry, is_removal=True)
 
@@ -165,12 +173,14 @@ def save_changes(ledger: Ledger, run: str, route: JsonObject, changes: Iterable[
     """
     transaction = Transaction(durable=True)
     for removal, resource in changes:
-        claim, record = replace(removal.claim, route=route), _record_of(removal, run)
-        before, after = own_attributes(resource.before) or {}, own_attributes(resource.after)
+        claim = replace(removal.claim, route=route)
+        record = _record_of(removal, run)
+        before = own_attributes(resource.before) or {}
+        after = own_attributes(resource.after)
         secret = tuple(sorted({*removal.entry.secret, *DIGESTS.intersection(before)}))
         reporter = {"users": [claim.limited_user]} if claim.limited_user else {}
-        kept = store_undo_data(ledger.codec, {**resource.kept, **reporter}, secret, transaction)
+        undo_data_digest = store_undo_data(ledger.codec, {**resource.kept, **reporter}, secret, transaction)
         entry = replace(record.entry, claims=(claim,), attributes=after, secret=secret)
         change = Change.REMOVE if after is None else Change.UPDATE
-        transaction.changes.append(replace(record, change=change, entry=entry, before=before, kept=kept))
+        transaction.changes.append(replace(record, change=change, entry=entry, before=before, kept=undo_data_digest))
     ledger.write(transaction)

@@ -1,4 +1,4 @@
-"""*Probe* removals: try them on their hosts in check mode, so that the user approves what will really happen.
+"""Probe removals: try them on their hosts in check mode, so that the user approves what will really happen.
 
 The ledger can only propose a removal. The host knows whether the resource has been edited, or is still needed.
 """
@@ -41,29 +41,36 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
     remover.call_machines(removals, on_outcomes, check=True, diff=diff)
     staying = _staying_dependents(remover.ledger, removals, outcomes)
     probed = [apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals]
-    probed = _keeping_working_links(probed, outcomes)
-    units = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
-    probed = [_stopped(each) if each.key in units else each for each in probed]
-    stopping = {each.key for each in probed if new_service_state(each) == "stopped"}
-    probed = [_with_running(each, outcomes, stopping) for each in probed]
-    # `destroy --only` will not reach a database whose server has gone.
-    without_server = {each.machine for each in probed if each.changes and each.key.kind == "service"}
-    without_server.update(scope for scope, _, _ in units)
-    probed = [
+    probed = _with_services(list(_keeping_working_links(probed, outcomes)), outcomes)
+    probed = list(_with_held_up(probed))
+    probed = list(_with_their_directories(probed))
+    return tuple(_with_shown_diff(remover, removal) for removal in probed)
+
+
+def _with_services(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> list[Removal]:
+    """Return `removals`, adjusted for the services whose package or unit file goes."""
+    losing_unit = {(key.scope, "service", unit) for key, outcome in outcomes.items() for unit in outcome.units}
+    removals = [_stopped(each) if each.key in losing_unit else each for each in removals]
+    stopping = {each.key for each in removals if new_service_state(each) == "stopped"}
+    removals = [_with_running(each, outcomes, stopping) for each in removals]
+    # `destroy --only` will not reach a database whose server has gone, so that command is not suggested.
+    without_server = {each.machine for each in removals if each.changes and each.key.kind == "service"}
+    without_server.update(scope for scope, _, _ in losing_unit)
+    return [
         replace(each, removable_with=None) if each.machine in without_server and may_need_server(each) else each
-        for each in probed
+        for each in removals
     ]
-    return tuple(_with_shown_diff(remover, removal) for removal in _with_their_directories([*_with_held_up(probed)]))
 
 
 def _keeping_working_links(removals: Sequence[Removal], outcomes: Mapping[Key, RemovalAnswer]) -> Iterator[Removal]:
-    """Yield `removals`, of which those fail that would point a link back to a target that is gone."""
+    """Yield `removals`. One that would point a working link back to a target that is gone becomes a failure."""
     restored = {removal.key for removal in removals if removal.changes and removal.former}
     for removal in removals:
-        dangles = removal.changes and outcomes[removal.key].dangles
-        former = dangles and replace(removal.entry, attributes=removal.former).link_target
-        if former and Key(removal.key.scope, *former) not in restored:
-            name = "" if "target" in removal.entry.secret or removal.is_secret else f" {former.identity}"
+        former_target = None
+        if removal.changes and outcomes[removal.key].dangles:
+            former_target = replace(removal.entry, attributes=removal.former).link_target
+        if former_target and Key(removal.key.scope, *former_target) not in restored:
+            name = "" if "target" in removal.entry.secret or removal.is_secret else f" {former_target.identity}"
             reason = f"its former target{name} is missing; put that back, or use `destroy --force --only` on the link"
             yield replace(removal, disposition=Disposition.FAIL, reason=reason, diff=None)
         else:
@@ -80,7 +87,7 @@ def _with_their_directories(removals: Sequence[Removal]) -> Iterator[Removal]:
 
 
 def _with_held_up(removals: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield `removals`, of which those fail, too, that have to wait for a failed one."""
+    """Yield `removals`. One that has to wait for a failed one becomes a failure, too."""
     failed = [removal for removal in removals if removal.disposition is Disposition.FAIL]
     groups = by_machine(removals)
     graphs = {machine: Graph(groups[machine]) for machine in by_machine(failed)}
@@ -114,7 +121,8 @@ def _with_shown_diff(remover: Remover, removal: Removal) -> Removal:
     """Return `removal` with what may be shown of its diff. Only the text of a task without secrets is safe."""
     if not removal.diff:
         return removal
-    files, file = remover.project.secret_files, removal.key.id.file
+    files = remover.project.secret_files
+    file = removal.key.id.file
     files.add_recorded(remover.ledger, [removal.key.scope])
     arguments = None
     if removal.entry.may_show_text:
@@ -137,9 +145,9 @@ def _staying_dependents(
     }
     leaving: set[Key] = set()
     for removal in removals:
-        # Its `neighbours` are managed resources that stay, as a service does whose package is to be removed.
-        is_held = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
-        if removal.is_work and not is_held:
+        # It stays if it is needed by a managed resource that must be preserved, as a package is by its service.
+        is_needed = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
+        if removal.is_work and not is_needed:
             leaving.add(removal.key)
     dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving
     return ledger.find(list(dependents)) if dependents else {}

@@ -1,14 +1,12 @@
 """Carry out the removals on one machine, in order. A removal deletes a resource or restores its former state.
 
-Some resources, such as files, are handled *directly* by pyplay's own undo module, which takes many resources in one
-call (see `undo_module`). Any other resource is undone by the module that manages it (see `by_module`).
+Some resources, such as files, are handled by pyplay's own undo module, which takes many resources in one call (see
+`undo_module`). Any other resource is undone by the module that manages it (see `by_module`).
 
 This code runs in a worker, and calls modules without a playbook (see `direct_calls`).
 
-A removal that fails holds up only those of the resources that it needs. A resource that an undo fails to bring back is
-tried again when others have returned.
-
-A claim's *route* has the variables that chose the task's user, such as `ansible_become_user`.
+If the removal of a file fails, its directory stays, but unrelated removals go on. A resource that an undo fails to
+bring back is tried again when others have come back.
 """
 
 from __future__ import annotations
@@ -62,10 +60,10 @@ if TYPE_CHECKING:
     from pyplay.tasks.actions.base import Remote
 
 
-_MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
+_MAX_CALL_BYTES = 4_000_000  # the size at which a call of the undo module is split
 _MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C
-_OTHER_PLACE = "it was made in another account or region than the one in use; check the environment and the profile"
-_UNKNOWN_PLACE = (
+_OTHER_ACCOUNT = "it was made in another account or region than the one in use; check the environment and the profile"
+_UNKNOWN_ACCOUNT = (
     "it was not found, but may be in another account or region; if it is gone, drop it with `pyplay ledger forget`"
 )
 _OTHER_MACHINE = (
@@ -91,16 +89,19 @@ class RemovalCall:
         diff: bool = False,
         stops: bool = False,
     ) -> None:
+        self._ledger = ledger
+        self._removals = removals
+        self._run = "" if check else run
+        self._check = check
+        self._diff = diff
         self._stops = stops
         self._graph: Graph | None = None  # it is needed only after a failure
-        self._diff, self._run = diff, "" if check else run
-        self._returning = {
+        self._leaving = {removal.key.id for removal in removals}
+        self._returning = {  # the resources that do not exist now, and are brought back
             removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
         }
         self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
         self._is_retrying = False
-        self._ledger, self._removals, self._check = ledger, removals, check
-        self._leaving = {removal.key.id for removal in removals}
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
         self._state: Any = None
@@ -111,10 +112,15 @@ class RemovalCall:
             await self._log_in_ahead(connect)
         outcomes = await self._attempt(connect, self._removals)
         if self._check:
-            outcomes = _with_undecided(self._removals, outcomes)
-            outcomes = outcomes if connect.is_held else await with_lockouts(connect, self._removals, outcomes)
-            return outcomes if self._diff else [replace(outcome, diff=None) for outcome in outcomes]
-        self._is_retrying, has_progressed = True, len(outcomes) == len(self._removals)
+            outcomes = _with_assumed_successes(self._removals, outcomes)
+            if not connect.is_held:
+                outcomes = await with_lockouts(connect, self._removals, outcomes)
+            if not self._diff:
+                outcomes = [replace(outcome, diff=None) for outcome in outcomes]
+            return outcomes
+        # Retry the resources that have not come back, for as long as each attempt brings back at least one.
+        self._is_retrying = True
+        has_progressed = len(outcomes) == len(self._removals)  # there is no retry if the machine had to stop
         while has_progressed:
             waiting = [n for n, removal in enumerate(self._removals) if removal.returns and not outcomes[n].is_complete]
             answers = await self._attempt(connect, [self._removals[number] for number in waiting])
@@ -126,17 +132,20 @@ class RemovalCall:
     async def _log_in_ahead(self, connect: DirectAccess) -> None:
         """Become each user that the removals need while that still works, and keep those sessions."""
         connect.keeps_login = True
-        for route in {dumps(removal.claim.route): removal.claim.route for removal in self._removals}.values():
+        distinct_routes = {dumps(removal.claim.route): removal.claim.route for removal in self._removals}
+        for route in distinct_routes.values():
             with suppress(AuthorError, BecomeError, HostUnreachable, RunnerError):  # its removals report that
                 await connect.identify(route)
 
     async def _attempt(self, connect: DirectAccess, due: Sequence[Removal]) -> list[RemovalAnswer]:
+        """Try each of the `due` removals once, and return their outcomes. There are fewer if the machine must stop."""
         outcomes: list[RemovalAnswer] = []
-        while rest := due[len(outcomes) :]:
+        while len(outcomes) < len(due):
+            rest = due[len(outcomes) :]
             if self._graph and (cause := self._graph.waits_for(rest[0])):
                 outcomes.append(RemovalAnswer(Status.FAILED, waiting_for(cause)))
                 continue
-            # After a failure, each removal has to be judged in its turn.
+            # After a failure, each removal may have to wait for it. So they are sent one at a time.
             for removals, items in self._calls(rest[:1] if self._graph else rest):
                 try:
                     answers = await self._remove_with_actions(connect, removals, items)
@@ -153,7 +162,7 @@ class RemovalCall:
                     self._graph = self._graph or Graph(self._removals)
                     self._graph.hold_up(removal)
                 if failed or len(answers) < len(removals):
-                    break
+                    break  # group the remaining removals anew
         return outcomes
 
     async def _remove_with_actions(
@@ -164,9 +173,11 @@ class RemovalCall:
         Only the first removal of a call can have `before` actions, and only the last can have `after` actions.
         """
         first = removals[0]
-        if (route := safe_route(self._ledger, first)) is None:
+        route = safe_route(self._ledger, first)
+        if route is None:
             return [RemovalAnswer(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
         if self._check and first.returns and not self._returning.isdisjoint(users_of(route)):
+            # Check mode cannot run as a user who has yet to come back.
             return [RemovalAnswer(Status.DONE)] * len(removals)
         identity = await connect.identify(route)
         recorded_machine = self._ledger.document(MACHINE, first.machine).body
@@ -183,7 +194,7 @@ class RemovalCall:
         if items and self._run:
             answers = await self._save_and_remove(connect(route), route, removals, items)
         elif items:
-            answers = await self._remove_directly(connect(route, check_mode=self._check), items)
+            answers = await self._remove_by_undo_module(connect(route, check_mode=self._check), items)
         else:
             answers = [await self._remove_by_module(connect, first)]
 
@@ -198,11 +209,11 @@ class RemovalCall:
     def _calls(self, due: Sequence[Removal]) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
         """Group the removals into calls, and yield a pair (removals, items) for each call.
 
-        `items` are the arguments for the undo module. They are empty unless the removals are direct.
+        `items` are the arguments for the undo module, one for each removal. They are empty if another module is used.
         """
         groups = groupby(due, lambda removal: (uses_undo_module(removal), safe_route(self._ledger, removal)))
-        for (is_direct, route), group in groups:
-            direct = is_direct and route is not None
+        for (is_for_undo_module, route), group in groups:
+            has_items = is_for_undo_module and route is not None
             removals: list[Removal] = []
             items: list[dict[str, Any]] = []
             size = 0
@@ -211,17 +222,18 @@ class RemovalCall:
                     yield removals, items
                     removals, items, size = [], [], 0
                 removals.append(removal)
-                if direct:
+                if has_items:
                     items.append(self._item(removal))
                     size += size_of(items[-1])
                 is_full = len(items) >= _MAX_CALL_PATHS and removal.key.kind == "path" and not self._check
-                if not direct or removal.after or is_full or size > _MAX_CALL_BYTES:
+                if not has_items or removal.after or is_full or size > _MAX_CALL_BYTES:
                     yield removals, items
                     removals, items, size = [], [], 0
             if removals:
                 yield removals, items
 
     def _item(self, removal: Removal) -> dict[str, Any]:
+        """Return what the undo module is sent for `removal`."""
         undo_data = undo_data_of(self._ledger, removal)
         item = item_for(removal, undo_data, untrusted_creator(removal, undo_data))
         item["diff"] = self._diff or (self._check and may_grant_sudo(removal))
@@ -242,8 +254,11 @@ class RemovalCall:
         came_with = removal.claim.along
         sources = (other.claim for other in self._removals if other.key.id in came_with)
         claims = chain([removal.claim], (claim for claim in sources if claim.module == removal.claim.module))
-        readings = (self._ledger.arguments(claim.arguments) for claim in claims)
-        return next((arguments for arguments in readings if arguments is not None), None)
+        for claim in claims:
+            arguments = self._ledger.arguments(claim.arguments)
+            if arguments is not None:
+                return arguments
+        return None
 
     async def _remove_by_module(self, connect: DirectAccess, removal: Removal) -> RemovalAnswer:
         """Carry out `removal` with the module that manages its resource, from the recorded arguments."""
@@ -254,42 +269,45 @@ class RemovalCall:
         undo_data = undo_data_of(self._ledger, removal)
         call = ModuleUndo(removal, arguments, undo_data)
         if removal.returns:
-            return await self._with_mark(remote, removal, await self._bring_back(remote, removal, call))
+            outcome = await self._bring_back(remote, removal, call)
+            return await self._restore_apt_mark(remote, removal, outcome)
         if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
             # The undo module only checks that the group is unused, apart from the users who are about to leave it.
             name = removal.key.identity
             leaving = [user.key.identity for user in self._users if _leaves_group(user, name)]
-            [outcome] = await self._remove_directly(remote, [{"kind": "group", "id": name, "leaving": leaving}])
+            [outcome] = await self._remove_by_undo_module(remote, [{"kind": "group", "id": name, "leaving": leaving}])
             if outcome.status is not Status.DONE:
                 return outcome
         outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
         if outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None:
-            place = await place_of(remote, removal.claim.module, arguments)
+            # A cloud resource also seems to be gone if the call has looked in the wrong account or region.
+            looked_in = await place_of(remote, removal.claim.module, arguments)
             undo_data_of_all_runs = json.loads(self._ledger.content(removal.entry.kept) or "{}")
             made_in = undo_data_of_all_runs.get(PLACE)
-            # A cloud resource also seems to be gone if the call has looked in the wrong account or region.
-            if place is not None and (not place or place != made_in):
-                return RemovalAnswer(Status.FAILED, _OTHER_PLACE if place and made_in else _UNKNOWN_PLACE)
+            if looked_in is not None and (not looked_in or looked_in != made_in):
+                return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._users.append(removal)
         is_account = removal.key.kind in ("user", "group")
         if is_account and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:
-            return await self._keep_files(remote, removal, call.resources)
-        return await self._with_mark(remote, removal, outcome)
+            return await self._protect_account_files(remote, removal, call.resources)
+        return await self._restore_apt_mark(remote, removal, outcome)
 
-    async def _with_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
-        """If `removal` has put back a package's version, put back apt's mark, too. Return the outcome of both."""
+    async def _restore_apt_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
+        """If `removal` has put back a package's version, put back its `apt-mark`, too. Return the outcome of both."""
         is_put_back = removal.key.kind == "package" and removal.former and outcome.is_complete and not self._check
         if not is_put_back or "automatic" not in undo_data_of(self._ledger, removal):
             return outcome
-        [marked] = await self._remove_directly(remote, [self._item(removal)])
+        [marked] = await self._remove_by_undo_module(remote, [self._item(removal)])
         return outcome if marked.is_complete else marked
 
-    async def _keep_files(self, remote: Remote, removal: Removal, changes: Sequence[Resource]) -> RemovalAnswer:
-        """Keep the files of a removed user or group from the next account. Return the outcome of its removal."""
+    async def _protect_account_files(
+        self, remote: Remote, removal: Removal, changes: Sequence[Resource]
+    ) -> RemovalAnswer:
+        """See that no new account inherits the files of a removed user or group. Return the outcome of its removal."""
         account = next(each.before for each in changes if each.id == removal.key.id) or {}
         item = account_files_item(removal, account, self._ledger.named_entries(removal.key.scope).values())
-        [answer] = await self._remove_directly(remote, [item])
+        [answer] = await self._remove_by_undo_module(remote, [item])
         if answer.is_complete:
             return RemovalAnswer(Status.DONE, answer.reason)
         if self._check:
@@ -303,20 +321,23 @@ class RemovalCall:
             save_changes(self._ledger, self._run, removal.claim.route, [(removal, change)])
 
     async def _bring_back(self, remote: Remote, removal: Removal, call: ModuleUndo) -> RemovalAnswer:
-        """Make the `call` with which a resource returns."""
+        """Make the `call` that brings a resource back, and any further calls that its kind needs."""
         if removal.key.id in self._reinstalled and self._reinstalled[removal.key.id] == removal.former:
             # It has come as a dependency. Asking for it by name marks it as installed explicitly.
-            return RemovalAnswer(Status.DONE) if removal.is_implied or self._check else await call.repeat(remote)
+            if removal.is_implied or self._check:
+                return RemovalAnswer(Status.DONE)
+            return await call.repeat(remote)
         refreshing = kind_of(removal.key.kind).refreshing(bare_name(removal.claim.module))
         if refreshing and self._is_retrying and not removal.is_implied:
             await remote.module(removal.claim.module, refreshing)
         outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
         if not outcome.is_complete:
             return outcome
-        if not self._check and (ranges := undo_data_of(self._ledger, removal).get("subordinate_ids")) is not None:
+        id_ranges = None if self._check else undo_data_of(self._ledger, removal).get("subordinate_ids")
+        if id_ranges is not None:  # it is a user
             completed = await call.repeat(remote)  # useradd ignores the expiry date of a system account
-            if ranges and completed.is_complete:
-                [completed] = await self._remove_directly(remote, [self._item(removal)])
+            if id_ranges and completed.is_complete:
+                [completed] = await self._remove_by_undo_module(remote, [self._item(removal)])
             return completed if completed.reason else outcome
         self._reinstalled |= {each.id: each.after for each in call.resources if each.id.kind == "package"}
         was_running = removal.key.kind == "service" and (removal.former or {}).get("state") == "started"
@@ -329,22 +350,27 @@ class RemovalCall:
     ) -> list[RemovalAnswer]:
         """Record what `items` are about to change, and then remove them, as many at a time as one answer can hold."""
         outcomes: list[RemovalAnswer] = []
-        while (rest := items[len(outcomes) :]) and all(outcome.is_complete for outcome in outcomes):
-            answers = await self._ask(remote, rest, saves=True)
+        while len(outcomes) < len(items) and all(outcome.is_complete for outcome in outcomes):
+            rest = items[len(outcomes) :]
+            answers = await self._call_undo_module(remote, rest, saves=True)
             saved = list(takewhile(lambda answer: outcome_of(answer).is_complete, answers))
             if not saved:
                 return [*outcomes, outcome_of(answers[0])]
             answered = zip(removals[len(outcomes) :], saved, strict=False)
             changes = [(each, change_in(answer, each)) for each, answer in answered if answer["status"] == Status.DONE]
             save_changes(self._ledger, self._run, route, changes)
-            outcomes += await self._remove_directly(remote, rest[: len(saved)])
+            outcomes += await self._remove_by_undo_module(remote, rest[: len(saved)])
         return outcomes
 
-    async def _remove_directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[RemovalAnswer]:
-        return list(map(outcome_of, await self._ask(remote, items, saves=False)))
+    async def _remove_by_undo_module(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[RemovalAnswer]:
+        answers = await self._call_undo_module(remote, items, saves=False)
+        return [outcome_of(answer) for answer in answers]
 
-    async def _ask(self, remote: Remote, items: Sequence[Mapping[str, Any]], *, saves: bool) -> list[Any]:
-        """Send `items` to the undo module in one call, and return its answers in order. There is at least one."""
+    async def _call_undo_module(self, remote: Remote, items: Sequence[Mapping[str, Any]], *, saves: bool) -> list[Any]:
+        """Send `items` to the undo module in one call, and return its answers in order. There is at least one.
+
+        With `saves`, the module changes nothing, and answers with what an undo will need.
+        """
         # The undo module has no name to call it by. `examiner` has it sent in the place of `ping`.
         options: dict[str, Any] = {"examiner": build_undo_module, "check_mode": self._check or saves}
         arguments = {**arguments_for(items), "state": self._state, "saves": saves}
@@ -357,19 +383,25 @@ class RemovalCall:
         return answers[: len(items)]
 
 
-def _with_undecided(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
-    """Return the `outcomes` of check mode, which cannot try what needs a resource that has yet to return."""
+def _with_assumed_successes(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
+    """Return the `outcomes` of check mode, with a success for each removal that check mode cannot try.
+
+    Say that an undo brings back a file, and then restores a line in it. In check mode the file is still missing, so the
+    host answers that there is nothing to restore.
+    """
     if not any(outcome.status is Status.DONE for outcome in outcomes):
         return outcomes
     returned: list[ResourceId] = []
     answers: list[RemovalAnswer] = []
     for removal, outcome in zip(removals, outcomes, strict=False):
         if removal.returns:
-            is_undecided = outcome.obstacle is Obstacle.MISSING
-            returned += [removal.key.id] if is_undecided or outcome.status is Status.DONE else []
+            cannot_be_tried = outcome.obstacle is Obstacle.MISSING
+            if cannot_be_tried or outcome.status is Status.DONE:
+                returned.append(removal.key.id)
         else:
-            is_undecided = outcome.status is Status.GONE and any(may_bring(each, removal.key.id) for each in returned)
-        answers.append(RemovalAnswer(Status.DONE) if is_undecided else outcome)
+            seems_gone = outcome.status is Status.GONE
+            cannot_be_tried = seems_gone and any(may_bring(resource, removal.key.id) for resource in returned)
+        answers.append(RemovalAnswer(Status.DONE) if cannot_be_tried else outcome)
     return answers
 
 
@@ -408,10 +440,12 @@ async def remove_replaced(
     changing = [removal for removal in removals if removal.changes]
     entries = ledger.entries(scope)
     for removal in removals:
-        now, then = entries.get(removal.key), removal.entry
+        now = entries.get(removal.key)
+        then = removal.entry
         if now is None or (now.claims, now.ownership, now.tainted) != (then.claims, then.ownership, then.tainted):
             return RemovalAnswer(Status.LEFT, f"{describe(then)} has been recorded again since the plan")
-    if obstacle := _first_failure(changing, await RemovalCall(ledger, changing, check=True)(connect)):
+    predicted = await RemovalCall(ledger, changing, check=True)(connect)
+    if obstacle := _first_failure(changing, predicted):
         return obstacle
     outcomes = await RemovalCall(ledger, changing, run, check=False, stops=True)(connect)
     answered = zip(changing, outcomes, strict=False)

@@ -4,9 +4,8 @@ A command first has its removals tried on the hosts in check mode (see `probing`
 really happen. `Remover.carry_out` then makes them, and records them in the ledger and the history.
 
 No playbook runs for this, since the tasks may be deleted. The module calls come from the ledger, and workers make them
-in `removal_calls`.
-
-A removal's *machine* is where its module runs.
+in `removal_calls`. They are grouped by the machine on which the module runs. For a database, that is the host that
+connects to its server.
 """
 
 from __future__ import annotations
@@ -67,11 +66,14 @@ def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
 class Remover:
     """Carries out the removals of one command.
 
-    One that changes hosts needs the command's `guard`. `settle` computes what a ledger entry becomes after its removal.
+    A command that changes hosts must pass its `guard`, which checks afterwards that the login still works.
+    `update_entry` returns a ledger entry as it is after its removal.
 
-    The attribute `unknown_hosts` collects the hosts that have claims in the ledger but are not in the inventory, and
-    `done` the removals that have changed a host. `code` is the exit code so far, and `waiting_hosts` are those whose
-    handlers are still pending.
+    Attributes:
+        unknown_hosts: The hosts that have claims in the ledger, but are not in the inventory.
+        done: The removals that have changed a host.
+        code: The exit code so far.
+        waiting_hosts: The hosts whose handlers are still pending.
     """
 
     def __init__(
@@ -80,15 +82,18 @@ class Remover:
         console: Console,
         ledger: Ledger,
         guard: LoginGuard | None = None,
-        settle: Callable[[LedgerEntry, Removal], LedgerEntry] = without_claims,
+        update_entry: Callable[[LedgerEntry, Removal], LedgerEntry] = without_claims,
     ) -> None:
-        self.project, self.console, self.ledger, self._settle = project, console, ledger, settle
+        self.project = project
+        self.console = console
+        self.ledger = ledger
+        self._update_entry = update_entry
         self.guard = guard
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[str] = Counter()  # by verb
-        self._run = project.run_id  # the one among whose changes the removals are recorded
+        self._run = project.run_id  # the removals are recorded as changes of this run; "" in an undo
         self._is_undo = False
-        self._stopped: set[str] = set()  # machines
+        self._stopped: set[str] = set()  # the machines on which a removal has failed
         self.done: list[Removal] = []
         self._completed: set[Key] = set()
         self.code = 0
@@ -103,7 +108,7 @@ class Remover:
         return rule_of(self.ledger, self._declarations, entry, claim)
 
     def may_take_data(self, stack: str, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether `stack` has left the resource of `entry` for its data, which this command may remove."""
+        """Whether `entry` is of a resource that `stack` has created, that holds data, and that `--with-data` allows."""
         is_own = claim.stack == stack and entry.ownership is Ownership.OWNED
         return self.project.request.with_data and is_own and self.rule(entry, claim).data
 
@@ -126,7 +131,7 @@ class Remover:
         A host that is not in the inventory is skipped, because it may belong to another inventory that shares the
         ledger.
         """
-        if self.guard and self.guard.held:
+        if self.guard and self.guard.held:  # after a lockout, only the machines whose connections are still open
             return (claim.machine or claim.host) in self.guard.held
         if self.project.options.limit:
             return claim.host in self._selected_hosts
@@ -137,9 +142,13 @@ class Remover:
 
     def notes(self) -> tuple[str, ...]:
         """Return notes about the hosts that are skipped."""
-        names = ", ".join(sorted(self.unknown_hosts)[:5]) + (" …" if len(self.unknown_hosts) > 5 else "")
+        if not self.unknown_hosts:
+            return ()
+        names = ", ".join(sorted(self.unknown_hosts)[:5])
+        if len(self.unknown_hosts) > 5:
+            names += " …"
         hint = "Check -i. `undo` and `destroy` reach a host that has left the inventory with `-i NAME, --limit NAME`."
-        return (f"Skipped because they are in the ledger but not in the inventory: {names}.", hint) if names else ()
+        return f"Skipped because they are in the ledger but not in the inventory: {names}.", hint
 
     @cached_property
     def machines(self) -> dict[str, Any]:
@@ -183,20 +192,22 @@ class Remover:
         early, there are fewer outcomes than removals.
         """
         changing = by_machine(removal for removal in removals if removal.changes)
-        # Only now are the scopes of a machine together.
+        # Each scope has been sorted by itself. A machine may make the calls of several, so sort those together.
         requested = {machine: Graph(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
         from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.planning.remove.execute.removal_calls import RemovalCall  # noqa: PLC0415
 
+        # Check mode cannot end a login. But after a lockout, only the guard's open connections reach the machines.
         guard = self.guard if self.guard and (self.guard.held or not check) else None
 
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
             if isinstance(answer, DirectCallFailure):
                 answer = [RemovalAnswer(Status.FAILED, quote=answer.reason)]
             answered = list(zip(requested[machine], answer, strict=False))
-            if guard and (changed := [removal for removal, each in answered if each.status is Status.DONE]):
+            changed = [removal for removal, outcome in answered if outcome.status is Status.DONE]
+            if guard and changed:
                 guard.changed(machine, machine, f"that of {describe(changed[-1].entry)}")
                 for removal in changed:
                     guard.note_undo(machine, f"the removal of {describe(removal.entry)}", is_known=not removal.loss)
@@ -216,12 +227,14 @@ class Remover:
             self._completed.update(removal.key for removal in group)
             for removal, outcome in completed:
                 verb = _verb_for(removal, outcome)
-                self._counts[_PARTLY if verb and self._is_undo and not_undone([removal]) else verb] += 1
+                if verb and self._is_undo and not_undone([removal]):
+                    verb = _PARTLY
+                self._counts[verb] += 1
                 if removal.changes and outcome.status is Status.DONE:
                     self.done.append(removal)
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
-        return batch_of(self.ledger.entries(scope), completed, self._run, self._settle)
+        return batch_of(self.ledger.entries(scope), completed, self._run, self._update_entry)
 
     @contextmanager
     def as_run(
@@ -235,12 +248,14 @@ class Remover:
     ) -> Generator[None]:
         """Record the block, which carries out `removals`, as a run. Raises LedgerError.
 
-        `undoes` names the run that `undo` reverts. While some of that is left to do, the ledger notes it.
+        For an undo, `undoes` names the run that it reverts. The ledger notes if some of that run is still to be undone.
         `more_hosts` take part even without a removal.
         """
         project = self.project
-        self._run, self._is_undo = "" if undoes else project.run_id, bool(undoes)
-        name = "" if operation == "prune" else project.run_id  # a prune is part of an apply, which has that id
+        self._is_undo = bool(undoes)
+        self._run = "" if undoes else project.run_id
+        # A prune is part of an apply, which already has the run's id and its record in the history.
+        name = "" if operation == "prune" else project.run_id
         link = {"partly_undoes": undoes} if undoes else {"records_as": self._run}
         run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
         self.ledger.write(Transaction(put=[run]))
@@ -260,8 +275,8 @@ class Remover:
         kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
         is_limited = project.options.limit or self.unknown_hosts or (self.guard and self.guard.held)
         is_unfinished = self.code or self.waiting_hosts or is_limited or any(not each.is_action for each in kept)
-        left = undoes if undoes and is_unfinished else None
-        amend(self.ledger, run.name, ended=now(), seen={}, changed=changed, partly_undoes=left)
+        partly_undone = undoes if undoes and is_unfinished else None
+        amend(self.ledger, run.name, ended=now(), seen={}, changed=changed, partly_undoes=partly_undone)
 
     def carry_out(self, removals: Sequence[Removal]) -> None:
         """Carry out and record `removals`, within `as_run`. Raises AuthorError.
@@ -277,6 +292,7 @@ class Remover:
                 self._stopped.add(removal.machine)
                 reason = "" if removal.is_secret else removal.reason  # a plan of format 5 has it as the host gave it
                 self._history.add_failure(removal, reason or "its revert has failed")
+        # On a machine where a probe has failed, the removals that change only the ledger are not recorded.
         groups = by_machine(removal for removal in due if removal.changes or removal.machine not in self._stopped)
         for group in groups.values():
             if not any(removal.changes for removal in group):  # this machine needs no call
@@ -301,11 +317,14 @@ class Remover:
         requested: Sequence[Removal],
         answers: Sequence[RemovalAnswer],
     ) -> None:
-        """Record a machine's completed removals in the ledger, and report the others."""
+        """Record a machine's completed removals in the ledger, and report the others.
+
+        `due` has all removals by machine, and `requested` those that this machine was sent.
+        """
         machine = requested[0].machine
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
         completed = {key for key, outcome in outcomes.items() if outcome.is_complete}
-        # A resource that does not come back stops no others.
+        # `missing` has the resources that an undo could not bring back. Unlike those in `failed`, they stop no others.
         missing = {each.key: each for each in requested[: len(answers)] if each.returns and each.key not in completed}
         failed = [each for each in requested if each.key not in completed and each.key not in missing]
         done = [removal for removal in requested if removal.key in completed]
@@ -315,7 +334,8 @@ class Remover:
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         self._history.add_changes(changed)
         for outcome in answers:
-            self.code = max(self.code, FAILED if outcome.halts else 0)
+            if outcome.halts:
+                self.code = max(self.code, FAILED)
             for complaint in outcome.complaints:
                 self.print_line(f"On {machine}, {complaint}")
         for removal in missing.values():
@@ -324,23 +344,29 @@ class Remover:
             self.print_line(f"Not brought back on {machine}: {describe(removal.entry)}: {reason}")
             self._history.add_failure(removal, reason)
         for removal in done:
-            if removal.returns and (reason := outcomes[removal.key].reason) and not removal.reason:
+            reason = outcomes[removal.key].reason
+            if removal.returns and reason and not removal.reason:  # the host has a reason that the probe did not show
                 self.code = max(self.code, FAILED)
                 self.print_line(f"Only partly back on {machine}: {describe(removal.entry)}: {reason}")
         answered = [removal for removal in failed if removal.key in outcomes]
-        for removal in answered or failed[:1]:
+        for removal in answered or failed[:1]:  # of those that were not reached, at most one is reported
             self._stopped.add(machine)
             self._report_failure(removal, outcomes.get(removal.key, RemovalAnswer(Status.FAILED, "it was not reached")))
 
     def report_left(self, removals: Iterable[Removal]) -> None:
-        """Tell the status that an undo leaves the changes of `removals`."""
-        for removal in {removal.claim.host: removal for removal in reversed([*removals])}.values():
+        """Tell the status that an undo leaves the changes of `removals`. It gets the first one of each host."""
+        first_by_host = {removal.claim.host: removal for removal in reversed([*removals])}
+        for removal in first_by_host.values():
             self._history.add_left(removal)
 
     def _report_failure(self, removal: Removal, outcome: RemovalAnswer) -> None:
         """Report that `removal` was not made, and set the exit code."""
-        is_stale = outcome.status is Status.LEFT
-        code, problem = (StaleError.exit_code, "no longer matches the plan") if is_stale else (FAILED, "failed")
+        if outcome.status is Status.LEFT:
+            code = StaleError.exit_code
+            problem = "no longer matches the plan"
+        else:
+            code = FAILED
+            problem = "failed"
         self.code = max(self.code, code)
         self.print_line(f"{removal.machine} {problem} at {describe(removal.entry)}: {outcome.reason}")
         self._history.add_failure(removal, outcome.reason or problem)

@@ -27,10 +27,10 @@ def safe_route(ledger: Ledger, removal: Removal) -> Mapping[str, Any] | None:
     say that it has created `/etc/passwd`, or that `/etc/sudoers` used to hold a text of her choice. If the removal then
     ran as root, it would delete or write that for her. So a user's report must not decide what another user does.
 
-    The ledger notes in a resource's *undo data* whose reports it rests on. Root is trusted, and never listed there. A
-    claim's *route* has the variables that chose the user, such as `ansible_become_user`.
+    A resource's undo data lists the users whose reports it rests on. Root is trusted, and never listed there.
     """
-    undo_data, claim = undo_data_of(ledger, removal), removal.claim
+    undo_data = undo_data_of(ledger, removal)
+    claim = removal.claim
     is_path = removal.key.kind == "path" and uses_undo_module(removal)
     # Removing a part of a file, such as a line, may write back the text that it has replaced.
     only_deletes = removal.disposition is Disposition.REMOVE and not kind_of(removal.key.kind).is_part
@@ -73,8 +73,8 @@ def _authors_of_former_state(ledger: Ledger, removal: Removal, undo_data: JsonOb
     """Return the users other than root who could have chosen the recorded data that `removal` writes back."""
     records = [undo_data]
     # `pyplay undo` has the undo data of only one run, but also uses attributes that earlier runs have recorded.
-    digest_of_all_runs, reverted_digests = removal.entry.kept, removal.kept
-    if digest_of_all_runs and digest_of_all_runs not in reverted_digests:
+    digest_of_all_runs = removal.entry.kept
+    if digest_of_all_runs and digest_of_all_runs not in removal.kept:
         records.append(json.loads(ledger.content(digest_of_all_runs) or "{}"))
     reporters = {user for record in records for user in record.get("users", ())}
 

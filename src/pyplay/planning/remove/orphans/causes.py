@@ -1,6 +1,6 @@
 """Name the edit that has made each orphan, so that a plan can sum up its removals: "role db is gone from the play".
 
-A *cause* only explains. `evidence.judge` has already decided that the claim has ended.
+A cause only explains. `evidence.judge` has already decided that the claim has ended.
 
 The ledger has the sources of variables, but not their values. So a variable is named only if nothing else can be the
 reason, and otherwise the task is. Task names are not rendered, since that would show values.
@@ -33,78 +33,84 @@ if TYPE_CHECKING:
     from pyplay.planning.remove.orphans.trace import Evaluation
     from pyplay.run.project import Project
 
-_ROLE_STEP = re.compile(rf"{SEPARATOR}role:([^\s@#]+)\S*(?={SEPARATOR})")
+_ROLE_IN_ADDRESS = re.compile(rf"{SEPARATOR}role:([^\s@#]+)\S*(?={SEPARATOR})")
 _ARGUMENTS = re.compile(r"@[0-9a-f]+(#\d+)?")
 _NOT_NEEDED = "nothing needs it any more"
 
 
 class _PlayContents(NamedTuple):
-    """The names of a play's `roles`, the `labels` of its named tasks, and the `places` of the tasks in its roles."""
+    """The names of a play's `roles`, the `labels` of its named tasks, and the `_address_in_role` of its tasks."""
 
     roles: set[str]
     labels: set[str]
-    places: set[str]
+    role_tasks: set[str]
 
 
 class Causes:
     """Finds the causes of the removals of one plan."""
 
     def __init__(self, project: Project, coverage: PlanCoverage) -> None:
-        self._project, self._coverage = project, coverage
+        self._project = project
+        self._coverage = coverage
         self._plays: dict[str, _PlayContents] = {}  # by the start of their tasks' addresses
 
-    def added_to(self, removals: Sequence[Removal], view: ScopeView) -> list[Removal]:
+    def added_to(self, removals: Sequence[Removal], scope: ScopeView) -> list[Removal]:
         """Return the `removals` of one scope with their causes. What came along with a resource shares its cause."""
-        removals = [self._with_true_evidence(removal, view) for removal in removals]
+        removals = [self._with_corrected_evidence(removal, scope) for removal in removals]
         causes: dict[ResourceId, str] = {}
-        followers: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
+        came_along: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)  # by the resource that they came with
         for removal in removals:
-            if claim := next((claim for claim in removal.claims if not claim.along), None):
-                causes[removal.key.id] = self._of_claim(removal.entry, claim, view)
-            for source in (source for claim in removal.claims for source in claim.along):
-                followers[source].append(removal.key.id)
+            own_claim = next((claim for claim in removal.claims if not claim.along), None)
+            if own_claim:
+                causes[removal.key.id] = self._of_claim(removal.entry, own_claim, scope)
+            for claim in removal.claims:
+                for source in claim.along:
+                    came_along[source].append(removal.key.id)
         waiting = list(causes)
         while waiting:
             source = waiting.pop()
-            new = [follower for follower in followers[source] if follower not in causes]
+            new = [resource for resource in came_along[source] if resource not in causes]
             causes |= dict.fromkeys(new, causes[source])
             waiting += new
         return [replace(removal, cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
 
-    def _with_true_evidence(self, removal: Removal, view: ScopeView) -> Removal:
-        if removal.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, view):
+    def _with_corrected_evidence(self, removal: Removal, scope: ScopeView) -> Removal:
+        """Return `removal` so that it does not call a task gone which only has a new address."""
+        if removal.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
             return replace(removal, evidence=str(Reason.NOT_ASKED_FOR))
         return removal
 
-    def _of_claim(self, entry: LedgerEntry, claim: Claim, view: ScopeView) -> str:
-        ruling = view.ruling(entry, claim)  # there is none for a user who only leaves groups
+    def _of_claim(self, entry: LedgerEntry, claim: Claim, scope: ScopeView) -> str:
+        ruling = scope.ruling(entry, claim)  # there is none for a user who only leaves groups
         reason = ruling.reason if ruling else ""
+        if not reason:
+            return _not_asked_for(claim)
         if reason is Reason.HOST_HAS_LEFT:
             return "the host has left the play"
         if reason is not Reason.TASK_IS_GONE:
-            return (reason and self._of_variable(entry, claim, view)) or _not_asked_for(claim)
-        if self._has_new_address(claim, view):
+            return self._of_variable(entry, claim, scope) or _not_asked_for(claim)
+        if self._has_new_address(claim, scope):
             return _not_asked_for(claim)
         role = self._lost_role(claim)
         if role and not claim.secret:  # its address may hold the secret
             return f"role {role} is gone from the play"
         return f"{_task_of(claim)} is gone"
 
-    def _has_new_address(self, claim: Claim, view: ScopeView) -> bool:
+    def _has_new_address(self, claim: Claim, scope: ScopeView) -> bool:
         """Whether the task of `claim` still exists, although none has its address.
 
         An address changes with the name of the task or its play, and with the arguments of its role or include.
         """
-        if view.is_taken_over(claim):
+        if scope.is_taken_over(claim):
             return True
         play = self._play_of(claim)
         is_named_alike = claim.name in play.labels and not self._lost_role(claim)
-        return is_named_alike or _place_in_play(claim.address) in play.places
+        return is_named_alike or _address_in_role(claim.address) in play.role_tasks
 
     def _lost_role(self, claim: Claim) -> str:
         """Return the outermost role around the task of `claim` that its play no longer has, or ""."""
         roles = self._play_of(claim).roles
-        return next((role for role in _ROLE_STEP.findall(claim.address) if role not in roles), "")
+        return next((role for role in _ROLE_IN_ADDRESS.findall(claim.address) if role not in roles), "")
 
     def _play_of(self, claim: Claim) -> _PlayContents:
         prefixes = (play.address + SEPARATOR for play in self._project.loader.plays.values())
@@ -116,26 +122,30 @@ class Causes:
             roles |= {str(task.args.get("name")) for task in tasks if task.kind is TaskKind.INCLUDE_ROLE}
             roles |= {role.name for role in loaded.roles} - _roles_in(loaded.addresses)  # those without tasks
             labels = {task.label for task in tasks if task.name}
-            places = {_place_in_play(task.address) for task in tasks} - {""}
-            self._plays[prefix] = _PlayContents(roles, labels, places)
+            role_tasks = {_address_in_role(task.address) for task in tasks} - {""}
+            self._plays[prefix] = _PlayContents(roles, labels, role_tasks)
         return self._plays[prefix]
 
-    def _of_variable(self, entry: LedgerEntry, claim: Claim, view: ScopeView) -> str:
+    def _of_variable(self, entry: LedgerEntry, claim: Claim, scope: ScopeView) -> str:
         """Return the cause if the task is as it was, and one variable alone has left the resource out. Else ""."""
         coverage = self._coverage
-        record, evaluation = coverage.records.of(entry, claim), coverage.deciding_evaluation(claim)
+        record = coverage.records.of(entry, claim)
+        evaluation = coverage.deciding_evaluation(claim)
         if record is None or evaluation is None or not coverage.existed(evaluation.task.address, record):
             return ""
-        if (read := _only_variable(evaluation)) is None:
+        read = _only_variable(evaluation)
+        if read is None:
             return ""
         task = evaluation.task
         if task.loop is None:
             lists_packages = entry.key.kind == "package" and is_template(task.args.get("name"))
             is_decisive = evaluation.is_skipped or lists_packages
-        else:  # a record does not show edits of a list in the task, nor whether an item's resource has a new name
-            is_decisive = isinstance(task.loop, str) and (
-                evaluation.is_skipped or view.owners.has_lost_its_item(claim, record, evaluation.reads.item_keys)
-            )
+        elif isinstance(task.loop, str):
+            # The resource may only have a new name, so its loop item must be gone, too.
+            item_keys = evaluation.reads.item_keys
+            is_decisive = evaluation.is_skipped or scope.owners.has_lost_its_item(claim, record, item_keys)
+        else:  # the list is written in the task, and a read record does not show edits of that
+            is_decisive = False
         return _change_of(coverage.portable(read), record) if is_decisive else ""
 
 
@@ -148,18 +158,18 @@ def _task_of(claim: Claim) -> str:
     return f"the task '{name}'" if name else "its task"
 
 
-def _place_in_play(address: str) -> str:
+def _address_in_role(address: str) -> str:
     """Return a task's address from its outermost role on, without the digests of arguments. Outside roles, it is ""."""
     _, mark, rest = stable_address(address).partition(f"{SEPARATOR}role:")
     return _ARGUMENTS.sub("", mark + rest)
 
 
 def _roles_in(addresses: Iterable[str]) -> set[str]:
-    return {role for address in addresses for role in _ROLE_STEP.findall(address)}
+    return {role for address in addresses for role in _ROLE_IN_ADDRESS.findall(address)}
 
 
 def _only_variable(evaluation: Evaluation) -> Read | None:
-    """Return the user's variable that has decided which resources a task has, if nothing else has had a part."""
+    """Return the read of the user's variable that has decided which resources a task has, if nothing else has."""
     # A group's variable is noted twice, with its group and with its file.
     reads = (read for read in evaluation.reads.deciding if not read.source.startswith(read_log.OF_GROUP))
     match [read for read in reads if read.name not in CONSTANTS]:
@@ -176,9 +186,9 @@ def _change_of(now: Read, record: ReadRecord) -> str:
         return ""
     if not now.source:
         return f"`{now.name}` is no longer defined"
-    place = now.source.replace(read_log.EXTRA_VARS, "-e ").strip()
-    if place.startswith("("):  # a source that is recorded without its file, such as `vars_files`
+    source = now.source.replace(read_log.EXTRA_VARS, "-e ").strip()
+    if source.startswith("("):  # a source that is recorded without its file, such as `vars_files`
         return f"`{now.name}` no longer asks for it"
     if now in record.reads:
-        return f"`{now.name}` in {place} no longer asks for it"
-    return f"`{now.name}` now comes from {place}"
+        return f"`{now.name}` in {source} no longer asks for it"
+    return f"`{now.name}` now comes from {source}"

@@ -1,12 +1,8 @@
-"""Answer a prune's questions about the task that once asked for a resource, when the plan no longer does.
+"""Find out what has become of the task that once asked for a resource, when the plan no longer does.
 
 A claim says that the task "Sites" wrote `blog.conf` on web1. Is that task still in the project? Is web1 still in its
 play? Did the plan evaluate it there, with all the inputs that it had then? Has a newer checkout asked for the file
 since? `evidence.judge` decides from the answers whether the file may go.
-
-Tasks are matched by *address*, such as `site.yml > Web > role:nginx > Sites`. The *stable* address leaves out the
-loop items of includes. A *record* lists the variables and files that were read by the last run that asked for the
-resource.
 
 One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
 """
@@ -35,21 +31,24 @@ if TYPE_CHECKING:
     from pyplay.planning.git import Git
     from pyplay.planning.remove.execute.remover import Remover
     from pyplay.planning.remove.orphans.loaded_tasks import LoadedTasks
-    from pyplay.planning.remove.orphans.open_tasks import OpenTasks
+    from pyplay.planning.remove.orphans.open_tasks import TasksWithDoubts
     from pyplay.planning.remove.orphans.trace import Evaluation, Trace
 
 
 class PlanCoverage:
-    """What a complete `plan` of `stack` (one playbook's share of the ledger) has evaluated, according to `trace`."""
+    """What a complete `plan` of `stack` has evaluated, according to `trace`."""
 
     def __init__(self, remover: Remover, plan: Plan, stack: str, trace: Trace, git: Git) -> None:
-        self.plan, self.stack = plan, stack
+        self.plan = plan
+        self.stack = stack
         self.covers = remover.covers
         self.records = ReadRecords(remover.ledger)
-        self._remover, self._trace, self._git = remover, trace, git
+        self._remover = remover
+        self._trace = trace
+        self._git = git
         # The rest are caches.
         self._missing_inputs: dict[tuple[ReadRecord | None, str], MissingInputs] = {}
-        self._open_tasks: dict[MissingInputs, OpenTasks] = {}
+        self._tasks_with_doubts: dict[MissingInputs, TasksWithDoubts] = {}
         self._digests: dict[str, str] = {}  # of the tasks, by address
         self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
         self._existing: dict[str, dict[ResourceId, list[tuple[str, Resource]]]] = {}  # by host
@@ -74,28 +73,28 @@ class PlanCoverage:
     def _comparison(self) -> InputComparison:
         return InputComparison(self._remover.project, self._remover.ledger, self._trace, self._git)
 
-    def open_tasks(self, record: ReadRecord | None = None, sources: str = "") -> OpenTasks:
-        """Return the tasks that may want more than the plan shows.
+    def tasks_with_doubts(self, record: ReadRecord | None = None, sources: str = "") -> TasksWithDoubts:
+        """Return the tasks with a doubt: those that may want more than the plan shows.
 
         That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
         `sources` is the digest of its inventory sources.
         """
-        from pyplay.planning.remove.orphans.open_tasks import OpenTasks  # noqa: PLC0415  # only if there may be orphans
+        from pyplay.planning.remove.orphans.open_tasks import TasksWithDoubts  # noqa: PLC0415  # only if there may be orphans
 
         remover = self._remover
         if (record, sources) not in self._missing_inputs:
             self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
         missing_inputs = self._missing_inputs[record, sources]
-        if missing_inputs not in self._open_tasks:
+        if missing_inputs not in self._tasks_with_doubts:
             limit = "--limit leaves out some hosts" if remover.is_limited else ""
-            self._open_tasks[missing_inputs] = OpenTasks(
+            self._tasks_with_doubts[missing_inputs] = TasksWithDoubts(
                 remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing_inputs, limit=limit
             )
-        return self._open_tasks[missing_inputs]
+        return self._tasks_with_doubts[missing_inputs]
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""
-        if address not in self._digests:  # `OpenTasks` may have loaded more
+        if address not in self._digests:  # `TasksWithDoubts` may have loaded more
             tasks = (task for task in self._remover.project.loader.tasks.values() if task.address not in self._digests)
             self._digests |= {task.address: task_digest(task) for task in tasks}
         return self._digests.setdefault(address, "") in record.tasks
@@ -105,21 +104,22 @@ class PlanCoverage:
         return LastWanted(self._remover.ledger, self.stack)
 
     def newer_checkout(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return a phrase if a git checkout that is ahead of this one has asked for the resource, and otherwise "".
+        """Return a doubt if a git checkout that is ahead of this one has asked for the resource, and otherwise "".
 
         A colleague may have added its task in a commit that this checkout lacks. The task then only looks deleted.
         """
         record = self.records.of(entry, claim)
         wanted = self._last_wanted.of(claim.host, claim.order)
-        renewed = [(record.run, record.checkout)] if record else []
-        for run, checkout in (*renewed, (wanted.name, wanted.checkout)):
+        runs = [(record.run, record.checkout)] if record else []
+        runs.append((wanted.name, wanted.checkout))
+        for run, checkout in runs:
             if lacking := self._git.lacks(checkout):
                 return f"run {run} wanted it with {lacking}, which this checkout lacks"
         return ""
 
     @cached_property
     def _empty_role(self) -> str:
-        """A phrase if a role looks like a git submodule that is not checked out. This needs no record."""
+        """A doubt if a role looks like a git submodule that is not checked out. This needs no read record."""
         empty = (role for role in self.loaded.roles if not any(Path(role.path).glob("[!.]*")))
         return next((f"the directory of the role {role.name} is empty" for role in empty), "")
 
@@ -162,7 +162,7 @@ class PlanCoverage:
         return False
 
     def other_address(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return a phrase if the plan may manage the resource of `entry` under another address of its server, or "".
+        """Return a doubt if the plan may manage the resource of `entry` under another URL of its server, or "".
 
         `http://s3:9000` and `http://s3.example.org:9000/` are two scopes, and nobody can tell from their spelling
         whether they are one server. Their buckets are known to differ only if pyplay had to create the second one.
@@ -189,7 +189,7 @@ class PlanCoverage:
     def _deciding_address(self, claim: Claim) -> str:
         """Return the stable address of the task of `claim`, or of the include that has kept the host from it.
 
-        The tasks of a skipped include are not loaded, but nobody has deleted them. The include stands in for them.
+        The tasks of a skipped include are not loaded, but nobody has deleted them. So the include is judged instead.
         """
         evaluated, entered = self.reached(claim.host)
         include = self.loaded.include_of(claim.address)
@@ -206,23 +206,23 @@ class PlanCoverage:
         return evaluations.get(claim.address) or evaluations.get(self._deciding_address(claim))
 
     def portable(self, read: Read) -> Read:
-        """Return a `read` of the plan in the form that records have."""
+        """Return a `read` of the plan as a read record would have it, with paths relative to the project."""
         return self._comparison.portable(read)
 
-    def evidence(self, entry: LedgerEntry, claim: Claim, gap: str) -> Evidence:
-        """Return what the plan knows about the task of `claim`. `gap` is a known reason to keep the resource, or ""."""
+    def evidence(self, entry: LedgerEntry, claim: Claim, doubt: str) -> Evidence:
+        """Return what the plan knows about the task of `claim`. `doubt` is one that the caller has found, or ""."""
         evaluated, _ = self.reached(claim.host)
         address = self._deciding_address(claim)
         plays = self.plan.hosts.get(claim.host, HostPlan()).plays
         record = self.records.of(entry, claim)
         task_exists = address in self.loaded.addresses
-        if not task_exists and not gap:
-            gap = self.open_tasks(record, claim.sources).missing_tasks or self._empty_role
+        if not task_exists and not doubt:
+            doubt = self.tasks_with_doubts(record, claim.sources).missing_tasks or self._empty_role
         return Evidence(
-            gap=gap,
+            doubt=doubt,
             task_exists=task_exists,
             has_record=record is not None,
             is_in_play=any(address.startswith(play + SEPARATOR) for play in plays),
             is_evaluated=address in evaluated or address in self._evaluated_once,
-            has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a gap
+            has_same_sources=bool(claim.sources),  # if any of them were missing, there would be a doubt
         )

@@ -4,8 +4,8 @@
 not installed.stat.exists` is false because the task has done its work. And `loop: "{{ ansible_play_hosts }}"` is
 shorter under `--limit`, although nobody has retired a host.
 
-A *doubt* is the phrase that tells the user such a reason for keeping a resource, and "" means that there is none. The
-reads are logged during evaluation (`base.source.read_log`); no template's text is searched.
+Such a reason to keep a resource is a *doubt*. It is a phrase for the user, and "" means that there is none. The reads
+are logged during evaluation (`base.source.read_log`); no template's text is searched.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _PLATFORM_FACTS = frozenset({
     "pkg_mgr", "service_mgr", "system", "userspace_architecture", "userspace_bits", "virtualization_role",
     "virtualization_type",
 })  # fmt: skip
-"""The facts that say what kind of machine a host is. They select a part of the configuration, and are no state."""
+"""The facts that say what kind of machine a host is. Unlike other facts, they count as configuration."""
 _PLAY_HOSTS = ("ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts")
 _GROUPS = ("groups", "group_names", "hostvars")
 CONSTANTS = frozenset({
@@ -50,9 +50,10 @@ CONSTANTS = frozenset({
 
 
 class Doubts:
-    """Tracks the variables that depend on host state or incomplete input. `OpenTasks` adds to them, task by task.
+    """Tracks the variables that depend on host state or incomplete input. `TasksWithDoubts` adds to them, task by task.
 
-    `limit` is the doubt that `--limit` causes. Each attribute holds a doubt, or "" for none.
+    `limit` is the doubt that `--limit` causes. Each attribute holds a doubt, or "" for none. Users see only one, so
+    `doubts.groups or new` keeps the first that was found.
 
     Attributes:
         all_variables: Why any variable may lack its usual value.
@@ -63,11 +64,13 @@ class Doubts:
     """
 
     def __init__(self, project: Project, trace: Trace, missing_inputs: MissingInputs, limit: str) -> None:
-        self._project, self._limit = project, limit
+        self._project = project
+        self._limit = limit
         self._facts = trace.facts
         self._missing_inputs = dict(missing_inputs.reads)  # the doubt about each read that has lost its source
         self._limited_plays: dict[int, bool] = {}  # the results of `_is_limited`, by play id
-        self.all_variables = self.groups = missing_inputs.inventory
+        self.all_variables = missing_inputs.inventory
+        self.groups = missing_inputs.inventory
         self.play_hosts = next(iter(trace.failures.values()), "")
         self.variables: dict[str, str] = {}
         self.patterns: dict[int, str] = {}

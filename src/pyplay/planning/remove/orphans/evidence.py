@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 
 class Reason(StrEnum):
-    """The reasons for a ruling that other decisions depend on. Each value is what the user reads."""
+    """The reasons in a `Ruling` that other code looks for. Each value is what the user reads."""
 
     TASK_IS_GONE = "its task is no longer in the project"
     NOT_ASKED_FOR = "its task no longer asks for it"
@@ -27,18 +27,18 @@ class Reason(StrEnum):
 
 
 class Evidence(NamedTuple):
-    """What a plan knows about a claim that it does not renew.
+    """What a plan knows about a claim whose task no longer asks for the resource in that plan.
 
     Attributes:
-        gap: What is missing about a task that is, or may be, the claim's task (see `open_tasks`). Empty if nothing is.
-        task_exists: Whether the project has the task, or an include that it may be in and that was not entered.
+        doubt: Why the claim's task, or one that may have taken its place, may still want the resource. Empty if none.
+        task_exists: Whether the project has the task, or a skipped include that may contain it.
         is_in_play: Whether the host is in the task's play.
         is_evaluated: Whether that task or include was evaluated on the host.
         has_same_sources: Whether the inventory sources are known to include those with which the claim was made.
-        has_record: Whether the ledger knows what was read when the claim was last renewed.
+        has_record: Whether the ledger has a read record for the claim.
     """
 
-    gap: str = ""
+    doubt: str = ""
     task_exists: bool = True
     is_in_play: bool = True
     is_evaluated: bool = False
@@ -47,7 +47,7 @@ class Evidence(NamedTuple):
 
 
 class Ruling(NamedTuple):
-    """Whether a claim has ended. `reason` says why, or else what is missing."""
+    """Whether a claim has ended. `reason` says why it has, or else what the doubt is."""
 
     has_ended: bool
     reason: str
@@ -55,8 +55,8 @@ class Ruling(NamedTuple):
 
 def judge(evidence: Evidence) -> Ruling:
     """Decide whether a claim has ended."""
-    if evidence.gap:
-        return Ruling(has_ended=False, reason=evidence.gap)
+    if evidence.doubt:
+        return Ruling(has_ended=False, reason=evidence.doubt)
     if not evidence.task_exists:
         return Ruling(has_ended=True, reason=Reason.TASK_IS_GONE)
     if not evidence.has_record:

@@ -1,13 +1,10 @@
-"""Find the *orphans* on one machine or server: the recorded resources that no task asks for any more.
+"""Decide which claims in one scope have ended, by comparing them with a plan.
 
-If the plan has the same task with the same resource, it *renews* the claim, and nothing is to be decided. For any other
+If the plan has the same task with the same resource, the claim lasts, and nothing is to be decided. For any other
 claim, this module asks `possible_owners` whether a skipped task may still want the resource, and `coverage` what has
 become of its own task. `evidence.judge` then decides.
 
-It also collects what the plan still manages or uses there, since an orphan stays while something needs it.
-
-A *stack* is one playbook's share of the ledger. A claim's *record* lists the variables and files that were read when it
-was last renewed.
+It also collects what the plan still manages or uses in the scope, since an orphan stays while something needs it.
 """
 
 from __future__ import annotations
@@ -44,12 +41,13 @@ _MAX_LINKS = 8  # links that are followed in one path; they may form a cycle
 
 
 class ScopeView:
-    """Compares the planned steps of some hosts with the ledger's entries for one machine or remote service."""
+    """Compares the planned steps of `hosts` with the ledger's `entries` for one machine or endpoint."""
 
     def __init__(
         self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[LedgerEntry]
     ) -> None:
-        self._coverage, self._entries = coverage, entries
+        self._coverage = coverage
+        self._entries = entries
         self.stack = coverage.stack
         self.owners = PossibleOwners(coverage, entries)
         self._addresses: dict[str, set[str]] = {}  # by host
@@ -129,14 +127,14 @@ class ScopeView:
     def _used_by_skipped_tasks(self, uses: Uses) -> dict[ResourceId, str]:
         """Return what the tasks rely on that are skipped only because an input is missing, such as a forgotten `-e`.
 
-        An input is missing if a record has it and the plan does not, so each record may point to other tasks.
+        An input is missing if a read record has it and the plan does not, so each record may point to other tasks.
         """
         claims = ((entry, claim) for entry in self._entries for claim in entry.claims if claim.stack == self.stack)
         distinct_records = dict.fromkeys(self._coverage.records.of(entry, claim) for entry, claim in claims)
         used: dict[ResourceId, str] = {}
-        for open_tasks in dict.fromkeys(map(self._coverage.open_tasks, distinct_records)):
+        for doubted in dict.fromkeys(map(self._coverage.tasks_with_doubts, distinct_records)):
             for host in self._hosts:
-                for task in open_tasks.stand_ins(host):
+                for task in doubted.from_task_text(host):
                     # Its arguments were not rendered: of `{{ base }}/app`, only the end `/app` is known.
                     used |= dict.fromkeys(uses.of(task.step, unknown_prefix=True), task.step.name)
         return used
@@ -147,16 +145,17 @@ class ScopeView:
         return ruling is not None and ruling.has_ended
 
     def ruling(self, entry: LedgerEntry, claim: Claim) -> Ruling | None:
-        """Decide whether `claim` has ended. Return None if the plan renews it, or is not about it.
+        """Decide whether `claim` has ended. Return None if the plan makes it again, or is not about it.
 
-        A task that installs nginx also gets an *implied* claim on its dependency nginx-common, whose `along` lists
-        nginx. No plan renews that claim, since a host reports a dependency only while installing it. So it counts as
-        ended, and `staying.py` keeps nginx-common as long as a package of that list stays. A long list may be
+        A task that installs nginx also gets an implied claim on its dependency nginx-common, whose `along` lists
+        nginx. No plan makes that claim again, since a host reports a dependency only while installing it. So it counts
+        as ended, and `staying.py` keeps nginx-common as long as a package of that list stays. A long list may be
         incomplete, so the claim then lasts as long as its task instead.
         """
-        coverage, name = self._coverage, entry.key.id
-        is_renewed = (name, claim.host, claim.address, claim.item) in self._planned_claims
-        if is_renewed or claim.stack != coverage.stack:
+        coverage = self._coverage
+        name = entry.key.id
+        is_in_plan = (name, claim.host, claim.address, claim.item) in self._planned_claims
+        if is_in_plan or claim.stack != coverage.stack:
             return None
         # It cannot be decrypted, a background job may still be changing it, or its host is not part of this plan.
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
@@ -164,7 +163,7 @@ class ScopeView:
         has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and name not in self._with_protect_rule
         if has_lost_rule and self._is_managed_elsewhere(entry, claim):
             return None  # the resource stays anyway, and dropping this claim would silently lift its protection
-        if 0 < len(claim.along) < _MAY_BE_SAMPLE:
+        if 0 < len(claim.along) < _MAY_BE_SAMPLE:  # an implied claim, as explained above
             return Ruling(has_ended=True, reason="")
         if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
             return None
@@ -176,25 +175,25 @@ class ScopeView:
 
     def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
         coverage = self._coverage
-        gap = self.owners.gap(entry, claim)  # why a task may still want the resource, or ""
+        doubt = self.owners.doubt(entry, claim)
         if self.manages(entry):  # the resource stays, whatever becomes of this claim
-            return coverage.evidence(entry, claim, gap)
+            return coverage.evidence(entry, claim, doubt)
         # A task may still manage the same bucket or database, through another URL of its server.
-        evidence = coverage.evidence(entry, claim, gap or coverage.other_address(entry, claim))
-        # With a record, `possible_owners` follows a task into its renamed play. Without one, it would look deleted.
+        evidence = coverage.evidence(entry, claim, doubt or coverage.other_address(entry, claim))
+        # With a read record, `possible_owners` follows a task into its renamed play. Without, it would look deleted.
         if not evidence.has_record and coverage.is_in_renamed_play(claim):
             return evidence._replace(task_exists=True)
         return evidence
 
     def is_unwanted(self, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether `claim` has ended, or is not renewed by a checkout that is too old to judge it."""
+        """Whether `claim` has ended, or lasts only because a newer git checkout has asked for its resource."""
         ruling = self.ruling(entry, claim)
         return ruling is not None and (ruling.has_ended or bool(self._coverage.newer_checkout(entry, claim)))
 
     def is_complete(self, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether the task that renews `claim` is known to ask for all that the user wants of the resource."""
+        """Whether the task of `claim`, which the plan still has, surely asks for all that the user wants of `entry`."""
         has_record = self._coverage.records.of(entry, claim) is not None
-        return has_record and not self.owners.gap(entry, claim) and not self._coverage.newer_checkout(entry, claim)
+        return has_record and not self.owners.doubt(entry, claim) and not self._coverage.newer_checkout(entry, claim)
 
     def _is_managed_elsewhere(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the plan, or a task of another playbook or host, manages the resource besides `claim`."""
@@ -212,13 +211,13 @@ class ScopeView:
 
 
 class Uses:
-    """Works out which recorded paths a step (a planned task or loop item) relies on.
+    """Works out which recorded paths a step relies on.
 
     Say that the task which made `/srv/app` is deleted, but a command still has `chdir: /srv/app`. No task manages the
     directory any more, yet pruning it would break the next run. So a prune keeps what is found here.
 
     `entries` are the ledger's entries for one machine. The paths in `chdir` and `creates` are read from the step's
-    arguments, because the plan may not have run the step in check mode. A part of a path that only the host could
+    arguments, because the plan may not have run the step in check mode. Anything in a path that only the host could
     resolve, such as `~`, matches any text.
     """
 

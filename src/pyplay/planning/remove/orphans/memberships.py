@@ -5,8 +5,7 @@ under `append`, and ann is no orphan, so neither the task nor an ordinary remova
 
 A group is revoked only if pyplay has added it, and with the same evidence as any other removal of a prune.
 
-Each claim on the user lists the groups that its task asked for. The plan *renews* a claim if it still has that task for
-that user.
+Each claim on the user lists the groups that its task asked for.
 """
 
 from __future__ import annotations
@@ -24,23 +23,26 @@ from pyplay.planning.remove.orphans.evidence import Reason
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from pyplay.ledger.model import Claim, LedgerEntry
+    from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.planning.remove.execute.remover import Remover
     from pyplay.planning.remove.orphans.in_scope import ScopeView
 
 
 def with_revocations(
-    remover: Remover, view: ScopeView, entries: Iterable[LedgerEntry], removals: Sequence[Removal]
+    remover: Remover, scope: ScopeView, entries: Iterable[LedgerEntry], removals: Sequence[Removal]
 ) -> list[Removal]:
     """Return the `removals` of one machine, preceded by one for each user who stays but has to leave groups."""
     leaving = {removal.key for removal in removals if removal.disposition is not Disposition.RELEASE}
     users = (entry for entry in entries if entry.key.kind == "user" and entry.key not in leaving)
-    revocations = {entry.key: removal for entry in users if (removal := _revocation(remover, view, entry))}
+    revocations: dict[Key, Removal] = {}
+    for entry in users:
+        if revocation := _revocation(remover, scope, entry):
+            revocations[entry.key] = revocation
     # The ended claims on such a user are released by the next apply. Until then, they say who granted the groups.
     return [*revocations.values(), *(removal for removal in removals if removal.key not in revocations)]
 
 
-def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Removal | None:
+def _revocation(remover: Remover, scope: ScopeView, entry: LedgerEntry) -> Removal | None:
     """Return the removal that takes the user of `entry` out of groups, or None.
 
     It starts from the groups that the user has gained, and drops each one that may be wanted or is not pyplay's.
@@ -50,11 +52,11 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
     granted = groups_of(entry.attributes) - groups_of(entry.original or {})
     if not granted:
         return None
-    planned = _planned_claims(remover, view, entry)
+    planned = _planned_claims(remover, scope, entry)
     granted -= _wanted(planned, granted)
     if not granted:
         return None
-    conclusive = _conclusive_claims(view, entry, planned)
+    conclusive = _conclusive_claims(scope, entry, planned)
     if len(conclusive) < len(entry.claims):  # any other group may have come from one of the other tasks
         granted &= {group for claim in conclusive for group in watched_groups(claim.watched)}
         granted -= _wanted((claim for claim in entry.claims if claim not in conclusive), granted)
@@ -65,7 +67,7 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
         return None
     # A removal is made in the name of one task: the one that had asked for most of these groups.
     claim = max(conclusive, key=lambda claim: len(granted & watched_groups(claim.watched)))
-    ruling = view.ruling(entry, claim)
+    ruling = scope.ruling(entry, claim)
     # A rule's `roll_back` options, which are for `pyplay undo`, would be used instead of the groups in `former`.
     rule = replace(remover.rule(entry, claim), roll_back={})
     return Removal(
@@ -79,22 +81,24 @@ def _revocation(remover: Remover, view: ScopeView, entry: LedgerEntry) -> Remova
     )
 
 
-def _planned_claims(remover: Remover, view: ScopeView, entry: LedgerEntry) -> list[Claim]:
+def _planned_claims(remover: Remover, scope: ScopeView, entry: LedgerEntry) -> list[Claim]:
     """Return the claims that the plan's tasks will make on the user of `entry`."""
     return [
         report.claim
-        for host, step in view.steps_for(entry)
-        for report in reports_of(view.stack, host, step, remover.ledger.codec, with_blobs=False)
+        for host, step in scope.steps_for(entry)
+        for report in reports_of(scope.stack, host, step, remover.ledger.codec, with_blobs=False)
         if report.key == entry.key
     ]
 
 
-def _conclusive_claims(view: ScopeView, entry: LedgerEntry, planned: Iterable[Claim]) -> list[Claim]:
+def _conclusive_claims(scope: ScopeView, entry: LedgerEntry, planned: Iterable[Claim]) -> list[Claim]:
     """Return the recorded claims whose tasks are known to want no more than the `planned` claims show."""
-    renewed = {claim.claimant for claim in planned}
+    planned_tasks = {claim.claimant for claim in planned}
 
     def is_conclusive(claim: Claim) -> bool:
-        return view.is_complete(entry, claim) if claim.claimant in renewed else view.ends(entry, claim)
+        if claim.claimant in planned_tasks:
+            return scope.is_complete(entry, claim)
+        return scope.ends(entry, claim)
 
     return list(filter(is_conclusive, entry.claims))
 

@@ -1,18 +1,16 @@
-"""Find the *open* tasks of a plan: those that may want more than their steps show. A prune keeps what they may want.
+"""Find the tasks with a doubt: those that may want more than their steps show. A prune keeps what they may want.
 
-A task is closed on a host only if it was evaluated there to the end, from complete configuration (see `doubts`). Every
-other task has a *gap*, a phrase for the user that says what is missing. A gap spreads through variables:
+A task is free of doubt on a host only if it was evaluated there to the end, from complete configuration (see `doubts`).
+A doubt spreads through variables:
 
-    - set_fact: {wanted: "{{ sites | default([]) }}"}    # open, because `-e sites=…` was forgotten
+    - set_fact: {wanted: "{{ sites | default([]) }}"}    # has a doubt, because `-e sites=…` was forgotten
     - copy: {dest: "/etc/{{ item }}.conf", content: ""}
-      loop: "{{ wanted }}"                               # open, because `wanted` comes from an open task
+      loop: "{{ wanted }}"                               # has one too, because `wanted` comes from that task
 
-It spreads through groups and includes in the same way. A skipped task has no step, so it gets a *stand-in*: a step that
-holds what its text says about its resource. `possible_owners` matches those with the ledger's resources.
+It spreads through groups and includes in the same way.
 
-An *address* names a task across runs, as in `site.yml > Web > Sites`. To *doubt* a variable is to note why its value
-may not be what the user means. An *evaluation* is one task on one host during the plan, with its *reads*: the
-variables, files and groups that its templates have used.
+`possible_owners` matches the steps of these tasks with the ledger's resources. A skipped task has no step, so one is
+made from its text: for `dest: "/etc/{{ item }}.conf"`, a step whose `dest` ends in `.conf`.
 """
 
 from __future__ import annotations
@@ -48,39 +46,40 @@ _ONLY_IF_NOTIFIED = "it runs only when it is notified"
 _NOT_REACHED = "it was not reached"
 
 
-class OpenTask(NamedTuple):
-    """An open task.
+class TaskWithDoubt(NamedTuple):
+    """A task that may want more than the plan shows.
 
     Attributes:
-        step: One of its steps, or a stand-in whose arguments are only the literal ends of the real ones.
-        gap: What is missing.
+        step: One of its steps, or one that `_step_from_text` has made.
+        doubt: Why it may want more.
         is_unread: Whether it is an include whose tasks cannot be determined without running it.
-        only_choice_is_open: Whether it is an include that has run, but might have chosen another file or role, as
+        may_choose_other_file: Whether it is an include that has run, but might have chosen another file or role, as
             `include_tasks: "{{ flavour }}.yml"` might. It `is_unread`, because that other file is unknown.
         skipped_include: The address of the include that would load it, if the plan has not entered that.
-        settled_loop: Its reads, if its loop has the right items and only the names of their resources are in doubt.
+        certain_loop: Its reads, if its loop has the right items, and the doubt is only about their resources' names.
     """
 
     step: Step
-    gap: str
+    doubt: str
     is_unread: bool = False
-    only_choice_is_open: bool = False
+    may_choose_other_file: bool = False
     skipped_include: str = ""
-    settled_loop: TaskReads | None = None
+    certain_loop: TaskReads | None = None
 
 
 class _Candidate(NamedTuple):
-    """A task that is open on a host unless its `gap` is empty, and whether it has run there."""
+    """A task that may have a doubt on a host, and whether it has run there. `doubt` is "" if it has none."""
 
     task: Task
-    gap: str
+    doubt: str
     has_run: bool = False
 
 
-class OpenTasks:
-    """The open tasks of `plan`, whose evaluations are in `trace`.
+class TasksWithDoubts:
+    """The tasks of `plan` that have a doubt. `trace` says how each task was evaluated.
 
-    `missing_inputs` and `limit` say how vanished sources and `--limit` have left the inputs incomplete, if they have.
+    `missing_inputs` has the inputs that an earlier apply had and the plan lacks. `limit` is the doubt that `--limit`
+    causes, or "".
 
     Attributes:
         missing_tasks: Why the project may lack tasks that nobody has deleted, or "".
@@ -97,17 +96,21 @@ class OpenTasks:
         limit: str,
     ) -> None:
         self._loader = project.loader
-        self._plan, self._trace, self._loaded, self._limit = plan, trace, loaded, limit
-        self._doubts = doubts = Doubts(project, trace, missing_inputs, limit)
+        self._plan = plan
+        self._trace = trace
+        self._loaded = loaded
+        self._limit = limit
+        doubts = Doubts(project, trace, missing_inputs, limit)
+        self._doubts = doubts
         self._recorded_conditions = missing_inputs.conditions
         self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
         doubts.all_variables = doubts.all_variables or self.missing_tasks
         self._includes = IncludeReader(project)
-        self._by_host: dict[str, list[OpenTask]] = {}
-        self._stand_ins: dict[_Candidate, list[OpenTask]] = {}
+        self._by_host: dict[str, list[TaskWithDoubt]] = {}
+        self._by_candidate: dict[_Candidate, list[TaskWithDoubt]] = {}
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
-        self._gaps: dict[Evaluation, str] = {}
-        self._name_gaps: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
+        self._doubt_by_evaluation: dict[Evaluation, str] = {}
+        self._name_doubts: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
         # The trace has a meta task only if that has ended a host, a role or a play.
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)
@@ -141,7 +144,7 @@ class OpenTasks:
             add_next_play()
 
     def _add_play(self, play: Play, pattern: Iterable[Read]) -> None:
-        """Doubt the hosts of `play` if the reads of its `pattern` are in doubt, as with `hosts: "{{ targets }}"`.
+        """Doubt the hosts of `play` if the reads of its `pattern` have a doubt, as in `hosts: "{{ targets }}"`.
 
         A host that the play misses also misses the variables that its tasks set.
         """
@@ -155,46 +158,56 @@ class OpenTasks:
         return traits_of(task.resolved_action).regroups or (task.kind in INCLUDES and task not in self._evaluated)
 
     def _add(self, evaluation: Evaluation) -> None:
-        """Find the gap of `evaluation`, and pass it on to the variables and groups that the task sets or would set."""
-        task, doubts = evaluation.task, self._doubts
+        """Find the doubt of `evaluation`, and pass it on to what depends on the task."""
+        task = evaluation.task
+        doubts = self._doubts
         play = self._loader.plays[task.play_id]
         earlier_doubt = evaluation.earlier_doubt or doubts.about(evaluation.vars_files, play)
         doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
-        gap = self._gaps[evaluation] = self._gap_of(evaluation, doubt_about)
+        doubt = self._doubt_of(evaluation, doubt_about)
+        self._doubt_by_evaluation[evaluation] = doubt
         self._earlier.add(task)
-        if not gap:
-            self._name_gaps[evaluation] = doubt_about(evaluation.reads.item_names)
-            # `when: port is undefined` may be true only because `-e port=…` was forgotten. Running that include
-            # leaves no task out, but what its tasks set may be a fallback.
-            if task.kind in INCLUDES and not evaluation.is_skipped and (doubt := doubt_about(evaluation.reads.all)):
-                inside = (other for other in self._loaded.tasks if other.address.startswith(task.address))
-                self._pass_on(inside, doubt, doubts_unnamed=False)
+        if doubt:
+            self._spread(evaluation, doubt)
             return
+        self._name_doubts[evaluation] = doubt_about(evaluation.reads.item_names)
+        # `when: port is undefined` may be true only because `-e port=…` was forgotten. Running that include leaves no
+        # task out, but what its tasks set may be a fallback.
+        if task.kind in INCLUDES and not evaluation.is_skipped:
+            doubt_about_entering = doubt_about(evaluation.reads.all)
+            if doubt_about_entering:
+                inside = (other for other in self._loaded.tasks if other.address.startswith(task.address))
+                self._pass_on(inside, doubt_about_entering, doubts_unnamed=False)
+
+    def _spread(self, evaluation: Evaluation, doubt: str) -> None:
+        """Pass `doubt` on to the variables and groups that the task sets, or that the tasks which it controls do."""
+        task = evaluation.task
+        doubts = self._doubts
         affected = [task]
         if task.kind is TaskKind.META:  # it has ended a host, a role or the play
-            doubts.play_hosts = doubts.play_hosts or gap
+            doubts.play_hosts = doubts.play_hosts or doubt
             affected = [
-                other for other in self._loaded.tasks if other.play_id == play.id and other not in self._earlier
+                other for other in self._loaded.tasks if other.play_id == task.play_id and other not in self._earlier
             ]
         elif task.kind in INCLUDES:
             affected = [included.task for included in self._includes.with_included(task)]
             doubts.add_results(affected)
-            self._doubt_included_variables(task, gap)
-        self._pass_on(affected, gap, doubts_unnamed=evaluation.unfinished is not Verdict.CONTINGENT)
+            self._doubt_included_variables(task, doubt)
+        self._pass_on(affected, doubt, doubts_unnamed=evaluation.unfinished is not Verdict.CONTINGENT)
 
-    def _doubt_included_variables(self, include: Task, gap: str) -> None:
-        """Doubt the variables that the open `include` brings: those of public roles, or all if it cannot be read."""
+    def _doubt_included_variables(self, include: Task, doubt: str) -> None:
+        """Pass the `doubt` of `include` on to the variables of its public roles, or to all if it cannot be read."""
         doubts = self._doubts
         itself, *inside = self._includes.with_included(include)
         if include.args.get("public"):
             roles = {task.role.path: task.role for task, _ in inside if task.role}
             for role in roles.values():
                 for name in (*role.defaults, *role.vars):
-                    doubts.variables[name] = f"`{name}` comes from a role, and {gap}"
+                    doubts.variables[name] = f"`{name}` comes from a role, and {doubt}"
         if itself.is_unread or any(included.is_unread for included in inside):
-            doubts.all_variables = doubts.all_variables or f"'{include.label}' may include other tasks, and {gap}"
+            doubts.all_variables = doubts.all_variables or f"'{include.label}' may include other tasks, and {doubt}"
 
-    def _pass_on(self, tasks: Iterable[Task], gap: str, *, doubts_unnamed: bool = True) -> None:
+    def _pass_on(self, tasks: Iterable[Task], doubt: str, *, doubts_unnamed: bool = True) -> None:
         """Doubt the variables and groups that `tasks` set.
 
         An `include_vars` or `group_by` does not name its variables. With `doubts_unnamed`, it casts doubt on all.
@@ -203,15 +216,16 @@ class OpenTasks:
         for task in tasks:
             names = (*names_set_by(task), *self._trace.variables.get(task, ()))
             traits = traits_of(task.resolved_action)
-            doubts.variables |= {name: f"`{name}` comes from '{task.label}', and {gap}" for name in names}
+            doubts.variables |= {name: f"`{name}` comes from '{task.label}', and {doubt}" for name in names}
             if traits.regroups:
-                doubts.groups = doubts.groups or f"'{task.label}' changes the groups, and {gap}"
+                doubts.groups = doubts.groups or f"'{task.label}' changes the groups, and {doubt}"
             if doubts_unnamed and (traits.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
-                doubts.all_variables = doubts.all_variables or f"'{task.label}' loads variables, and {gap}"
+                doubts.all_variables = doubts.all_variables or f"'{task.label}' loads variables, and {doubt}"
 
-    def _gap_of(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> str:
-        """Return the gap of `evaluation`, or "". `doubt_about` says why some reads cannot be relied on."""
-        task, reads = evaluation.task, evaluation.reads
+    def _doubt_of(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> str:
+        """Return the doubt of `evaluation`, or "". `doubt_about` says why some reads cannot be relied on."""
+        task = evaluation.task
+        reads = evaluation.reads
         if evaluation.unfinished is not None:
             return _UNFINISHED[evaluation.unfinished]
         traits = traits_of(task.resolved_action)
@@ -223,47 +237,51 @@ class OpenTasks:
         recorded = (read for condition, read in self._recorded_conditions if condition in reads.false_conditions)
         return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
 
-    def of(self, host: str) -> list[OpenTask]:
-        """Return the tasks that are open on `host`."""
+    def of(self, host: str) -> list[TaskWithDoubt]:
+        """Return the tasks that have a doubt on `host`. A task may be listed several times."""
         if host not in self._by_host:
-            steps = self._plan.hosts.get(host, HostPlan()).steps
-            open_steps = [OpenTask(step, gap) for step in steps if (gap := _gap_of_step(step))]
-            loops_with_doubtful_names = [
-                OpenTask(_stand_in(evaluation.task), gap, settled_loop=evaluation.reads)
-                for evaluation in self._trace.by_host.get(host, {}).values()
-                if (gap := self._name_gaps.get(evaluation))
-            ]
-            self._by_host[host] = [*open_steps, *loops_with_doubtful_names, *self.stand_ins(host)]
+            self._by_host[host] = list(self._find(host))
         return self._by_host[host]
 
-    def stand_ins(self, host: str) -> Iterator[OpenTask]:
-        """Yield a stand-in for each task that is open on `host`, and for the tasks that it may include."""
+    def _find(self, host: str) -> Iterator[TaskWithDoubt]:
+        for step in self._plan.hosts.get(host, HostPlan()).steps:
+            if doubt := _doubt_of_step(step):
+                yield TaskWithDoubt(step, doubt)
+        for evaluation in self._trace.by_host.get(host, {}).values():
+            if doubt := self._name_doubts.get(evaluation):
+                yield TaskWithDoubt(_step_from_text(evaluation.task), doubt, certain_loop=evaluation.reads)
+        yield from self.from_task_text(host)
+
+    def from_task_text(self, host: str) -> Iterator[TaskWithDoubt]:
+        """Yield each task with a doubt on `host`, and those that it may include, with steps made from their text."""
         for candidate in self._candidates(host):
-            task, gap, has_run = candidate
-            if not gap:
+            task, doubt, has_run = candidate
+            if not doubt:
                 continue
             if has_run and task.loop is None and task.kind in INCLUDES:
-                yield OpenTask(_stand_in(task), gap, is_unread=True, only_choice_is_open=True)
+                yield TaskWithDoubt(_step_from_text(task), doubt, is_unread=True, may_choose_other_file=True)
                 continue
-            if candidate not in self._stand_ins:
-                self._stand_ins[candidate] = list(self._new_stand_ins(task, gap, has_run=has_run))
-            yield from self._stand_ins[candidate]
+            if candidate not in self._by_candidate:
+                self._by_candidate[candidate] = list(self._with_included(task, doubt, has_run=has_run))
+            yield from self._by_candidate[candidate]
 
-    def _new_stand_ins(self, task: Task, gap: str, *, has_run: bool) -> Iterator[OpenTask]:
+    def _with_included(self, task: Task, doubt: str, *, has_run: bool) -> Iterator[TaskWithDoubt]:
+        """Yield `task` and the tasks that it includes, all with `doubt`."""
         if task in self._loaded.handlers:
-            yield OpenTask(replace(_stand_in(task), handler=True), gap)
+            yield TaskWithDoubt(replace(_step_from_text(task), handler=True), doubt)
             return
         for inner, is_unread in self._includes.with_included(task):
             skipped_include = "" if inner is task or has_run else task.address
-            yield OpenTask(_stand_in(inner), gap, is_unread, skipped_include=skipped_include)
+            yield TaskWithDoubt(_step_from_text(inner), doubt, is_unread, skipped_include=skipped_include)
 
     def _candidates(self, host: str) -> Iterator[_Candidate]:
-        """Yield the tasks that may be open on `host`: first those that it has evaluated, and then the others."""
+        """Yield the tasks that may have a doubt on `host`: first those that it has evaluated, and then the others."""
         evaluations = self._trace.by_host.get(host, {})
         for evaluation in evaluations.values():
-            if self._gaps[evaluation] and evaluation.task not in self._loaded.handlers:
+            doubt = self._doubt_by_evaluation[evaluation]
+            if doubt and evaluation.task not in self._loaded.handlers:
                 has_run = not (evaluation.is_skipped or evaluation.unfinished)
-                yield _Candidate(evaluation.task, self._gaps[evaluation], has_run)
+                yield _Candidate(evaluation.task, doubt, has_run)
         plays = self._plan.hosts.get(host, HostPlan()).plays
         entered = entered_by(evaluations)
         role_uses = {_role_use(evaluation.task) for evaluation in evaluations.values()}
@@ -275,25 +293,27 @@ class OpenTasks:
             elif task.address in evaluations or task.kind is TaskKind.META:
                 continue
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
-                yield _Candidate(task, self._gap_of_run_once(task))
+                yield _Candidate(task, self._doubt_of_run_once(task))
             elif not is_in_play:
-                if gap := self._doubts.patterns[task.play_id]:
-                    yield _Candidate(task, f"its host is not in the play, but {gap}")
+                if doubt := self._doubts.patterns[task.play_id]:
+                    yield _Candidate(task, f"its host is not in the play, but {doubt}")
             elif task.role is None or _role_use(task) not in role_uses:  # a role that is listed twice runs once
                 include = self._loaded.include_of(task.address)
-                # If the host has not entered its file, the include itself says whether the task is open.
+                # If the host has not entered its file, the task has a doubt only if the include itself has one.
                 if include is None or include.content in entered or was_cut_short:
                     yield _Candidate(task, _NOT_REACHED)
 
-    def _gap_of_run_once(self, task: Task) -> str:
-        """Return the gap of a `run_once` task on the hosts that did not run it."""
+    def _doubt_of_run_once(self, task: Task) -> str:
+        """Return the doubt of a `run_once` task on the hosts that did not run it."""
+        if self._limit:
+            return self._limit
         evaluations = [evaluation for evaluation in self._trace.evaluations if evaluation.task is task]
-        is_switched_off = all(evaluation.is_skipped and not self._gaps[evaluation] for evaluation in evaluations)
-        return self._limit or ("" if is_switched_off else "it has `run_once`, and was evaluated on another host")
+        is_switched_off = all(each.is_skipped and not self._doubt_by_evaluation[each] for each in evaluations)
+        return "" if is_switched_off else "it has `run_once`, and was evaluated on another host"
 
 
 def _doubt_about_imports(loaded: LoadedTasks) -> str:
-    """Return a phrase if an import has read something that is not known to be configuration, and otherwise ""."""
+    """Return a doubt if an import has read something that is not known to be configuration, and otherwise ""."""
     phrase = min((read.name for read in loaded.reads if read.kind == STATE), default="")
     return f"in an import, {phrase}" if phrase else ""
 
@@ -306,16 +326,21 @@ def _loads_any_name(task: Task) -> bool:
 
 def _role_use(task: Task) -> Any:
     """Return a value that is equal for the copies of one task in a role that its play lists twice."""
-    return task.role and (task.play_id, task.origin, task.role.identity, task.include_params and task.address)
+    if not task.role:
+        return None
+    # A role that is included with parameters runs each time, so the address tells those copies apart.
+    return task.play_id, task.origin, task.role.identity, task.include_params and task.address
 
 
-def _gap_of_step(step: Step) -> str:
-    if step.verdict in _UNFINISHED or step.open_ended:
-        return _UNFINISHED.get(step.verdict, _UNFINISHED[Verdict.UNDECIDED])
+def _doubt_of_step(step: Step) -> str:
+    if step.verdict in _UNFINISHED:
+        return _UNFINISHED[step.verdict]
+    if step.open_ended:
+        return _UNFINISHED[Verdict.UNDECIDED]
     return "" if any(step.resources) else "it does not say what it manages"
 
 
-def _stand_in(task: Task) -> Step:
+def _step_from_text(task: Task) -> Step:
     """Return a step for `task`. Each argument is reduced to its literal end: `{{ dir }}/a.conf` becomes `/a.conf`."""
     suffixes = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
     # Without a path or name, a `run_once` task would resemble every task with its module on the other hosts.

@@ -1,17 +1,17 @@
 """Find the tasks that may still want a recorded resource, although the plan does not list it. A prune keeps it then.
 
-The candidates are the *open* tasks, whose evaluation proves nothing, such as one that is skipped because of a
-registered result. Each has a *gap*, a phrase that tells the user why (see `open_tasks`).
+The candidates are the tasks with a doubt (see `open_tasks`), such as one that is skipped because of a registered
+result.
 
-The task that made the resource is a possible owner if it is open. But another task can be one, too. Say that "Copy key"
-wrote `/etc/app/key`, and is then renamed to "Install key". It has `when: not key.stat.exists`, so it is skipped and
-names no resource. The old task looks deleted, and its file looks unwanted.
+The task that made the resource is a possible owner if it has a doubt. But another task can be one, too. Say that "Copy
+key" wrote `/etc/app/key`, and is then renamed to "Install key". It has `when: not key.stat.exists`, so it is skipped
+and names no resource. The old task looks deleted, and its file looks unwanted.
 
-So an open task also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits the
-resource. A wrong guess only keeps a resource.
+So a task with a doubt also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits
+the resource. A wrong guess only keeps a resource.
 
-Tasks are compared by *address*, such as `site.yml > Web > Setup@1f3a > Copy key`, where `@` starts the digest of an
-include's arguments. A *record* describes the last run that asked for the resource. The names of runs sort by time.
+In an address such as `site.yml > Web > Setup@1f3a > Copy key`, `@` starts the digest of an include's arguments. The
+names of runs sort by time, so `<=` tells which of two runs came first.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.attachments import TaskReads
     from pyplay.planning.record.read_records import ReadRecord
     from pyplay.planning.remove.orphans.coverage import PlanCoverage
-    from pyplay.planning.remove.orphans.open_tasks import OpenTask
+    from pyplay.planning.remove.orphans.open_tasks import TaskWithDoubt
 
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
@@ -44,31 +44,33 @@ _MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are 
 
 
 class _Owner(NamedTuple):
-    """A possible owner. The claim's own task sorts first. `gap` says why the task is open."""
+    """A possible owner, with the name and the doubt of its task. The claim's own task sorts first."""
 
     is_other_task: bool
     name: str
-    gap: str
+    doubt: str
 
 
 class PossibleOwners:
     """Finds the possible owners of the resources in `entries`, which are those of one machine or server."""
 
     def __init__(self, coverage: PlanCoverage, entries: Collection[LedgerEntry]) -> None:
-        self._coverage, self._entries = coverage, entries
+        self._coverage = coverage
+        self._entries = entries
         self._owners: dict[tuple[object, ...], _Index] = {}
 
-    def gap(self, entry: LedgerEntry, claim: Claim) -> str:
-        """Return what is missing about the open task that is most likely that of `claim`, or "" if none may be."""
-        if (owner := self._likeliest(entry, claim)) is None:
+    def doubt(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return why some task may still want the resource of `claim`, or "" if none may."""
+        owner = self._likeliest(entry, claim)
+        if owner is None:
             return ""
         verb = "manage" if owner.is_other_task else "still want"
-        return f"the task '{owner.name}' may {verb} it; {owner.gap}"
+        return f"the task '{owner.name}' may {verb} it; {owner.doubt}"
 
     def undecided_task(self, entry: LedgerEntry, claim: Claim) -> str | None:
-        """Return the name of the open task that is most likely that of `claim`, if the plan leaves it undecided."""
+        """Return the name of the likeliest possible owner of the resource, if the plan leaves that task undecided."""
         owner = self._likeliest(entry, claim)
-        return owner.name if owner is not None and owner.gap is Reason.UNDECIDED else None
+        return owner.name if owner is not None and owner.doubt is Reason.UNDECIDED else None
 
     def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Owner | None:
         """Return a possible owner of the resource, if it has any. The task of `claim` is preferred."""
@@ -98,7 +100,8 @@ class PossibleOwners:
                     return False
                 if item_keys is None or step.key in item_keys:  # the key comes from the item itself
                     return True
-            # A label may depend on state as well. But a resource that was claimed beside this one is not its successor.
+            # The key is missing, or is a label, which may depend on the host's state as well. But if the step's
+            # resources already had their claims beside this one, they cannot have taken its place.
             runs = [
                 self._claim_runs.get((resource.id, claim.host, step.address), FUTURE_RUN) for resource in step.managed
             ]
@@ -132,21 +135,21 @@ class PossibleOwners:
         return include is not None and include not in addresses and address not in addresses
 
     def _owners_for(self, claim: Claim, record: ReadRecord | None) -> _Index:
-        """Return the open tasks that may be the task of `claim`, even if that has been renamed or moved since."""
+        """Return the tasks with a doubt that may be the task of `claim`, even if that was renamed or moved since."""
         key = claim.host, stable_address(claim.address), claim.action, claim.sources, claim.run, record
         if key not in self._owners:
             owners = self._owners[key] = _Index()
-            for task in self._coverage.open_tasks(record, claim.sources).of(claim.host):
+            for task in self._coverage.tasks_with_doubts(record, claim.sources).of(claim.host):
                 self._add_owner(owners, task, claim, record)
         return self._owners[key]
 
-    def _add_owner(self, owners: _Index, task: OpenTask, claim: Claim, record: ReadRecord | None) -> None:
+    def _add_owner(self, owners: _Index, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> None:
         """Add `task` to `owners` if it resembles the task of `claim`. A wrong guess only keeps a resource."""
         step = task.step
         is_own = self._is_task_of(claim, task)
-        owner = _Owner(is_other_task=not is_own, name=step.title or step.name, gap=task.gap)
-        if is_own and task.settled_loop is not None:  # its items are certain, but not the names of their resources
-            owners.unless_item_is_gone.add((owner, task.settled_loop))
+        owner = _Owner(is_other_task=not is_own, name=step.title or step.name, doubt=task.doubt)
+        if is_own and task.certain_loop is not None:  # its items are certain, but not the names of their resources
+            owners.unless_item_is_gone.add((owner, task.certain_loop))
         elif is_own or self._may_own_any_resource(task, claim):
             owners.always.add(owner)
         elif _are_similar_modules(step.action, claim.action):
@@ -159,18 +162,19 @@ class PossibleOwners:
                 word, _, _version = basename.partition("=")
                 owners.add_word(word, owner)
 
-    def _is_task_of(self, claim: Claim, task: OpenTask) -> bool:
+    def _is_task_of(self, claim: Claim, task: TaskWithDoubt) -> bool:
         """Whether `task` is the task of `claim`, or an include that may have kept the host from it."""
         if not _is_in(stable_address(claim.address), stable_address(task.step.address)):
             return False
-        if not task.only_choice_is_open:
+        if not task.may_choose_other_file:
             return True
-        # The include has run, and only its choice of file is in doubt. That is harmless if it chose the claim's file.
+        # The include has run, and the doubt is only about its choice of file. If it has chosen the file with the
+        # claim's task, that doubt does not matter.
         include = self._coverage.loaded.include_of(claim.address)
         _, entered = self._coverage.reached(claim.host)
         return include is None or include.content not in entered
 
-    def _may_own_any_resource(self, task: OpenTask, claim: Claim) -> bool:
+    def _may_own_any_resource(self, task: TaskWithDoubt, claim: Claim) -> bool:
         """Whether `task` may have taken over from the task of `claim`, whatever the resource is called."""
         step = task.step
         if step.open_ended:  # it may bring tasks or variables that the plan does not know
@@ -179,13 +183,14 @@ class PossibleOwners:
             return True
         return claim.handler and step.handler and step.action == claim.action
 
-    def _may_be_renamed(self, task: OpenTask, claim: Claim, record: ReadRecord | None) -> bool:
+    def _may_be_renamed(self, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> bool:
         """Whether `task` may be the task of `claim` under a new address. One that existed beside it is not."""
         coverage = self._coverage
-        old_address, new_address = stable_address(claim.address), stable_address(task.step.address)
+        old_address = stable_address(claim.address)
+        new_address = stable_address(task.step.address)
         if record is not None:
-            # No record has the tasks of an include that is never entered. But a task that is still in its place has
-            # not moved there.
+            # No read record has the tasks of an include that is never entered, so ask whether that include existed.
+            # This holds only while the old address exists. Otherwise the task may have been moved into the include.
             include = task.skipped_include if old_address in coverage.loaded.addresses else ""
             if coverage.existed(task.step.address, record) or (include and coverage.existed(include, record)):
                 return False
@@ -196,9 +201,9 @@ class PossibleOwners:
 
 
 class _Index:
-    """The open tasks that may be one recorded task.
+    """The tasks with a doubt that may be the task of one claim.
 
-    Some count `always`, and others only if the resource's *identity* (its path or name) has a certain ending, or
+    Some count `always`, and others only if the resource's identity (its path or name) has a certain ending, or
     contains a certain word. Those in `unless_item_is_gone` are loops, which the caller checks item by item.
     """
 

@@ -1,9 +1,9 @@
-"""Search the ledger for a plan's *orphans*: the recorded resources that no task asks for any more.
+"""Search the ledger for a plan's orphans, scope by scope.
 
-A `ScopeView` judges which claims have ended, and this module turns that into removals and notes.
+`in_scope` judges which claims have ended, and this module turns that into removals and notes.
 
-A resource is *unproven* if the plan does not manage it, but cannot show that its claim has ended: its task may have
-been skipped only because a variable is missing. It stays, and the user gets the command that removes it.
+The plan may lack a resource and yet be unable to show that its claim has ended: its task may have been skipped only
+because a variable is missing. Such a resource is kept, and the user gets the doubt and the command that removes it.
 """
 
 from __future__ import annotations
@@ -40,39 +40,49 @@ if TYPE_CHECKING:
 
 
 def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
-    """Return the orphans, and with `--prune` also the unproven resources. `plan` must cover the whole playbook."""
-    project, ledger = remover.project, remover.ledger
+    """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt.
+
+    `plan` must cover the whole playbook.
+    """
+    project = remover.project
+    ledger = remover.ledger
     prunes = project.request.prune
-    removals, unproven = list[Removal](), list[Removal]()
+    removals = list[Removal]()
+    kept_for_doubt: list[Removal] = []
     undecided: set[str] = set()  # the names of tasks
     unwanted: list[ClaimId] = []
     left = 0
     coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
     causes = None
     acting_hosts = _hosts_acting_in_scopes(plan)
-    # The entries of a *void* scope may describe another machine than the one that has its name now.
+    # Skip the scopes whose entries may describe another machine than the one that has their name now.
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries = reopened(ledger.entries(scope).values(), partial(remover.may_take_data, basis.stack))
-        view = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
-        if found := _removals_in_scope(remover, view, entries):
+        in_scope = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
+        found = _removals_in_scope(remover, in_scope, entries)
+        if found:
             from pyplay.planning.remove.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
 
             causes = causes or Causes(project, coverage)
-            removals += causes.added_to(found, view)
+            removals += causes.added_to(found, in_scope)
         if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
-            left += count_left(entries, basis.stack, [entry.key.id for entry in entries if view.manages(entry)])
+            left += count_left(entries, basis.stack, [entry.key.id for entry in entries if in_scope.manages(entry)])
         unwanted += (
-            (claim.host, claim.order) for entry in entries for claim in entry.claims if view.is_unwanted(entry, claim)
+            (claim.host, claim.order)
+            for entry in entries
+            for claim in entry.claims
+            if in_scope.is_unwanted(entry, claim)
         )
         if not prunes:
             continue
         staying = list[Removal]()
-        for kept in _unproven(view, entries):
-            if (name := view.owners.undecided_task(kept.entry, kept.claim)) is None:
+        for kept in _kept_for_doubt(in_scope, entries):
+            name = in_scope.owners.undecided_task(kept.entry, kept.claim)
+            if name is None:
                 staying.append(kept)
             elif kept.entry.ownership is not Ownership.OBSERVED:
                 undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
-        unproven += _with_commands(remover, staying)
+        kept_for_doubt += _with_commands(remover, staying)
     removals = remover.spare_shared(removals, plan, basis.machines)
     notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
     notes += left_note(left)
@@ -83,17 +93,17 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     orphans = Orphans(
         removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
     )
-    return with_commands(orphans, project.request, basis.stack), unproven
+    return with_commands(orphans, project.request, basis.stack), kept_for_doubt
 
 
-def _removals_in_scope(remover: Remover, view: ScopeView, entries: Collection[LedgerEntry]) -> list[Removal]:
+def _removals_in_scope(remover: Remover, in_scope: ScopeView, entries: Collection[LedgerEntry]) -> list[Removal]:
     """Return the removals for the ended claims among `entries`, and for the groups that users have to leave."""
     project = remover.project
     decided: list[Removal] = []
-    if view.has_ended_claims():
-        decided = decide(entries, view.ends, view.wanted, remover.rule, with_data=project.request.with_data)
-    explained = [_explained(project, view, removal) for removal in decided]
-    return with_revocations(remover, view, entries, explained)
+    if in_scope.has_ended_claims():
+        decided = decide(entries, in_scope.ends, in_scope.wanted, remover.rule, with_data=project.request.with_data)
+    explained = [_explained(project, in_scope, removal) for removal in decided]
+    return with_revocations(remover, in_scope, entries, explained)
 
 
 def _untracked_modules_note(plan: Plan) -> Iterator[str]:
@@ -113,8 +123,8 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
 def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Removal]:
     """Yield those of `staying` that pyplay has changed, with commands that work from top to bottom.
 
-    An *observed* resource, which pyplay has never had to change, is not listed. But it keeps what it needs, as
-    `~/.profile` does its owner. So the first command that it would stop names it too, which leaves it in place.
+    An observed resource gets no command of its own. But it keeps what it needs, as `~/.profile` keeps its owner's
+    account. So the first command that it would block names it, too. That drops its claim, and leaves it on the host.
     """
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
@@ -129,20 +139,20 @@ def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Rem
         yield replace(kept, command=removal_command(remover.project.request, entries)) if can_revert else kept
 
 
-def _explained(project: Project, view: ScopeView, removal: Removal) -> Removal:
+def _explained(project: Project, in_scope: ScopeView, removal: Removal) -> Removal:
     """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
-    if removal.disposition is Disposition.KEEP and removal.heir is None and removal.key.id in view.wanted.used:
+    if removal.disposition is Disposition.KEEP and removal.heir is None and removal.key.id in in_scope.wanted.used:
         removal = replace(removal, command=removal_command(project.request, [removal.entry]))
-    ruling = view.ruling(removal.entry, removal.claim)
+    ruling = in_scope.ruling(removal.entry, removal.claim)
     return replace(removal, evidence=str(ruling.reason) if ruling else "")
 
 
-def _unproven(view: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
-    """Yield a `KEEP` for each resource that stays only for lack of evidence."""
+def _kept_for_doubt(in_scope: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
+    """Yield a `KEEP` for each resource that the plan does not manage, and that stays only because of a doubt."""
     for entry in entries:
-        if entry.attributes is None or view.manages(entry):
+        if entry.attributes is None or in_scope.manages(entry):
             continue
-        judged = ((claim, view.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
+        judged = ((claim, in_scope.ruling(entry, claim)) for claim in entry.claims if not claim.implied)
         for claim, ruling in judged:
             if ruling is not None and not ruling.has_ended:
                 yield Removal(entry=entry, claims=(claim,), disposition=Disposition.KEEP, evidence=str(ruling.reason))

@@ -33,7 +33,7 @@ class Evaluation(NamedTuple):
         is_skipped: Whether the task was skipped entirely.
         reads: What the task has read.
         vars_files: What was read to find the play's `vars_files`.
-        earlier_doubt: An earlier event that may have left the host's variables incomplete, such as a rescued failure.
+        earlier_doubt: A doubt from an earlier event that may have left variables unset, such as a rescued failure.
         has_facts: Whether the host's facts had been gathered.
     """
 
@@ -56,11 +56,12 @@ class Trace:
         by_host: The evaluations of each host, by the task's address.
         variables: The names of the variables that each task has set, other than facts.
         facts: The names of all facts that tasks have returned.
-        failures: By host, a phrase about its first failure.
+        failures: By host, the doubt that its first failure causes.
     """
 
     def __init__(self, project: Project) -> None:
-        self._store, self._controller_reads = project.store, project.reads.parts
+        self._store = project.store
+        self._controller_reads = project.reads.parts
         self.evaluations: dict[Evaluation, Evaluation] = {}
         self.by_host: defaultdict[str, dict[str, Evaluation]] = defaultdict(dict)
         self.variables: defaultdict[Task, set[str]] = defaultdict(set)
@@ -87,9 +88,11 @@ class Trace:
 
     def _add(self, host: str, evaluation: Evaluation) -> None:
         """Record `evaluation`, together with what the variables of `host` lack at this point."""
-        parts = (("vars_files", evaluation.task.play_id, name) for name in ("", host))
+        read_keys = (
+            ("vars_files", evaluation.task.play_id, name) for name in ("", host)
+        )  # for all hosts, and this one
         evaluation = evaluation._replace(
-            vars_files=frozenset(read for part in parts for read in self._controller_reads.get(part, ())),
+            vars_files=frozenset(read for key in read_keys for read in self._controller_reads.get(key, ())),
             earlier_doubt=self.failures.get(host, ""),
             has_facts="ansible_os_family" in self._store.facts(host),
         )

@@ -1,17 +1,16 @@
 """Find the inputs that an earlier apply had and this plan lacks, so that a prune does not take that for a decision.
 
 Say that `loop: "{{ sites | default([]) }}"` was applied with `-e sites=…`, and the option is now forgotten. The loop is
-empty, but nobody wants the sites gone. The ledger has a record of what that apply read, and from which source.
+empty, but nobody wants the sites gone. The claim's read record says what that apply read, and from which source.
 
-A source has *vanished* if it answered then, and is still asked for but absent now: an option, an environment variable,
-a file or a group. A source that is still there and says something else is the user's decision. So is a file that git
-shows as deleted.
+A `Read` is a kind, a name and the source of the value, such as `(variable, sites, group_vars/web.yml)`. The source is
+"" if there was no value.
 
-Nobody sees which inputs an inventory script lacks. So a variable that it no longer returns has vanished, and so has a
-group that it returns without hosts.
+A read gets a doubt if its earlier source is missing now: an option, an environment variable, a file or a group. A
+source that is still there and says something else is the user's decision. So is a file that git shows as deleted.
 
-A *read* is a kind, a name and the source that answered, such as `(variable, sites, group_vars/web.yml)`. The source is
-"" if nothing answered. A *doubt* is a phrase that tells the user why a read cannot be relied on; "" means none.
+Nobody sees which inputs an inventory script lacks. So a variable that it no longer returns counts as missing, and so
+does a group that it returns without hosts.
 """
 
 from __future__ import annotations
@@ -52,7 +51,7 @@ _MUST_EXIST = {
     read_log.PATTERN: "{}",
     read_log.VARS_FILE: "the vars file {} was not read",
 }
-"""What is missed even if it was not read before, since its name may have been mistyped in the playbook."""
+"""The doubts about what must exist even if no apply has read it, since the playbook may have a typo in its name."""
 
 _Input = tuple[str, str]  # what a read asks for: its kind and name
 _OF_THE_PLAYBOOK = (read_log.PRESENT, read_log.TASK)  # the sources that stand for `vars` and for `set_fact`
@@ -63,8 +62,8 @@ class MissingInputs(NamedTuple):
     """What a plan lacks of the inputs of an earlier apply. It is hashable, so that what follows from it is cached.
 
     Attributes:
-        inventory: A phrase about a missing inventory source, or "".
-        reads: The reads of the plan that are no evidence, each with the reason.
+        inventory: The doubt about a missing inventory source, or "".
+        reads: The reads of the plan that cannot be relied on, each with its doubt.
         conditions: The reads of host state in that apply's `when` conditions, each with the digest of its condition.
     """
 
@@ -74,13 +73,16 @@ class MissingInputs(NamedTuple):
 
 
 class InputComparison:
-    """Compares the reads of a plan, which are in `trace`, with the records of earlier applies.
+    """Compares the reads of a plan, which are in `trace`, with the read records of earlier applies.
 
-    Records hold reads in *portable* form, with paths relative to the project. `now` is a read of the plan in that form.
+    A read record has its paths relative to the project. `portable` converts a read of the plan to that form, and the
+    methods call the result `now`.
     """
 
     def __init__(self, project: Project, ledger: Ledger, trace: Trace, git: Git) -> None:
-        self._project, self._ledger, self._git = project, ledger, git
+        self._project = project
+        self._ledger = ledger
+        self._git = git
         self._root = git.checkout().root
         portable_reads = {read: self.portable(read) for read in _all_reads(project, trace)}
         self._reads: defaultdict[_Input, dict[Read, Read]] = defaultdict(dict)  # each with its portable form
@@ -88,12 +90,15 @@ class InputComparison:
             self._reads[now.kind, now.name][read] = now
         self._misspellings = Misspellings(project, self._root, portable_reads)
         self._required = [(kind, name) for kind, name in self._reads if kind in _MUST_EXIST]
-        self._state_doubts = {read: doubt for read in portable_reads if (doubt := self._state_doubt(read))}
+        self._state_doubts: dict[Read, str] = {}
+        for read in portable_reads:
+            if doubt := self._state_doubt(read):
+                self._state_doubts[read] = doubt
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
         self._extra_files = {self.portable(read).name for read in options}  # each `@FILE` that `-e` names now
 
     def portable(self, read: Read) -> Read:
-        """Return `read` in portable form."""
+        """Return `read` with its paths relative to the project."""
         return portable(read, self._project, self._root)
 
     def missing_inputs(self, record: ReadRecord | None, inventory_sources: str) -> MissingInputs:
@@ -114,7 +119,7 @@ class InputComparison:
         return MissingInputs(inventory, frozenset(doubts.items()), conditions)
 
     def _sources_to_check(self, record: ReadRecord) -> dict[_Input, set[str]]:
-        """Return the sources of each input in `record`, without those of variables that cannot have vanished."""
+        """Return the sources of each input in `record`, without those of variables that cannot be missing."""
         sources: defaultdict[_Input, set[str]] = defaultdict(set)
         for kind, name, source in record.reads:
             if kind == read_log.VARIABLE:
@@ -126,11 +131,13 @@ class InputComparison:
         return sources
 
     def _doubt(self, now: Read, earlier_sources: Mapping[_Input, set[str]], commit: str) -> str:
-        """Return which source of the read `now` has vanished, or ""."""
+        """Return a doubt if an earlier source of the read `now` is missing, and otherwise ""."""
         sources = earlier_sources.get((now.kind, now.name))
         if sources is None:  # it is new, and is checked only because of `_MUST_EXIST`
+            if now.source:
+                return ""
             phrase = self._group_phrase(now.name) if now.kind == read_log.GROUP else _MUST_EXIST.get(now.kind, "")
-            return "" if now.source else phrase.format(now.name)
+            return phrase.format(now.name)
         if now.source.startswith(read_log.EXTRA_VARS):
             extra_file = now.source.removeprefix(read_log.EXTRA_VARS)
             if (read_log.OPTION, extra_file) not in earlier_sources:
@@ -141,7 +148,7 @@ class InputComparison:
         return ""
 
     def _absence(self, source: str, now: Read, commit: str) -> str:
-        """Return a phrase if `source`, which once answered the read `now`, has vanished."""
+        """Return a doubt if `source`, which once gave the read `now` its value, is missing."""
         if now.kind == read_log.MEMBERSHIP or source.startswith(read_log.OF_GROUP):
             return self._lost_group(source.removeprefix(read_log.OF_GROUP))
         if source.startswith(read_log.EXTRA_VARS):
@@ -161,7 +168,7 @@ class InputComparison:
         return self._lost_file(source, now, commit)
 
     def _lost_extra_vars(self, file_option: str, variable: str, commit: str) -> str:
-        """Return a phrase if the `-e` that set `variable` is forgotten. `file_option` is its `@FILE`, if it had one."""
+        """Return a doubt if the `-e` that set `variable` is forgotten. `file_option` is its `@FILE`, if it had one."""
         if file_option in self._extra_files:
             return ""
         if file_option and self._git.has_deleted(file_option[1:], commit):
@@ -170,7 +177,7 @@ class InputComparison:
         return f"it was applied with `-e {option}`, which is not given now"
 
     def _lost_group(self, group: str) -> str:
-        """Return a phrase if `group` is gone, or is *unfilled*: an inventory script returns it without hosts."""
+        """Return a doubt if `group` is gone, or if an inventory script returns it without hosts."""
         inventory = self._project.inventory
         is_missing = group not in inventory.groups or group in inventory.unfilled
         return self._group_phrase(group).format(group) if is_missing else ""
@@ -186,7 +193,7 @@ class InputComparison:
         return {self.portable(Read(read_log.FILE, path)).name for path in paths}
 
     def _lost_file(self, source: str, now: Read, commit: str) -> str:
-        """Return a phrase if the file `source` is missing, unless git shows that this is on purpose."""
+        """Return a doubt if the file `source` is missing, unless git shows that this is on purpose."""
         phrase = self._missing_file(source, now)
         if not phrase or not self._git.has_deleted(source, commit):
             return phrase
@@ -201,7 +208,7 @@ class InputComparison:
         return {now.source for reads in self._reads.values() for now in reads.values()}
 
     def _missing_file(self, path: str, now: Read) -> str:
-        """Return a phrase if the file or pattern `path`, which once answered the read `now`, is missing."""
+        """Return a doubt if the file or pattern `path`, which once gave the read `now` its value, is missing."""
         if now.kind == read_log.FILES:
             return f"no file matches {path} any more"
         if now.kind == read_log.ROLE_FILE:
@@ -215,7 +222,7 @@ class InputComparison:
         return os.path.exists(Path(self._root, path))  # noqa: PTH110  # this never raises
 
     def _state_doubt(self, read: Read) -> str:
-        """Return a phrase if `read` is of files that are not known to be configuration."""
+        """Return a doubt if `read` is of files that are not known to be configuration."""
         if read.kind not in (read_log.FILE, read_log.FILES):
             return ""
         if read.name.startswith(("/", "~")) and not read.name.startswith(self._own_directories):
@@ -249,9 +256,7 @@ def _all_reads(project: Project, trace: Trace) -> set[Read]:
 
 
 class Misspellings:
-    """Examines the `reads` of a plan. A read has a variable's name, and the *source* of its value, such as a file.
-
-    It tells a mistyped variable name from a deleted variable, so that a typo prunes nothing.
+    """Tells a mistyped variable name from a deleted variable, so that a typo prunes nothing.
 
     With `loop: "{{ sites | default([]) }}"`, both make the loop empty without an error. A typo leaves a similar name
     behind, and a deletion does not:
@@ -261,11 +266,12 @@ class Misspellings:
 
     Two names may be similar on purpose. Such a wrong guess only keeps a resource, until the variable is given a value.
 
-    `reads` maps each read to its portable form, in which paths are relative to `root`, as they are in the ledger.
+    `reads` maps each read of the plan to the form that read records have, in which paths are relative to `root`.
     """
 
     def __init__(self, project: Project, root: str, reads: Mapping[Read, Read]) -> None:
-        self._project, self._root = project, root
+        self._project = project
+        self._root = root
         self._reads: defaultdict[str, dict[str, Read]] = defaultdict(dict)  # by variable and source
         for read, stored in reads.items():
             if read.kind == read_log.VARIABLE:
@@ -273,7 +279,7 @@ class Misspellings:
         self._names_in = cache(self._read_names)
 
     def doubts(self, record: ReadRecord) -> Iterator[tuple[Read, str]]:
-        """Yield the reads that a typo since the run of `record` may have misled, each with a phrase for the user."""
+        """Yield the reads that a typo since the run of `record` may have misled, each with its doubt."""
         recorded = sorted(read for read in record.reads if read.kind == read_log.VARIABLE)
         known = {read.name for read in recorded}
         # A typo where the variable is used.
@@ -301,8 +307,8 @@ class Misspellings:
             return
         never_read = defined - known - self._reads.keys()
         if typo := nearest(name, never_read):
-            place = "the playbook" if source in _OF_THE_PLAYBOOK else file
-            phrase = f"`{typo}` in {place} may be a typo of `{name}`; if it is not, define `{name}` there"
+            where = "the playbook" if source in _OF_THE_PLAYBOOK else file
+            phrase = f"`{typo}` in {where} may be a typo of `{name}`; if it is not, define `{name}` there"
             yield from ((read, phrase) for read in misled)
 
     def _read_names(self, file: str) -> set[str]:
@@ -325,9 +331,11 @@ class Misspellings:
         return set()
 
 
-def _keys_in(document: object) -> set[str]:
+def _keys_in(content: object) -> set[str]:
     """Return the keys at any depth, since a playbook has its variables below `vars`."""
-    keys, visited, pending = set[str](), set[int](), [document]
+    keys: set[str] = set()
+    visited: set[int] = set()
+    pending = [content]
     while pending:
         value = pending.pop()
         if id(value) in visited:  # a YAML alias

@@ -1,10 +1,12 @@
 """Decide which resources a plan replaces, and what it must remove to do so. See `docs/reference/lifecycle.md`.
 
-It decides from a host's planned steps and the ledger's entries. There are two cases:
+Suppose that a task with an `id` makes a directory, and its `path` is edited from `/srv/v1` to `/srv/v2`:
 
-- A *forced* replacement recreates a resource under the same name. It happens if the resource's last change failed, with
-  `--replace`, or if `replace_triggered_by` fires. It is allowed only if later steps recreate everything that is removed
-  along with the resource.
-- A task now names a different resource, for example after `dest` was edited. The old resource is removed only if it is
-  an orphan, which no task manages any more.
+1. `replacing` collects the ledger's entries and the plan's orphans (`inputs`), and goes through the host's steps.
+2. `successors` finds that this task has made `/srv/v1`, and that it is an orphan now. So `/srv/v2` replaces it.
+3. `extent` adds what goes with it, such as the orphaned files in `/srv/v1`.
+4. `prune_plan` probes the removals. If one of them fails, `replacing` withdraws the replacement.
+
+`forced` is for a resource that is recreated under the same name: with `--replace`, if it is tainted, or if
+`replace_triggered_by` fires. That is allowed only if later steps recreate everything that is removed with it.
 """

@@ -1,10 +1,7 @@
 """Choose what is removed when a resource is recreated under the same name, as with `--replace`.
 
-Removing a directory takes the files in it, too: they are its *extent*. So that is allowed only if later steps create
-all of them again. Otherwise the step is just applied again, with a note that says why.
-
-The step that has a claim is its *claimant*. An *orphan* has no claims left. An *implied* resource came without being
-named.
+Removing a directory takes the files in it, too. So that is allowed only if later steps create all of them again.
+Otherwise the step is just applied again, with a note that says why.
 """
 
 from __future__ import annotations
@@ -22,7 +19,7 @@ from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replac
 from pyplay.planning.model.reports import claimant_of, key_of
 from pyplay.planning.remove.common.dispositions import describe, other_claims, own_disposition
 from pyplay.planning.remove.common.order import in_order
-from pyplay.planning.remove.replacements.extent import extent_of
+from pyplay.planning.remove.replacements.extent import removed_with
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -47,7 +44,11 @@ class ForcedReplacements:
     def __init__(
         self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: Mapping[Key, Change]
     ) -> None:
-        self._inputs, self._host, self._steps, self._chosen_removals = inputs, host, steps, chosen_removals
+        self._inputs = inputs
+        self._host = host
+        self._steps = steps
+        self._chosen_removals = chosen_removals
+        # The index of the last step of each task and loop item, keyed like `Claim.claimant`.
         self._last_steps = {claimant_of(inputs.stack, host, step): number for number, step in enumerate(steps)}
 
     def replacement(self, number: int, scope: str, requested: Replacement) -> Replacement:
@@ -55,7 +56,8 @@ class ForcedReplacements:
 
         If the resource cannot be removed, the result has a note that says why.
         """
-        step, entries = self._steps[number], self._inputs.entries(scope)
+        step = self._steps[number]
+        entries = self._inputs.entries(scope)
         keys = [Key(scope, *name) for name in sorted(requested.resources)]
         if all(key in self._chosen_removals for key in keys):  # as for a file whose directory is replaced
             return replace(requested, change=Change.REPLACE)
@@ -76,20 +78,21 @@ class ForcedReplacements:
         existing = [
             entry for entry in entries if entry.attributes is not None and entry.key not in self._chosen_removals
         ]
-        extent = extent_of(roots, existing)
+        going = removed_with(roots, existing)
         removals = [
             own_disposition(entry, entry.claims, self._inputs.rules, with_data=False)
             for entry in existing
-            if entry.key.id in extent and not _is_unchanged_part(entry)
+            if entry.key.id in going and not _is_unchanged_part(entry)
         ]
         ending = {orphan.key: orphan.claims for orphan in self._inputs.orphans.get(scope, ())}
-        obstacles = [self._obstacle(number, removal, extent, ending.get(removal.key, ())) for removal in removals]
+        for removal in removals:
+            if obstacle := self._obstacle(number, removal, going, ending.get(removal.key, ())):
+                return downgrade_to_reapply(requested, obstacle)
         # A resource that stays may need one that goes, as a file needs its owner. Needed paths do not count.
-        non_paths = {name for name in extent if not kind_of(name.kind).is_container}
-        staying = (entry for entry in existing if entry.key.id not in extent)
-        obstacles += [f"{describe(entry)} needs it" for entry in staying if non_paths & set(entry.needs)]
-        if why := next(filter(None, obstacles), ""):
-            return downgrade_to_reapply(requested, why)
+        non_paths = {name for name in going if not kind_of(name.kind).is_container}
+        for entry in existing:
+            if entry.key.id not in going and not non_paths.isdisjoint(entry.needs):
+                return downgrade_to_reapply(requested, f"{describe(entry)} needs it")
         ordered = tuple(in_order(removals))
         return replace(requested, resources=frozenset(roots), change=Change.REPLACE, removals=ordered)
 
@@ -106,16 +109,20 @@ class ForcedReplacements:
 
     @cached_property
     def _first_steps(self) -> Mapping[Key, int]:
-        """The position of the first step that manages each resource."""
+        """The index of the first step that manages each resource."""
         first_steps: dict[Key, int] = {}
         for number, step in enumerate(self._steps):
             for resource in step.managed:
                 first_steps.setdefault(key_of(self._host, step, resource), number)
         return first_steps
 
-    def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId], ending: Sequence[Claim]) -> str:
-        """Return why a forced replacement must not remove this resource, or "". `ending` are its claims that end."""
-        name, key = describe(removal.entry), removal.key
+    def _obstacle(self, number: int, removal: Removal, going: Collection[ResourceId], ending: Sequence[Claim]) -> str:
+        """Return why a forced replacement must not remove this resource, or "".
+
+        `going` has all that the replacement removes, and `ending` the resource's claims that end anyway.
+        """
+        name = describe(removal.entry)
+        key = removal.key
         if removal.disposition is not Disposition.REMOVE and not (removal.changes and kind_of(key.kind).is_part):
             return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
         option = kind_of(key.kind).number_option  # such as `uid`
@@ -124,7 +131,7 @@ class ForcedReplacements:
         staying = (claim for claim in other_claims(removal.entry, ending) if not claim.implied)
         if any(self._last_steps.get(claim.claimant, -1) < number for claim in staying):
             return f"another task manages {name} and does not run after this one"
-        comes_along = removal.is_implied and any(source in extent for claim in removal.claims for source in claim.along)
+        comes_along = removal.is_implied and any(source in going for claim in removal.claims for source in claim.along)
         is_recreated = comes_along or self._first_steps.get(key, -1) >= number
         return "" if is_recreated else f"no later task recreates {name}"
 

@@ -16,11 +16,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ReplacementInputs:
-    """The parts of the ledger and the playbook that replacements depend on.
+    """What replacements depend on in the ledger and the playbook.
 
     Attributes:
-        stack: The stack (one playbook's share of the ledger) that is being planned.
-        entries: Returns the ledger's entries for a scope (a machine or endpoint).
+        stack: The stack that is being planned.
+        entries: Returns the ledger's entries for a scope.
         orphans: By scope, the removals of the resources that no task manages any more.
         rules: Returns the undo rule of a resource.
         asks: Returns whether the task at an address has an `id` or lifecycle rules. Only tasks that have one replace

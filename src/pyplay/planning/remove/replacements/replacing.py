@@ -1,10 +1,10 @@
 """Decide which old resources must be removed for the replacements in a plan.
 
-A resource is *replaced*, instead of updated, for one of three reasons: a lifecycle rule asks for it, its identity has
+A resource is replaced, instead of updated, for one of three reasons: a lifecycle rule asks for it, its identity has
 changed, or its last change failed. A plan without replacements does not import this module.
 
 Workers only note that a step asks for a replacement. What may go depends on all steps of the host, so the controller
-decides that afterwards, with the rules in `replacements`. The removals are then tried in check mode, and
+decides that afterwards, with the rules in `forced` and `successors`. The removals are then tried in check mode, and
 `apply_probe_results` withdraws a replacement whose old resource has to stay.
 """
 
@@ -33,7 +33,7 @@ from pyplay.planning.remove.common.needs import needs_of
 from pyplay.planning.remove.execute.actions import with_actions
 from pyplay.planning.remove.replacements.forced import ForcedReplacements, downgrade_to_reapply
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
-from pyplay.planning.remove.replacements.successors import Successors
+from pyplay.planning.remove.replacements.successors import RenamedResources
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.lineage import Lineage
 
@@ -53,10 +53,7 @@ _ORDINAL = re.compile(r"#\d+( > |$)")  # as in `site.yml > Web > Copy#2`, the se
 
 
 class _TaskIndex:
-    """Looks up a project's tasks for `planning.remove.replacements`.
-
-    A task's *address* is a name that is the same in every run.
-    """
+    """Looks up a project's tasks by their addresses."""
 
     def __init__(self, project: Project) -> None:
         self._project = project
@@ -83,9 +80,11 @@ class _TaskIndex:
         If several of these share a name, the later ones have `#2`, `#3` … in their addresses. The first has no number,
         so it can only be recognised by this list.
         """
-        return tuple(
-            {f"{address[: match.start()]} > " for address in self._tasks if (match := _ORDINAL.search(address))},
-        )
+        prefixes: set[str] = set()
+        for address in self._tasks:
+            if match := _ORDINAL.search(address):
+                prefixes.add(f"{address[: match.start()]} > ")
+        return tuple(prefixes)
 
     def needed_by(self, address: str) -> set[str]:
         """Return the addresses of the tasks that the task at `address` depends on.
@@ -129,8 +128,9 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
         loops=tasks.loops,
     )
     for name, host in planned_hosts(plan):
-        spreads = any(step.lifecycle.get(CREATE_FIRST) for step in host.steps)
-        steps = spread(host.steps, tasks.needed_by) if spreads else host.steps
+        steps = host.steps
+        if any(step.lifecycle.get(CREATE_FIRST) for step in steps):
+            steps = spread(steps, tasks.needed_by)
         hosts[name] = replace(host, steps=tuple(choose_replacements(inputs, name, steps, chosen_removals)))
     return replace(plan, hosts=hosts)
 
@@ -142,7 +142,8 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
     errors: list[Diagnostic] = []
     for name, host in planned_hosts(plan):
         rules = {claimant_of(stack, name, step): step.lifecycle for step in host.steps if step.lifecycle}
-        steps, removed_ids = list(host.steps), set[ResourceId]()
+        steps = list(host.steps)
+        removed_ids: set[ResourceId] = set()
         for number, step in enumerate(steps):
             if step.replacement is None:
                 continue
@@ -171,11 +172,12 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
 def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
     """Return `replacement` updated with `probed`, the results of trying its removals in check mode.
 
-    A *forced* replacement recreates a resource under the same name. If it cannot remove everything, it removes nothing,
+    A forced replacement recreates a resource under the same name. If it cannot remove everything, it removes nothing,
     and the task is simply applied again.
     """
     removals = [probed[removal.key] for removal in replacement.removals]
-    removals = with_actions(removals) if runs_actions else removals
+    if runs_actions:
+        removals = with_actions(removals)
     blocked = [removal for removal in removals if not removal.changes and not removal.gone]
     if not replacement.renames and replacement.removes_first and blocked:
         return downgrade_to_reapply(replacement, _explain_kept(blocked[0]))
@@ -221,7 +223,7 @@ def choose_replacements(
 
     `chosen_removals` collects the resources to be removed, so that no two steps remove the same one.
     """
-    successors = Successors(inputs, host, steps, chosen_removals)
+    renamed = RenamedResources(inputs, host, steps, chosen_removals)
     forced = ForcedReplacements(inputs, host, steps, chosen_removals)
     for number, step in enumerate(steps):
         chosen = step.replacement
@@ -230,19 +232,19 @@ def choose_replacements(
             if chosen is not None:  # the step has asked for a forced replacement
                 chosen = forced.replacement(number, scope, chosen)
             if chosen is None or not chosen.removes_first:
-                chosen = _combine(chosen, successors.replacement(number, scope))
+                chosen = _combine(chosen, renamed.replacement(number, scope))
         if chosen is not None:
             chosen_removals.update(dict.fromkeys((removal.key for removal in chosen.removals), chosen.change))
         yield step if chosen is None else replace(step, replacement=chosen)
 
 
-def _combine(forced: Replacement | None, successor: Replacement | None) -> Replacement | None:
+def _combine(forced: Replacement | None, renaming: Replacement | None) -> Replacement | None:
     """Combine a step's forced replacement with the replacement of its earlier, differently named resource."""
-    if forced is None or successor is None:
-        return forced or successor
-    notes = (*forced.notes, *successor.notes)
+    if forced is None or renaming is None:
+        return forced or renaming
+    notes = (*forced.notes, *renaming.notes)
     return replace(
-        successor, reapplied=forced.resources, forced=True, sure=forced.sure, watches=forced.watches, notes=notes
+        renaming, reapplied=forced.resources, forced=True, sure=forced.sure, watches=forced.watches, notes=notes
     )
 
 
@@ -253,12 +255,10 @@ class ReplacementError(AuthorError):
 
 
 def spread(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) -> list[Step]:
-    """Return the steps of one host with the rule propagated. Raises ReplacementError if rules conflict.
-
-    `create_before_destroy` passes from a task to the tasks that it depends on.
+    """Return the steps of one host, with `create_before_destroy` passed on from each task to those it depends on.
 
     With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed
-    last, too.
+    last, too. Raises ReplacementError if one of them cannot be.
 
     Say that a server has the rule, and both it and its network are replaced. The old server lives until the end of the
     apply, so the old network must, too.
@@ -286,7 +286,7 @@ def spread(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) 
 
 
 def _needs(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) -> Callable[[int], set[int]]:
-    """Return a function that maps a step's position to the positions of the earlier steps that it depends on."""
+    """Return a function that maps a step's index to the indexes of the earlier steps that it depends on."""
     by_task: defaultdict[str, list[int]] = defaultdict(list)
     by_resource: defaultdict[tuple[str, ResourceId], list[int]] = defaultdict(list)  # with its server or machine
     for number, step in enumerate(steps):
@@ -296,14 +296,13 @@ def _needs(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) 
 
     def needs(number: int) -> set[int]:
         step = steps[number]
-        needed_resources = {
-            (resource.endpoint or step.scope, need)
-            for resource in step.managed
-            for need in needs_of(resource.id, resource.needs)
-        }
-        positions = {position for resource in needed_resources for position in by_resource[resource]}
-        positions |= {position for task in needed_tasks(step.address) for position in by_task[task]}
-        return {position for position in positions if position < number}
+        needed: set[int] = set()
+        for resource in step.managed:
+            for need in needs_of(resource.id, resource.needs):
+                needed.update(by_resource[resource.endpoint or step.scope, need])
+        for task in needed_tasks(step.address):
+            needed.update(by_task[task])
+        return {other for other in needed if other < number}
 
     return needs
 
@@ -313,7 +312,8 @@ def _check_chain(chain: Sequence[Step]) -> None:
 
     The first step has the rule, and each step depends on the next.
     """
-    first, last = chain[0], chain[-1]
+    first = chain[0]
+    last = chain[-1]
     needs = ", which needs ".join(f"'{step.name}' ({step.place})" for step in chain[1:])
     start = f"'{first.name}' ({first.place}) has {CREATE_FIRST}"
     if needs:

@@ -1,9 +1,6 @@
 """Choose what is removed when a task names another resource than before, as when `/srv/v1` becomes `/srv/v2`.
 
 The old one is removed only if a prune could remove it, and if the task is certain to be the one that made it.
-
-The step that has a claim is its *claimant*. An *orphan* has no claims left. An *implied* resource came without being
-named.
 """
 
 from __future__ import annotations
@@ -19,7 +16,7 @@ from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.planning.model.reports import claimant_of
 from pyplay.planning.remove.common.dispositions import describe
-from pyplay.planning.remove.replacements.extent import extent_of, outermost
+from pyplay.planning.remove.replacements.extent import outermost, removed_with
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -31,7 +28,7 @@ if TYPE_CHECKING:
 _NAMING_OPTIONS = frozenset({"all", "dest", "path", "name"})
 
 
-class Successors:
+class RenamedResources:
     """Finds the steps of one host whose resource has a new identity.
 
     `chosen_removals` holds the resources that other replacements already remove. Steps are identified by their index,
@@ -41,10 +38,12 @@ class Successors:
     def __init__(
         self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: Mapping[Key, Change]
     ) -> None:
-        self._inputs, self._steps, self._chosen_removals = inputs, steps, chosen_removals
-        self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
-        self._claimant_counts = Counter(self._claimants)
-        self._entries_by_claimant = cache(partial(_claimed_in, inputs))
+        self._inputs = inputs
+        self._steps = steps
+        self._chosen_removals = chosen_removals
+        self._tasks = [claimant_of(inputs.stack, host, step) for step in steps]  # the task and loop item of each step
+        self._step_counts = Counter(self._tasks)
+        self._entries_by_task = cache(partial(_claimed_in, inputs))
 
     def replacement(self, number: int, scope: str) -> Replacement | None:
         """Return the replacement for step `number` in `scope`, or None if its resource's identity is unchanged."""
@@ -69,14 +68,12 @@ class Successors:
         removed = [orphan for orphan in leaving.values() if orphan.changes and may_destroy]
         forgotten = [_forget(orphan) for orphan in leaving.values() if not (orphan.changes and may_destroy)]
         removable = (orphan.entry for orphan in orphans.values() if orphan.disposition is Disposition.REMOVE)
-        extent = extent_of([orphan.key.id for orphan in removed], removable, with_implied=True)
-        removals = [orphan for name, orphan in orphans.items() if name in extent] + forgotten
+        going = removed_with([orphan.key.id for orphan in removed], removable, with_implied=True)
+        removals = [orphan for name, orphan in orphans.items() if name in going] + forgotten
 
-        dependents = [
-            orphan for name, orphan in orphans.items() if name not in extent and _needs_one_of(orphan, extent)
-        ]
+        dependents = [orphan for name, orphan in orphans.items() if name not in going and _needs_one_of(orphan, going)]
         for dependent in dependents:
-            if dependent.claim.claimant not in self._claimant_counts:  # it has no step here that could replace it, too
+            if dependent.claim.claimant not in self._step_counts:  # it has no step here that could replace it, too
                 note = f"nothing is replaced: the orphan {describe(dependent.entry)} needs the old one"
                 return Replacement(notes=(note,))
         if why_last := self._reason_to_remove_last(number, removals, dependents):
@@ -90,8 +87,8 @@ class Successors:
         else:
             change = Change.REPLACE
         removed_kinds = {orphan.key.kind for orphan in removed}
-        successors = [resource.id for resource in new if resource.id.kind in removed_kinds]
-        return Replacement(resources=frozenset(successors), change=change, removals=own_removals, notes=tuple(notes))
+        replacing = [resource.id for resource in new if resource.id.kind in removed_kinds]
+        return Replacement(resources=frozenset(replacing), change=change, removals=own_removals, notes=tuple(notes))
 
     def _reason_to_remove_last(self, number: int, removals: Sequence[Removal], dependents: Sequence[Removal]) -> str:
         """Return why `removals` must wait until all tasks have run, or "".
@@ -105,7 +102,8 @@ class Successors:
             return ""
         paths = {removal.key.identity for removal in removals if removal.key.kind == "path"}
         for later in self._steps[number:]:
-            if isinstance(source := (later.arguments or {}).get("src"), str) and source.rstrip("/") in paths:
+            source = (later.arguments or {}).get("src")
+            if isinstance(source, str) and source.rstrip("/") in paths:
                 return f"'{later.name}' reads it"
         removes_user = any(removal.key.kind == "user" for removal in removals)
         if removes_user and any(not dependent.changes for dependent in dependents):
@@ -126,7 +124,7 @@ class Successors:
         step = self._steps[number]
         wanted = {resource.id: resource for resource in step.managed if resource.after is not None}
         named = {resource.id for resource in step.resources}
-        claimed = self._entries_by_claimant(scope).get(self._claimants[number], ())
+        claimed = self._entries_by_task(scope).get(self._tasks[number], ())
         old = [entry for entry in claimed if entry.key.id not in named]
         if not old:
             return [], []
@@ -145,7 +143,7 @@ class Successors:
         is_removable = orphan.disposition is Disposition.REMOVE or (
             orphan.is_spared and orphan.disposition is Disposition.FORGET
         )
-        is_unlabelled = "[]" in step.address + step.key or self._claimant_counts[self._claimants[number]] > 1
+        is_unlabelled = "[]" in step.address + step.key or self._step_counts[self._tasks[number]] > 1
         ignores_name = not _NAMING_OPTIONS.isdisjoint(step.lifecycle.get("ignore_changes", ()))
         reasons = {
             "another task manages it, or might": orphan.disposition is Disposition.RELEASE,

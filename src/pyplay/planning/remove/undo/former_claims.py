@@ -1,7 +1,7 @@
 """Set back the claims that a run has added, altered or ended.
 
-A task's address is no identity. If a role gets another parameter, each of its tasks makes a new claim, and the old ones
-end, although no resource need change. An undo that only dropped the new claims would leave those resources unwatched.
+If a role gets another parameter, the addresses of its tasks change. So each of them makes a new claim, and the old ones
+end, although no resource need change. An undo that only dropped the new claims would leave those resources without any.
 So a run records each claim that it alters or ends (see `ledger.claims.record_of_claims`), and those come back.
 """
 
@@ -25,7 +25,7 @@ class FormerClaims:
 
     def __init__(self, run: str) -> None:
         self._run = run
-        self._claims: defaultdict[Key, dict[tuple[str, ...], Claim]] = defaultdict(dict)  # by resource and claimant
+        self._claims: defaultdict[Key, dict[tuple[str, ...], Claim]] = defaultdict(dict)  # by resource and task
         self._ended: dict[Key, tuple[Claim, ...]] = {}  # of the left resources that the run has taken up again
 
     def add(self, record: ChangeRecord) -> None:
@@ -53,7 +53,9 @@ class FormerClaims:
         return replace(entry, claims=claims, ended=ended)
 
     def _is_added(self, claim: Claim) -> bool:
-        return claim.run == self._run and timed_name(claim.order / 1e6) > self._run
+        """Whether the run has made `claim` for the first time. The names of runs sort by the time of their start."""
+        first_recorded = timed_name(claim.order / 1e6)
+        return claim.run == self._run and first_recorded > self._run
 
     def release(self, entry: LedgerEntry) -> Removal | None:
         """Return the removal that sets back the claims of a resource which the run has not changed, if one is due."""
@@ -61,7 +63,7 @@ class FormerClaims:
             return None
         before = self.set_back(entry)
         differing = (*other_claims(entry, before.claims), *other_claims(before, entry.claims))
-        # The claims of a later run stand in the place of this run's.
+        # If a later run has claimed the resource for the same stack and host, its claims have replaced this run's.
         claimed_later = {(claim.stack, claim.host) for claim in entry.claims if claim.run > self._run}
         if not differing or any((claim.stack, claim.host) in claimed_later for claim in differing):
             return None

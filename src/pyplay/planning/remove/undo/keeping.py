@@ -4,7 +4,7 @@ A rule gets the removal that would take one change back. It returns the reason t
 or None if it has no objection. There are three lists of rules, at the end of this file:
 
     BEFORE_PROBE    what the ledger alone shows
-    HOST_ANSWERS    what the host has declined in the *probe*, the trial in check mode
+    HOST_ANSWERS    what the host has declined in the probe, the trial in check mode
     AFTER_PROBE     what would do harm, now that it is known what else stays
 
 In each list, the first rule that objects gives the reason. A rule sees what those before it have kept.
@@ -41,9 +41,10 @@ class RunFacts:
     Attributes:
         stacks: For each resource that it has changed, the stack that has done so.
         pruned: The resources whose last change was made by a prune or destroy, and not by a task.
-        built_on: What it has created, each with a later action, such as a command, that names it.
+        named_by_actions: What it has created, each with a later action, such as a command, that names it.
         before_command: What it has changed before a command that has reported a change.
-        overwritten: The settings that a tree, such as an archive, has overwritten, each with that tree.
+        overwritten: The files and lines that a tree, such as an archive, has overwritten before a task set them again.
+            Each has that tree.
         lost_paths: After the probe, by scope, the files and links whose former state does not come back.
     """
 
@@ -51,7 +52,7 @@ class RunFacts:
     name: str
     stacks: dict[Key, str] = field(default_factory=dict[Key, str])
     pruned: set[Key] = field(default_factory=set[Key])
-    built_on: dict[Key, LedgerEntry] = field(default_factory=dict[Key, LedgerEntry])
+    named_by_actions: dict[Key, LedgerEntry] = field(default_factory=dict[Key, LedgerEntry])
     before_command: set[Key] = field(default_factory=set[Key])
     overwritten: dict[Key, LedgerEntry] = field(default_factory=dict[Key, LedgerEntry])
     lost_paths: dict[str, set[str]] = field(default_factory=dict[str, set[str]])
@@ -65,7 +66,8 @@ class Undo:
     """The undo of `run`, with its `removals` as the earlier rules have left them."""
 
     def __init__(self, run: RunFacts, removals: Mapping[Key, Removal]) -> None:
-        self.run, self.removals = run, removals
+        self.run = run
+        self.removals = removals
 
     @cached_property
     def trees_over_settings(self) -> set[Key]:
@@ -74,13 +76,17 @@ class Undo:
         return {self.run.overwritten[key].key for key in changing if key in self.run.overwritten}
 
     @cached_property
-    def left_of_tasks(self) -> dict[tuple[str, ...], Removal]:
-        """By task and loop item, a change of it that stays."""
-        tasks: defaultdict[tuple[str, ...], list[Removal]] = defaultdict(list)
+    def staying_by_task(self) -> dict[tuple[str, ...], Removal]:
+        """For each task or loop item with a change that is not undone, the first such change."""
+        changes_by_task: defaultdict[tuple[str, ...], list[Removal]] = defaultdict(list)
         for removal in self.removals.values():
             if not (removal.returns or removal.gone):
-                tasks[_task_of(removal)].append(removal)
-        return {task: left for task, changes in tasks.items() if (left := _first_left(changes))}
+                changes_by_task[_task_of(removal)].append(removal)
+        staying: dict[tuple[str, ...], Removal] = {}
+        for task, changes in changes_by_task.items():
+            if first := _first_staying(changes):
+                staying[task] = first
+        return staying
 
 
 Rule: TypeAlias = Callable[[Removal, Undo], str | None]
@@ -136,22 +142,22 @@ def cannot_be_made_again(removal: Removal, undo: Undo) -> str | None:
 
 
 def named_by_action(removal: Removal, undo: Undo) -> str | None:
-    """The work of `register /etc/app.key` stays, so the key that the run has made for it stays, too."""
-    action = undo.run.built_on.get(removal.key)
+    """A command such as `register /etc/app.key` is not undone, so the key that the run has made for it stays."""
+    action = undo.run.named_by_actions.get(removal.key)
     if action and removal.disposition is Disposition.REMOVE:
         return f"the task '{action.claims[0].shown_name}' is not undone, and may need it"
     return None
 
 
 def tree_over_settings(removal: Removal, undo: Undo) -> str | None:
-    """The settings in a release stay, by the next rule. So the release that they were made for stays, too."""
+    """The next rule keeps the settings made in a new release's files. So that release has to stay, too."""
     if removal.changes and removal.key in undo.trees_over_settings:
         return "cannot be undone: the files that it has overwritten; apply the earlier version"
     return None
 
 
 def setting_in_overwritten_file(removal: Removal, undo: Undo) -> str | None:
-    """What the task has found is the default of a new release, with which the host has never run."""
+    """Restoring this setting would give it the new release's default, with which the host has never run."""
     tree = undo.run.overwritten.get(removal.key)
     if tree and removal.changes:
         return f"cannot be undone: the task '{tree.claims[0].shown_name}' has overwritten its former state"
@@ -203,7 +209,8 @@ def link_to_broken_release(removal: Removal, undo: Undo) -> str | None:
 
 def last_copy(removal: Removal, undo: Undo) -> str | None:
     """The run has made a backup of a file on the host, and the original does not come back."""
-    run, key = undo.run, removal.key
+    run = undo.run
+    key = removal.key
     lost = run.lost_paths.get(key.scope, ())
     precedes_command = key.kind == "path" and key in run.before_command
     if not removal.changes or removal.returns or not (lost or precedes_command):
@@ -223,8 +230,8 @@ def rest_of_task(removal: Removal, undo: Undo) -> str | None:
     """Another change of the same task or loop item stays, and half of a release is worse than either one."""
     if not removal.changes or removal.returns or removal.gone:
         return None
-    if left := undo.left_of_tasks.get(_task_of(removal)):
-        return f"its task is left whole, since {describe(left.entry)} stays"
+    if staying := undo.staying_by_task.get(_task_of(removal)):
+        return f"its task is left whole, since {describe(staying.entry)} stays"
     return None
 
 
@@ -232,16 +239,16 @@ def _task_of(removal: Removal) -> tuple[str, ...]:
     return removal.key.scope, *removal.claim.claimant, removal.claim.place
 
 
-def _first_left(changes: Sequence[Removal]) -> Removal | None:
-    """Return the first of one task's `changes` that stays, and so holds up the others.
+def _first_staying(changes: Sequence[Removal]) -> Removal | None:
+    """Return the first of one task's `changes` that is not undone, and for whose sake the others stay, too.
 
-    Data, such as a user's home, does not. Nor does a directory or file that the task has only made to hold the others.
+    Data, such as a user's home, does not count. Nor does a directory or file that only contains the others.
     """
-    left = [each for each in changes if not (each.changes or each.rule.data or is_by_product(each))]
-    if not left:
+    staying = [each for each in changes if not (each.changes or each.rule.data or is_by_product(each))]
+    if not staying:
         return None
-    holders = {need for each in changes if not each.is_implied for need in needs_of(each.key.id, ())}
-    return next((each for each in left if each.key.id not in holders), None)
+    containers = {need for each in changes if not each.is_implied for need in needs_of(each.key.id, ())}
+    return next((each for each in staying if each.key.id not in containers), None)
 
 
 def is_by_product(removal: Removal) -> bool:

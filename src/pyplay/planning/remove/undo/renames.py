@@ -21,9 +21,10 @@ if TYPE_CHECKING:
 def earlier_addresses(
     run: str, removals: Sequence[Removal], claims_before: Callable[[Removal], Sequence[Claim]]
 ) -> dict[str, set[str]]:
-    """Return, by the address of each task that is new to one of its resources, those of the tasks before it.
+    """Return the earlier addresses of each task that `run` has renamed or moved, by its new address.
 
-    If the resource is new, too, nothing links the two but the name of a task whose resources `run` has pruned.
+    Those are the addresses of the claims that its resource had before. If the resource is new, too, they are those of
+    the tasks with the same name whose resources `run` has pruned.
     """
     pruned: defaultdict[str, set[str]] = defaultdict(set)  # the addresses, by the task's name
     for removal in removals:

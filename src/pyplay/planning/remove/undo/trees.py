@@ -1,4 +1,9 @@
-"""A task that writes a whole tree saves none of its files. So what a later task finds there is no former state."""
+"""Correct what an undo takes for a file's former state, if an earlier task of the run has written a whole tree.
+
+A task that unpacks an archive, clones a repository or sets `recurse` saves nothing about the single files. Say that it
+unpacks a new release over `app.conf`, and that a `lineinfile` then sets the port again. The ledger has the line that
+`lineinfile` has found, but that is only the release's default, and not what the host had before the run.
+"""
 
 from __future__ import annotations
 
@@ -21,20 +26,24 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
 
 
-def crediting_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[ChangeRecord]:
-    """Return a run's `changes`, in which a directory that it has cloned and then deleted has no former state."""
+def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[ChangeRecord]:
+    """Return a run's `changes`, without a former state for the paths that it has cloned and then deleted again.
+
+    If a run clones a repository and deletes its `docs/`, an undo must not bring `docs/` back.
+    """
     records = list(changes)
     clones = defaultdict[str, dict[str, bool]](dict)  # by scope and path: whether the directory itself is new
-    inside = defaultdict[str, list[int]](list)  # by scope: the positions of the changes to cloned paths
-    for position, record in enumerate(records):
+    inside = defaultdict[str, list[int]](list)  # by scope: the indexes of the changes to cloned paths
+    for index, record in enumerate(records):
         scope, kind, path = record.entry.key
         if kind == "checkout" and record.before is None:
-            found = json.loads(ledger.content(record.kept) or "{}").get("directory")
-            if found != "used":
-                clones[scope][path] = found is None
+            former_directory = json.loads(ledger.content(record.kept) or "{}").get("directory")
+            if former_directory != "used":  # it held no files before the clone
+                clones[scope][path] = former_directory is None
         elif kind == "path":
-            if clones[scope].get(path) or any(path.startswith(top + "/") for top in clones[scope]):
-                inside[scope].append(position)
+            is_cloned = clones[scope].get(path) or any(path.startswith(top + "/") for top in clones[scope])
+            if is_cloned:
+                inside[scope].append(index)
             if record.change is Change.REMOVE and (record.before or {}).get("type") == "directory":
                 for earlier in inside[scope]:
                     records[earlier] = _gone_with(records[earlier], path)
@@ -42,12 +51,13 @@ def crediting_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[Ch
 
 
 def _gone_with(record: ChangeRecord, directory: str) -> ChangeRecord:
+    """If the path of `record` is in the deleted `directory`, return it as absent both before and after the run."""
     if not is_within(record.entry.key.identity, directory):
         return record
     return replace(record, before=None, kept="", entry=replace(record.entry, attributes=None))
 
 
-def overwritten_first(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[tuple[Key, LedgerEntry]]:
+def overwritten_settings(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[tuple[Key, LedgerEntry]]:
     """Return the resources that a run has overwritten with a tree and then set again, each with that tree.
 
     Reverting the second change would leave, say, the default settings of a release, which the host has never run with.
@@ -58,11 +68,12 @@ def overwritten_first(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[t
     have_overwritten: set[Key] = set()  # the trees
     for record in changes:
         key = record.entry.key
-        for tree in trees[key.scope] if _may_be_setting(record) else ():
-            if _has_written(ledger, tree, record.entry):
-                settings.append((key, tree.entry))
-                if _was_not_as_recorded(record):
-                    have_overwritten.add(tree.entry.key)
+        if _may_be_setting(record):
+            for tree in trees[key.scope]:
+                if _has_written(ledger, tree, record.entry):
+                    settings.append((key, tree.entry))
+                    if _was_not_as_recorded(record):
+                        have_overwritten.add(tree.entry.key)
         if record.change is Change.UPDATE and not record.is_removal and _saves_no_files(ledger, record):
             trees[key.scope].append(record)
     return [(key, tree) for key, tree in settings if tree.key in have_overwritten]
@@ -77,7 +88,11 @@ def _may_be_setting(record: ChangeRecord) -> bool:
 
 
 def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool:
-    """Whether `tree` has written the file of `entry`. If its record does not say, it may have, unless that is added."""
+    """Whether `tree` has written the file of `entry`.
+
+    Its undo data may list the files that it has overwritten. Otherwise any file in its directory counts, apart from
+    those that another task has created.
+    """
     file = entry.key.id.file
     if (entry.attributes or {}).get("type") == "directory":  # a tree sets owner and mode of those that it finds, too
         return is_within(file, tree.entry.key.id.file)
@@ -88,15 +103,18 @@ def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool
 
 
 def _was_not_as_recorded(record: ChangeRecord) -> bool:
+    """Whether the task of `record` has found its resource in another state than the ledger had for it."""
     if record.previous is None:
         return False
-    recorded, found = record.previous.attributes, record.before
+    recorded = record.previous.attributes
+    found = record.before
     if recorded is None or found is None:
         return recorded is not found
     return any(recorded.get(name, value) != value for name, value in found.items())
 
 
 def _saves_no_files(ledger: Ledger, update: ChangeRecord) -> bool:
+    """Whether `update` has overwritten files without saving their former content."""
     was_modified = update.entry.key.kind == "checkout" and bool((update.before or {}).get("modified"))
     return was_modified or kind_of(update.entry.key.kind).saves_nothing or _is_recursive(ledger, update, "copy")
 
@@ -131,8 +149,11 @@ def without_false_returns(removals: Sequence[Removal]) -> Iterator[Removal]:
             yield removal
 
 
-def before_recursion(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[ChangeRecord]:
-    """Yield a run's `changes`, with the recorded owner and mode in place of those that its `recurse` had just set."""
+def with_states_before_recurse(ledger: Ledger, changes: Iterable[ChangeRecord]) -> Iterator[ChangeRecord]:
+    """Yield a run's `changes`, with a corrected former state for the paths below a `file` task with `recurse`.
+
+    A later task finds there the owner and mode that `recurse` has just set. The ledger's entry has the earlier ones.
+    """
     trees = defaultdict[str, list["LedgerEntry"]](list)  # by scope
     for record in changes:
         scope, kind, path = record.entry.key

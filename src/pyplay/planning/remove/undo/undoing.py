@@ -1,9 +1,10 @@
 """Work out the removals that undo the changes of one run.
 
 The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
-removed or pruned is restored. What it has only found is forgotten, since that may have come with a change.
+removed or pruned is restored. If it has only found a resource as wanted, its claim on that is dropped, since the
+resource may have come with one of the changes.
 
-The rules in `keeping` say which changes stay. The run's *actions*, such as commands, cannot be undone, and are listed.
+The rules in `keeping` say which changes stay. The run's actions, such as commands, cannot be undone, and are listed.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
@@ -13,20 +14,20 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from itertools import dropwhile
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Attributes, Change, ResourceId
+from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.remove.common.dispositions import (
     Rules,
-    holds_its_needs,
     keep_needed,
+    keeps_its_dependencies,
     own_disposition,
 )
 from pyplay.planning.remove.common.needs import needs_of, new_service_state
@@ -42,10 +43,10 @@ from pyplay.planning.remove.undo.keeping import (
     kept_by,
 )
 from pyplay.planning.remove.undo.trees import (
-    before_recursion,
-    crediting_clones,
-    overwritten_first,
+    overwritten_settings,
+    with_states_before_recurse,
     without_false_returns,
+    without_states_from_clones,
 )
 
 if TYPE_CHECKING:
@@ -62,7 +63,8 @@ class RunUndo:
     """
 
     def __init__(self, ledger: Ledger, run: str, changes: Iterable[ChangeRecord]) -> None:
-        self._ledger, self._run = ledger, run
+        self._ledger = ledger
+        self._run = run
         self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
         self._actions: defaultdict[str, dict[tuple[str, ...], Removal]] = defaultdict(dict)  # by scope and task
         self._former = FormerClaims(run)
@@ -71,8 +73,9 @@ class RunUndo:
             if record.is_of_claims:
                 self._former.add(record)
         changes = (record for record in records if not record.is_of_claims)
-        changes = crediting_clones(ledger, before_recursion(ledger, changes))
-        self._facts = RunFacts(ledger=ledger, name=run, overwritten=dict(overwritten_first(ledger, changes)))
+        changes = with_states_before_recurse(ledger, changes)
+        changes = without_states_from_clones(ledger, changes)
+        self._facts = RunFacts(ledger=ledger, name=run, overwritten=dict(overwritten_settings(ledger, changes)))
         for record in changes:
             key = record.entry.key
             in_scope = self.scopes[key.scope]
@@ -96,32 +99,35 @@ class RunUndo:
             self._facts.pruned.discard(key)
 
     def _add_restart(self, scope: str, claim: Claim) -> None:
-        """Note that the service of `claim` will run with what the undo reverts, as after a task that restarts it."""
-        key, attributes = Key(scope, ACTION, short_name(claim.action)), {"reported": True, "restarts": True}
+        """Note that the service of `claim` needs a restart after the undo, as if a task of the run had restarted it."""
+        key = Key(scope, ACTION, short_name(claim.action))
+        attributes = {"reported": True, "restarts": True}
         self._add_action(LedgerEntry(key=key, attributes=attributes, claims=(claim,)), {})
 
     def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
-        """Note `action`, and those of the `earlier` changes that it names, or names a directory above.
+        """Note `action`, and which of the `earlier` changes it may need: those at or below a path that it names.
 
-        A task that reports no change may be a mere test of a file. So it counts only for a directory of this run.
+        A command that reports no change may be a mere test of a file. So of the paths that it names, only the
+        directories that this run has made count.
         """
-        removal, tasks = _left_action(action), self._actions[action.key.scope]
+        removal = _removal_for_action(action)
+        tasks = self._actions[action.key.scope]
         is_reported = has_reported_change(removal)
         if is_reported or removal.claim.claimant not in tasks:
             tasks[removal.claim.claimant] = removal
-        named = set(action.needs)
-        if not is_reported:
-            made = (key.id for key, records in earlier.items() if _has_made_directory(records[0]))
-            named = (
-                named.intersection(made)
-                if named and traits_of(removal.claim.action).runs_command
-                else set[ResourceId]()
-            )
-        elif traits_of(removal.claim.action).runs_command:
+        is_command = traits_of(removal.claim.action).runs_command
+        if is_command and is_reported:
             self._facts.before_command.update(earlier)
-        for key in earlier if named else ():
+        named = set(action.needs)
+        if not named or not (is_reported or is_command):
+            return
+        if not is_reported:
+            named &= {key.id for key, records in earlier.items() if _has_made_directory(records[0])}
+            if not named:
+                return
+        for key in earlier:
             if key.id in named or not named.isdisjoint(needs_of(key.id, ())):
-                self._facts.built_on[key] = action
+                self._facts.named_by_actions[key] = action
 
     def claims_in(self, scope: str) -> list[Claim]:
         """Return the claims of the tasks that have made the changes, or whose resources were removed."""
@@ -163,33 +169,38 @@ class RunUndo:
         staying = [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))]
         keep_needed(removals, staying)
         ordered = Graph(reversed(removals.values())).sorted()
-        before_files = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), ordered[::-1])
-        for early in before_files:
-            if new_service_state(early) == "started":
-                self._add_restart(scope, early.claim)
+        # A service that starts before the last file is reverted runs with that file's old content.
+        backwards = reversed(ordered)
+        up_to_last_file = dropwhile(lambda each: not (each.changes and each.key.identity.startswith("/")), backwards)
+        for removal in up_to_last_file:
+            if new_service_state(removal) == "started":
+                self._add_restart(scope, removal.claim)
         return [*ordered, *self._releases(scope, entries)]
 
     def _releases(self, scope: str, entries: Mapping[Key, LedgerEntry]) -> list[Removal]:
-        """Return the removals that set back the claims on the resources which the run has found right."""
-        unchanged = (entry for key, entry in entries.items() if key not in self.scopes[scope])
-        return [removal for entry in unchanged if (removal := self._former.release(entry))]
+        """Return the removals that set back the claims on the resources which the run has not changed."""
+        releases = (self._former.release(entry) for key, entry in entries.items() if key not in self.scopes[scope])
+        return [removal for removal in releases if removal]
 
     def _is_due(self, current: LedgerEntry | None, records: Sequence[ChangeRecord]) -> bool:
         """Whether the changes of one resource are still to be undone. An undo sets its entry back to an earlier run."""
-        last, previous = records[-1], records[0].previous
+        last = records[-1]
+        previous = records[0].previous
         if not last.is_removal:
             return current is not None and current.run >= self._run
+        # The run has pruned or destroyed the resource.
         if current is None or not current.claims:
             return True
         if not changes_among(records):
             return False
         is_confirmed = last.change is Change.NONE  # otherwise only the host knows whether the removal was made
-        return not (is_confirmed and previous and _version_of(current) == _version_of(previous))
+        is_back = is_confirmed and previous is not None and _version_of(current) == _version_of(previous)
+        return not is_back
 
     def _stays(self, entry: LedgerEntry, removal: Removal | None) -> bool:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
         if removal is not None:
-            return removal.disposition is Disposition.KEEP or holds_its_needs(removal)
+            return removal.disposition is Disposition.KEEP or keeps_its_dependencies(removal)
         is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
         return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
@@ -198,14 +209,16 @@ class RunUndo:
     ) -> Removal:
         """Return the removal that restores one resource to its state before the first change in `records`."""
         if records[-1].is_removal and (current is None or current.run <= self._run):
-            # A removal rests on what the host has shown at that time, and on no earlier undo data.
+            # A prune or destroy has saved what the host had at that time, so no earlier undo data is needed.
             current = replace(records[-1].previous or records[-1].entry, run=self._run, kept="")
         current = current or records[-1].entry
-        if not (changes := changes_among(records)):
+        changes = changes_among(records)
+        if not changes:
             return Removal(
                 entry=current, claims=current.claims, disposition=Disposition.RELEASE, gone=True, returns=True
             )
-        first, last = changes[0], changes[-1]
+        first = changes[0]
+        last = changes[-1]
         was_created = first.before is None
         # Decide as if this run were the only one that had ever touched the resource.
         ownership = Ownership.OWNED if was_created else Ownership.ADOPTED
@@ -222,8 +235,13 @@ class RunUndo:
         return removal
 
     def _state_after(self, change: ChangeRecord) -> Attributes | None:
-        """Return how `change` has left its resource. An entry lacks a `chown` by hand that no task cares about."""
-        recorded, found = change.entry.attributes, change.before
+        """Return how `change` has left its resource.
+
+        The entry lacks a `chown` by hand if no task manages the owner. So an attribute that the change has not altered
+        is taken from what its task has found.
+        """
+        recorded = change.entry.attributes
+        found = change.before
         if change.is_removal or recorded is None or found is None:
             return recorded
         altered = json.loads(self._ledger.content(change.kept) or "{}").get("altered", recorded)
@@ -232,8 +250,10 @@ class RunUndo:
         return {**recorded, **{name: found[name] for name in untouched}}
 
     def _with_saved_data(self, removal: Removal) -> Removal:
-        """Return `removal` with the ways to revert it that only an undo takes, since it has the data of one run."""
-        rule, kind, former = removal.rule, kind_of(removal.key.kind), removal.entry.original
+        """Return `removal`, extended to restore what the run has saved. A prune or destroy cannot use that."""
+        rule = removal.rule
+        kind = kind_of(removal.key.kind)
+        former = removal.entry.original
         undo_data = undo_data_of(self._ledger, removal)
         if kind.saved and not isinstance(rule.restore, bool):
             removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
@@ -262,13 +282,12 @@ class RunUndo:
             return replace(removal, disposition=Disposition.RELEASE)
         had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
         is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
-        undo_data = undo_data_of(self._ledger, removal) if is_restored else dict[str, Any]()
-        if loss := undo_data.get("loss"):
+        if is_restored and (loss := undo_data_of(self._ledger, removal).get("loss")):
             return replace(removal, reason=f"cannot be undone: {loss}", gone=False)
         return removal
 
     def claims_before(self, removal: Removal) -> Sequence[Claim]:
-        """Return the claims that the resource of `removal` had before the run, as far as the run has displaced them."""
+        """Return the claims that the resource of `removal` had before the run."""
         if records := self.scopes[removal.key.scope].get(removal.key):
             return records[0].previous.claims if records[0].previous else ()
         return self._former.set_back(removal.entry).claims
@@ -277,17 +296,19 @@ class RunUndo:
         """Return `entry` as it was before the run, if its change was undone."""
         if not removal.changes and not removal.gone:
             return entry
-        if not (records := self.scopes[entry.key.scope].get(entry.key)):  # the run has only found it
+        records = self.scopes[entry.key.scope].get(entry.key)
+        if not records:  # the run has only found it
             return self._former.set_back(entry)
         first = records[0]
-        claim, previous = _claim_of(first), first.previous
+        claim = _claim_of(first)
+        previous = first.previous
         if previous is None:  # the run has added the entry, so only the claims of other playbooks stay
             claims = tuple(other for other in entry.claims if other.stack != claim.stack)
             previous = LedgerEntry(key=entry.key, attributes=first.before)
-        else:  # the task that made the change (the *claimant*) gets its earlier claim back
+        else:  # the task that made the change gets its earlier claim back
             others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
-            other_claimants = {other.claimant for other in others}
-            restored = (old for old in previous.claims if old.claimant not in other_claimants)
+            other_tasks = {other.claimant for other in others}
+            restored = (old for old in previous.claims if old.claimant not in other_tasks)
             claims = (*others, *restored)
         secret = entry.secret or previous.secret
         before = replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
@@ -320,7 +341,7 @@ def _lost_paths(removals: Sequence[Removal]) -> dict[str, set[str]]:
     return lost
 
 
-def _left_action(action: LedgerEntry) -> Removal:
+def _removal_for_action(action: LedgerEntry) -> Removal:
     """Return the removal that names `action`, and says why it is not undone."""
     removal = Removal(entry=action, claims=action.claims, disposition=Disposition.KEEP)
     if not has_reported_change(removal):
@@ -365,12 +386,16 @@ def has_reported_change(action: Removal) -> bool:
 def not_undone(removals: Sequence[Removal]) -> list[Removal]:
     """Return the changes that an undo does not take back, or only in part.
 
-    By-products, such as a package's dependency, and unreported changes do not by themselves make it incomplete.
+    A task that has reported no change is never listed. By-products, such as a package's dependency, are listed only
+    together with something else: by themselves, they do not make an undo incomplete.
     """
     kept = [each for each in removals if each.disposition is Disposition.KEEP and not each.gone]
     kept = [each for each in kept if not each.is_action or has_reported_change(each)]
     partial = [each for each in removals if each.reason and (_restores(each) or _stays_in_effect(each))]
-    return kept + partial if partial or any(each.returns or not is_by_product(each) for each in kept) else []
+    has_kept_more_than_by_products = any(each.returns or not is_by_product(each) for each in kept)
+    if partial or has_kept_more_than_by_products:
+        return kept + partial
+    return []
 
 
 def _restores(removal: Removal) -> bool:
