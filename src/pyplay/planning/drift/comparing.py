@@ -1,9 +1,11 @@
-"""Compare an entry with what has been read on its host, and accept the difference."""
+"""Compare an entry with what has been read on its host. If the user accepts the drift, update the entry.
+
+An entry is compared with its reading. One without a reading is compared with what its tasks ask for (see `replaying`).
+"""
 
 from __future__ import annotations
 
 import json
-from itertools import filterfalse
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
@@ -11,7 +13,7 @@ from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply, conflict_of_stacks, groups_of
 from pyplay.ledger.model import Ownership, Unreadable
 from pyplay.ledger.readings import Reading, changed_members, expected_state, manifest_of, unread_members
-from pyplay.planning.drift.differences import Override
+from pyplay.planning.drift.differences import Difference, Override
 from pyplay.planning.drift.prober import SECRET, NotProbed
 from pyplay.planning.drift.trees import top_of
 from pyplay.report.shown import join_names
@@ -35,7 +37,7 @@ class Comparison(NamedTuple):
         reason: What has drifted besides them, such as the files of a tree.
         not_probed: Why it could not be compared in full.
         note: A change that is no drift, but may matter.
-        is_gone: Whether nothing is left of it, or of its members.
+        is_gone: Whether nothing is left of it. For an archive or a checkout, that goes by its files.
     """
 
     observed: Attributes | None = None
@@ -52,8 +54,9 @@ class Comparison(NamedTuple):
 
 
 def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Comparison:
-    """Compare `entry` with its part of `answer`."""
-    key, reading = entry.key, Reading.of(entry)
+    """Compare `entry` with what `answer` says about its resource."""
+    key = entry.key
+    reading = Reading.of(entry)
     not_probed = answer.unprobed.get(key)
     if not_probed and reading.is_unmet:  # the apply could not read it either
         not_probed = not_probed._replace(missed=False)
@@ -63,34 +66,52 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
         return Comparison(not_probed=not_probed)
     observed = own_attributes(answer.observed[key])
     names = tuple(changed_since_apply(entry, observed))
-    reason = "" if entry.reading else _repair(ledger, entry, answer, has_names=bool(names))
-    if entry.reading and not (names or reading.is_unmet):
-        reason = answer.unmet.get(key, "")
-    if entry.reading and not (names or reason):
-        news = list(filterfalse(Override(entry.override, ledger.codec).has, answer.differences.get(key, ())))
-        if news:
-            reason = f"its task would change {_names_below(entry, (each.file for each in news)) or 'some files'}"
+    if not entry.reading:
+        reason = _reason_without_reading(ledger, entry, answer, has_names=bool(names))
+    elif names:
+        reason = ""  # the drifted attributes say enough
+    else:
+        reason = _reason_with_reading(ledger, entry, reading, answer)
     is_gone = observed is None
     if key in answer.trees and observed is not None and EXISTS not in names:
-        manifest, states = manifest_of(entry, ledger.content) or {}, answer.trees[key].states
+        manifest = manifest_of(entry, ledger.content) or {}
+        states = answer.trees[key].states
         is_gone = key.kind != "path" and not any(states.values())
         if changed := changed_members(manifest, states):
             reason = f"changed in it: {_names_below(entry, changed) or 'some files'}"
         if unread := unread_members(manifest, states):
             not_probed = NotProbed(f"{_names_below(entry, unread) or 'some files'} cannot be read")
     note = "" if "groups" in names else _added_groups(entry, observed)
-    if entry.reading and not note:  # the next apply of the other one will change it
+    if entry.reading and not note:  # if two stacks want it differently, the next apply of the other one will change it
         note = conflict_of_stacks(entry, ledger.arguments)
     return Comparison(observed, names, reason, not_probed or _unread_attributes(entry, observed), note, is_gone)
 
 
-def _repair(ledger: Ledger, entry: LedgerEntry, answer: MachineState, *, has_names: bool) -> str:
-    """For an entry without a reading, return what its repeated calls would change, or ""."""
-    news = list(filterfalse(Override(entry.override, ledger.codec).has, answer.differences.get(entry.key, ())))
-    is_accepted = entry.accepted and not (news and entry.override)  # an older release has accepted all there may be
+def _new_differences(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> list[Difference]:
+    """Return the differences in the files of `entry`, without those that are known to be no drift."""
+    override = Override(entry.override, ledger.codec)
+    return [difference for difference in answer.differences.get(entry.key, ()) if not override.has(difference)]
+
+
+def _reason_with_reading(ledger: Ledger, entry: LedgerEntry, reading: Reading, answer: MachineState) -> str:
+    """Return what the repeated calls of `entry` would change now, and would not have after the apply, or ""."""
+    if not reading.is_unmet and (reason := answer.unmet.get(entry.key, "")):
+        return reason
+    new_differences = _new_differences(ledger, entry, answer)
+    if not new_differences:
+        return ""
+    files = _names_below(entry, (difference.file for difference in new_differences))
+    return f"its task would change {files or 'some files'}"
+
+
+def _reason_without_reading(ledger: Ledger, entry: LedgerEntry, answer: MachineState, *, has_names: bool) -> str:
+    """Return what the repeated calls of `entry` would change, or "". `has_names` says that attributes have drifted."""
+    new_differences = _new_differences(ledger, entry, answer)
+    # An older release did not record which differences were accepted. Without an `override`, all of them are.
+    is_accepted = entry.accepted and not (new_differences and entry.override)
     if not has_names and (entry.key not in answer.unmet or is_accepted):
         return ""
-    if files := _names_below(entry, (each.file for each in news)):
+    if files := _names_below(entry, (difference.file for difference in new_differences)):
         return f"its task would change {files}"
     return "" if has_names else answer.unmet[entry.key]
 
@@ -129,23 +150,29 @@ def with_drift_accepted(
     ledger: Ledger, entry: LedgerEntry, answer: MachineState, comparison: Comparison, transaction: Transaction
 ) -> LedgerEntry:
     """Return `entry` updated to the state in `answer`. A new manifest is added to `transaction`."""
-    observed, names = comparison.observed, comparison.names
+    observed = comparison.observed
+    names = comparison.names
     override = Override.text(ledger.codec, answer.differences.get(entry.key, ()))
     if not entry.reading:
         return replace(_with_attributes(entry, observed, names), override=override)
-    old, expected = Reading.of(entry), expected_state(entry)
+    old = Reading.of(entry)
+    expected = expected_state(entry)
     accepted = _with_attributes(entry, observed, names) if names else replace(entry, accepted=True)
     state = observed
     if observed is not None and expected is not None and not {EXISTS, "type"}.intersection(names):
         state = {**expected, **{name: observed[name] for name in names}}
     reading = Reading.between(accepted.attributes, state)
     reading = reading._replace(is_altered=old.is_altered, is_unmet=old.is_unmet or entry.key in answer.unmet)
-    if (tree := answer.trees.get(entry.key)) is not None:
+    tree = answer.trees.get(entry.key)
+    if tree is not None:
         manifest: Manifest = {}
         for path, earlier in (manifest_of(entry, ledger.content) or {}).items():
-            if (now := tree.states.get(path, earlier)) is not None:
+            now = tree.states.get(path, earlier)
+            if now is not None:  # a file that is gone leaves the manifest
+                # None marks an attribute that is not compared, and it stays so.
                 manifest[path] = [None if was is None else value for was, value in zip(earlier, now, strict=True)]
-        digest, transaction.blobs[digest] = ledger.codec.content(json.dumps(manifest).encode())
+        digest, blob = ledger.codec.content(json.dumps(manifest).encode())
+        transaction.blobs[digest] = blob
         reading = reading._replace(manifest=digest)
     return replace(accepted, reading=reading.text, override=override)
 

@@ -1,4 +1,8 @@
-"""How the files of a resource differ from what its tasks want, and which of these differences are no drift."""
+"""How the files of a resource differ from what its tasks want, and which of these differences are no drift.
+
+Say that a task sets `owner` on `/srv/app` with `recurse`, and a later task gives one file in it to another user. The
+first task would change that file again, but nothing has drifted. So the entry remembers that difference.
+"""
 
 from __future__ import annotations
 
@@ -23,24 +27,28 @@ class Difference(NamedTuple):
     @classmethod
     def of(cls, file: str, aspect: str, state: Attributes | None) -> Difference:
         """Return the difference for a file whose attributes are `state`."""
+        if not state:
+            return cls(file, aspect, ascii(state))
         names = {ATTRIBUTES: ("owner", "group", "mode"), TIME: ()}.get(aspect, ("type", "content", "target"))
-        return cls(file, aspect, ascii(state and [state.get(name) for name in names]))
+        return cls(file, aspect, ascii([state.get(name) for name in names]))
 
 
 class Override:
     """The differences of a resource that are no drift. `LedgerEntry.override` has a keyed digest of each.
 
-    One that a command has made is also *needed*: it is drift if it is gone. Its digest ends with `!`.
+    A digest that ends with `!` is of a difference that a command has made on purpose. It is drift if that one is gone.
     """
 
     def __init__(self, text: str, codec: RowCodec) -> None:
-        self._codec, self._all = codec, set(text.replace("!", "").split())
+        self._codec = codec
+        self._all = set(text.replace("!", "").split())
         self._needed = {word[:-1] for word in text.split() if word.endswith("!")}
 
     @staticmethod
     def text(codec: RowCodec, differences: Iterable[Difference], needed: Collection[Difference] = ()) -> str:
-        """Return what the ledger stores for `differences`."""
-        return " ".join(sorted(_digest(codec, each) + "!" * (each in needed) for each in differences))
+        """Return what the ledger stores for `differences`. Those that are `needed` get a `!`."""
+        words = [_digest(codec, each) + ("!" if each in needed else "") for each in differences]
+        return " ".join(sorted(words))
 
     def has(self, difference: Difference) -> bool:
         """Whether `difference` is no drift."""
@@ -51,7 +59,7 @@ class Override:
         return _digest(self._codec, difference) in self._needed
 
     def is_intact(self, differences: Iterable[Difference]) -> bool:
-        """Whether all that are needed are among `differences`."""
+        """Whether all those with a `!` are still among `differences`."""
         return self._needed <= {_digest(self._codec, each) for each in differences}
 
 

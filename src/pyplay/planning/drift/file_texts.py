@@ -1,7 +1,8 @@
 """Save the text that `copy` and `template` have sent to a file, and compare it with the host's when that has drifted.
 
 A text is an encrypted blob, whose name follows from the file's digest (see `ledger.drift.text_blob`). So an entry needs
-no reference to it, and equal texts are stored once. It is saved with a new report, and a converged apply has none.
+no reference to it, and equal texts are stored once. It is saved only with a new report, so an apply that changes
+nothing saves none.
 """
 
 from __future__ import annotations
@@ -44,7 +45,8 @@ def blobs_for(
     room = MAX_BYTES
     for report in reports:
         digest = str((report.resource.after or {}).get("content"))
-        if digest in saved or (text := sent.get(digest)) is None or text.size > room:
+        text = sent.get(digest)
+        if digest in saved or text is None or text.size > room:
             continue
         room -= text.size
         try:
@@ -53,7 +55,8 @@ def blobs_for(
             continue
         if b"\0" in data or _digest(data) != digest:
             continue
-        # Drift knows a secret only by the entry's marker, which a file that is copied unchanged does not get.
+        # A text with a secret is saved only if its entry is marked so, since `drift` has no other way to know of it.
+        # A file that is copied unchanged does not get that mark.
         if SECRET_TEXT in report.resource.secret or not text.secrets.spans(data.decode("utf-8", "replace")):
             saved.add(digest)
             yield text_blob(codec, digest), codec.content(data)[1]

@@ -23,7 +23,7 @@ class MachineState:
         machine: The machine that was read.
         is_replaced: Whether the machine that answered has not proved to be the recorded one.
         observed: The attributes of each resource that could be read, or None if it does not exist.
-        trees: The members of each tree that was read.
+        trees: The files of each tree that was read, such as an unpacked archive.
         unmet: The resources whose recorded call would change something, each with a phrase that says what. Values
             that change by themselves, such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.

@@ -48,11 +48,12 @@ class Prober:
     """Repeats calls that `ledger` records, through `connect`. Use one for each route, since it caches the outcomes.
 
     Some resources cannot be read by their name, such as those in a cloud. Only the module can tell their state, so its
-    call is repeated. That is a *probe*.
+    call is repeated in check mode.
     """
 
     def __init__(self, ledger: Ledger, connect: DirectAccess) -> None:
-        self._ledger, self._connect = ledger, connect
+        self._ledger = ledger
+        self._connect = connect
         self._differences: dict[tuple[str, str], list[Difference]] = {}
         self._probes: dict[tuple[str, str], Probe | NotProbed] = {}  # by module and digest of the arguments
 
@@ -92,6 +93,7 @@ class Prober:
         args = self._ledger.arguments(claim.arguments)
         if args is None:
             return SECRET
+        # The call may have sent files of the project. It can be repeated only if all of them are still there.
         files = {name: path and str(project_directory() / path) for name, path in args.get(SENT_FILES, {}).items()}
         if not all(path and inputs.is_file(path) for path in files.values()):
             return ONLY_A_PLAN
@@ -116,9 +118,15 @@ class Prober:
 
 
 def _differences_in(reported: object) -> Iterator[Difference]:
-    for row in reported if is_list(reported) else ():
-        if is_list(row) and len(row) == len(Difference._fields) and (row[2] is None or is_map(row[2])):
-            yield Difference.of(str(row[0]), str(row[1]), row[2])
+    """Yield the valid rows `[file, aspect, attributes]` in a host's answer."""
+    if not is_list(reported):
+        return
+    for row in reported:
+        if not is_list(row) or len(row) != len(Difference._fields):
+            continue
+        file, aspect, attributes = row
+        if attributes is None or is_map(attributes):
+            yield Difference.of(str(file), str(aspect), attributes)
 
 
 def calls_to_repeat(
@@ -143,7 +151,7 @@ def may_change_without_drift(claim: Claim, args: ModuleOptions) -> bool:
 
 
 def needs_repair(resource: Resource) -> bool:
-    """Whether `resource` would change, and has no wanted value that moves by itself, as with `state: latest`."""
+    """Whether `resource` would change, and has no wanted value that changes by itself, as `state: latest` has."""
     return resource.changes and not resource.moving
 
 
@@ -158,7 +166,7 @@ def repair_in(
 ) -> str:
     """Describe what the repeated call of `claim` would change, or return "".
 
-    Only the claim that `decides` has a say on the attributes of `entry`, since it may override the others.
+    A change to the attributes of `entry` counts only if `claim` `decides` them, since a later task may override it.
     The resources in `recorded` are reported under their own entries.
     """
     resource = probe.get(entry.key.id)

@@ -1,7 +1,7 @@
 """Which module calls a reading covers in full. Drift repeats every other call in check mode.
 
 A module's trait `observed` has the options whose effect shows in the attributes of its resources. A reading covers
-more: it has the members of a tree, and it does not ask whether a source has changed.
+more: it has the files of a tree, and it does not ask whether a source has changed.
 """
 
 from __future__ import annotations

@@ -44,11 +44,15 @@ class Replayer:
     def __init__(
         self, ledger: Ledger, entries: Mapping[Key, LedgerEntry], prober: Prober, answer: MachineState
     ) -> None:
-        self._ledger, self._entries, self._prober, self._answer = ledger, entries, prober, answer
+        self._ledger = ledger
+        self._entries = entries
+        self._prober = prober
+        self._answer = answer
 
     async def check(self, entry: LedgerEntry, deciding: Claim) -> None:
         """Check `entry`, whose last task has the claim `deciding`."""
-        answer, key = self._answer, entry.key
+        answer = self._answer
+        key = entry.key
         # If one task removes lines that another adds again, their presence is no drift.
         if is_put_back(entry, answer.observed.get(key), self._entries, self._ledger.arguments):
             answer.observed[key] = None
@@ -63,35 +67,39 @@ class Replayer:
         if entry.override or key in answer.unmet or kind_of(key.kind).is_tree:
             await self._compare_override(entry, deciding)
 
-    async def excuse_unmanaged(self, entry: LedgerEntry, deciding: Claim) -> None:
-        """Take back a difference from the reading of `entry` that concerns nothing which its task sets.
+    async def ignore_unmanaged(self, entry: LedgerEntry, deciding: Claim) -> None:
+        """Drop from `answer` a difference from the reading of `entry`, if it is in nothing that the task sets.
 
         A line is read as all the lines that match its pattern, and a module may report more than it was asked for.
         """
-        key, answer = entry.key, self._answer
+        key = entry.key
+        answer = self._answer
         is_as_task_left_it = expected_state(entry) == entry.attributes
         if key not in answer.observed or key in answer.trees or not is_as_task_left_it:
             return
         if not (key.kind == "part" or self._prober.has_probed(deciding)):
             return
         drifted = drifted_attributes(entry, own_attributes(answer.observed[key]))
-        if drifted and await self._is_content(entry, deciding, drifted):
+        if drifted and await self._would_leave_alone(entry, deciding, drifted):
             answer.observed[key] = entry.attributes
 
-    async def _is_content(self, entry: LedgerEntry, deciding: Claim, drifted: Sequence[str]) -> bool:
-        """Whether the task of `deciding` would leave the `drifted` attributes alone, and has the last word on that."""
+    async def _would_leave_alone(self, entry: LedgerEntry, deciding: Claim, drifted: Sequence[str]) -> bool:
+        """Whether the task of `deciding` would leave the `drifted` attributes alone, so that they are no drift."""
         is_only_call = sum(not claim.implied for claim in entry.claims) == 1
-        if not self._has_last_word(deciding, entry.key, drifted, is_only_call=is_only_call):
+        if not self._can_overrule(deciding, entry.key, drifted, is_only_call=is_only_call):
             return False
         probe = await self._prober.probe(deciding)
         return not isinstance(probe, NotProbed) and entry.key.id in probe and not probe[entry.key.id].changes
 
     async def _compare_override(self, entry: LedgerEntry, deciding: Claim) -> None:
         """Add to `answer` how `entry` differs from its host. If its apply has left it just so, that is no drift."""
-        key, prober, answer = entry.key, self._prober, self._answer
+        key = entry.key
+        prober = self._prober
+        answer = self._answer
         calls = [(claim, self._ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
-        repeated = calls_to_repeat(entry, calls, deciding)
-        differences = {each for claim, _ in repeated for each in await prober.differences(claim)}
+        differences: set[Difference] = set()
+        for claim, _ in calls_to_repeat(entry, calls, deciding):
+            differences.update(await prober.differences(claim))
         found = own_attributes(answer.observed.get(key, entry.attributes))
         names = set(drifted_attributes(entry, found))
         if differences and kind_of(key.kind).is_tree:
@@ -112,16 +120,18 @@ class Replayer:
 
     async def _repeat_calls(self, entry: LedgerEntry, deciding: Claim) -> None:
         """Correct `answer` where the attributes of `entry` show more, or less, than its tasks would repair."""
-        key, prober, answer = entry.key, self._prober, self._answer
+        key = entry.key
+        prober = self._prober
+        answer = self._answer
         if key not in answer.observed or key in answer.unmet:
             return
         calls = [(claim, self._ledger.arguments(claim.arguments)) for claim in entry.claims if not claim.implied]
         if entry.attributes is not None:
             answer.observed[key] = _without_unrequested(key, answer.observed[key], [args for _, args in calls])
 
-        # The attributes differ, but the task may be content with them.
+        # The attributes differ, but the task may accept them as they are.
         if drifted := drifted_attributes(entry, own_attributes(answer.observed[key])):
-            if await self._is_content(entry, deciding, drifted):
+            if await self._would_leave_alone(entry, deciding, drifted):
                 answer.observed[key] = entry.attributes
             return
 
@@ -140,16 +150,17 @@ class Replayer:
                 else:
                     answer.unmet[key] = repair
 
-    def _has_last_word(self, claim: Claim, key: Key, drifted: Sequence[str], *, is_only_call: bool) -> bool:
+    def _can_overrule(self, claim: Claim, key: Key, drifted: Sequence[str], *, is_only_call: bool) -> bool:
         """Whether the `drifted` attributes are no drift if the call of `claim` would leave them alone.
 
         Attributes may show more than a task manages, such as all lines that match, or the fstab line of a mount that
         only has to be unmounted.
         """
-        module, args = short_name(claim.module), self._ledger.arguments(claim.arguments)
+        module = short_name(claim.module)
+        args = self._ledger.arguments(claim.arguments)
         if module == "lineinfile" and key.kind == "part" and drifted == ["content"]:
             return True
-        # A call for recorded cloud ids has no say: it never makes another resource in place of one that is gone.
+        # A call for recorded cloud ids proves nothing: it never makes another resource in place of one that is gone.
         if args is None or IDS in args:
             return False
         return is_only_call and not traits_of(module).is_observed(args)
@@ -159,7 +170,7 @@ def _own_difference(key: Key, name: str, found: Attributes | None) -> Difference
     """Return the difference for the attribute `name` of a resource that was `found` so."""
     if key.kind == "path":
         return Difference.of(key.identity, ATTRIBUTES if name in ("owner", "group", "mode") else CONTENT, found)
-    value = found and (found if name == EXISTS else found[name])
+    value = found[name] if found and name != EXISTS else found
     return Difference(key.id.file, FILES if key.kind == "acl" else CONTENT, dumps([name, value]))
 
 

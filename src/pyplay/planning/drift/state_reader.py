@@ -3,13 +3,11 @@
 This takes the reading at the end of an apply, detects drift, and finds out what an interrupted apply did. It runs in a
 worker (see `direct_calls`).
 
-Most resources, such as files, packages and the members of trees, can be read by name, many in one call. For the others,
-the recorded module call is repeated in check mode. A resource that cannot be read either way gets a reason, so that it
-is never reported as unchanged.
+Most resources, such as files, packages and the files of trees, can be read by name, many in one call. For the others,
+the recorded module call is repeated in check mode (see `prober`). A resource that cannot be read either way gets a
+reason, so that it is never reported as unchanged.
 
-Such a repeated call is a *probe*. A claim holds the task's module call, and its *route*: how it connected, and as which
-user. A claim is *implied* if its task did not name the resource, as with the dependency of a package.
-The last task's claim is the *deciding* one.
+If several tasks manage a resource, the claim of the last one decides how it is read (see `deciding_claim`).
 """
 
 from __future__ import annotations
@@ -67,7 +65,7 @@ _UNREAD_TREE = NotProbed("its files cannot be read")
 class Request(NamedTuple):
     """An entry that an apply wants read, as the user of `claim`.
 
-    For a tree, it asks for the members of `listings`, or for all that is `below` it. With `content`, it asks for the
+    For a tree, it asks for the files in `listings`, or for all that is `below` it. With `content`, it asks for the
     digest of a file even if no task manages that.
     """
 
@@ -93,8 +91,8 @@ class StateReader:
     announced but not confirmed. If `hosts` is given, only the resources on those hosts or claimed by them are read.
     With `max_diff_size`, which is that setting, edited files are read, too.
 
-    An apply has `requests` in place of scopes (see `planning.record.last_reading`). Unless it `probes`, it reads only
-    what has a name.
+    An apply has `requests` in place of scopes (see `planning.record.last_reading`). Without `probes`, no call is
+    repeated, and only what can be read by name is read.
     """
 
     ledger: Ledger
@@ -126,20 +124,7 @@ class StateReader:
                 answer.unprobed[entry.key] = SECRET
         for claims in by_route.values():
             try:
-                prober = Prober(self.ledger, connect)
-                asked = await self._observe(connect, claims, entries, prober, answer)
-                replayer = Replayer(self.ledger, entries, prober, answer)
-                for key in () if self.of_intents else asked:
-                    if entries[key].reading or self.requests is not None:
-                        await self._probe_unread_options(entries[key], claims[key], prober, answer)
-                        if prober.has_probed_tree(claims[key]):  # no attribute shows which of its files are unmet
-                            answer.differences[key] = set(await prober.differences(claims[key]))
-                        if self.requests is None:
-                            await replayer.excuse_unmanaged(entries[key], claims[key])
-                    else:
-                        await replayer.check(entries[key], claims[key])
-                        if key.kind == "checkout" and key in answer.unprobed and not entries[key].override:
-                            await self._compare_commit(connect, entries[key], claims[key], answer)
+                await self._read_route(connect, claims, entries, answer)
             except BecomeError as error:
                 if not error.no_such_user and self.requests is None:
                     raise
@@ -148,11 +133,40 @@ class StateReader:
             await self._add_diffs(connect, entries, answer)
         return answer
 
+    async def _read_route(
+        self,
+        connect: DirectAccess,
+        claims: Mapping[Key, Claim],
+        entries: Mapping[Key, LedgerEntry],
+        answer: MachineState,
+    ) -> None:
+        """Read the resources of `claims`, which have one route. Then repeat the calls that manage more than that."""
+        prober = Prober(self.ledger, connect)
+        asked = await self._observe(connect, claims, entries, prober, answer)
+        if self.of_intents:
+            return
+        replayer = Replayer(self.ledger, entries, prober, answer)
+        is_for_apply = self.requests is not None
+        for key in asked:
+            entry = entries[key]
+            claim = claims[key]
+            if entry.reading or is_for_apply:
+                await self._probe_unread_options(entry, claim, prober, answer)
+                if prober.has_probed_tree(claim):  # no attribute shows which of its files the call would change
+                    answer.differences[key] = set(await prober.differences(claim))
+                if not is_for_apply:
+                    await replayer.ignore_unmanaged(entry, claim)
+            else:
+                await replayer.check(entry, claim)
+                if key.kind == "checkout" and key in answer.unprobed and not entry.override:
+                    await self._compare_commit(connect, entry, claim, answer)
+
     async def _compare_commit(
         self, connect: DirectAccess, entry: LedgerEntry, claim: Claim, answer: MachineState
     ) -> None:
         """Add to `answer` if a checkout without a reading has another commit. Its repeated call may fail over that."""
-        key, recorded = entry.key, entry.attributes or {}
+        key = entry.key
+        recorded = entry.attributes or {}
         args = self.ledger.arguments(claim.arguments) or {}
         options = {key.id: {"tree": tree_request(key, claim, args, {}, below=False)}}
         finding = await examine(connect(claim.route, check_mode=True), *observing_call(options, options), Terms())
@@ -171,15 +185,21 @@ class StateReader:
             return
         recorded = self.ledger.entries(self.machine).values()  # a line of the file may belong to another stack
         private = {name.file for each in recorded if NO_DIFF in each.secret for name in (each.key.id, *each.needs)}
-        limit, room = self.max_diff_size or MAX_BYTES, MAX_BYTES
+        limit = self.max_diff_size or MAX_BYTES
+        room = MAX_BYTES
         for key in sorted(edited):
-            entry, claim = entries[key], deciding_claim(entries[key], None)
+            entry = entries[key]
+            claim = deciding_claim(entry, None)
             if room <= 0 or claim is None or entry.is_hidden or key.identity in private:
                 continue
-            if (applied := applied_text(self.ledger, entry)) is not None:
-                remote, digest = connect(claim.route, check_mode=True), (answer.observed[key] or {})["content"]
-                diff = answer.diffs[key] = await diff_with_host(remote, key.identity, applied, digest, limit)
-                room -= len(diff.get("after", ""))
+            applied = applied_text(self.ledger, entry)
+            if applied is None:
+                continue
+            remote = connect(claim.route, check_mode=True)
+            digest = (answer.observed[key] or {})["content"]
+            diff = await diff_with_host(remote, key.identity, applied, digest, limit)
+            answer.diffs[key] = diff
+            room -= len(diff.get("after", ""))
 
     def _subjects(self) -> Iterator[tuple[LedgerEntry, Claim]]:
         """Yield the entries to read, each with the claim that says how to reach it and as which user."""
@@ -201,7 +221,8 @@ class StateReader:
 
     def _recorded_in(self, scope: str) -> Iterator[tuple[LedgerEntry, Claim]]:
         for entry in filter(self._is_selected, self.ledger.entries(scope).values()):
-            if claim := deciding_claim(entry, self.stack) or self._requirements_claim(entry):
+            claim = deciding_claim(entry, self.stack) or self._requirements_claim(entry)
+            if claim:
                 yield entry, claim
 
     def _requirements_claim(self, entry: LedgerEntry) -> Claim | None:
@@ -233,7 +254,8 @@ class StateReader:
         answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(record, identity, key, claims[key])}
         claims = {key: claim for key, claim in claims.items() if key not in answer.unprobed}
         # One call reads the machine's own resources by name.
-        if own := {self._read_as(key, claims[key]): entries[key] for key in claims if key.scope == self.machine}:
+        own = {self._read_as(key, claims[key]): entries[key] for key in claims if key.scope == self.machine}
+        if own:
             await self._read_by_name(connect(route, check_mode=True), own, answer)
         # The rest, such as those in a cloud, need their own modules.
         for key, claim in claims.items():
@@ -253,9 +275,10 @@ class StateReader:
         finding = await examine(remote, *observing_call(entries, options), Terms())
         answer.observed |= {entries[each.id].key: each.after for each in finding.resources if each.id in entries}
         reported = finding.result.get(TREES)
-        trees = map(tree_state, reported if is_list(reported) else ())
+        trees = map(tree_state, reported if is_list(reported) else ())  # in the order in which they were asked for
         for key in (entry.key for name, entry in entries.items() if "tree" in options[name]):
-            if (tree := next(trees, None)) is None:
+            tree = next(trees, None)
+            if tree is None:
                 answer.unprobed[key] = _UNREAD_TREE
                 continue
             answer.trees[key] = tree
@@ -306,8 +329,9 @@ class StateReader:
         return key.id._replace(kind="rpm") if self.of_intents and is_from_dnf else key.id
 
     async def _was_made_elsewhere(self, connect: DirectAccess, key: Key, claim: Claim) -> bool:
-        """Whether the call of `claim` now leads to another part of its cloud than when it made the resource."""
-        entry, args = self.ledger.find([key]).get(key), self.ledger.arguments(claim.arguments)
+        """Whether the call of `claim` now leads to another account or region than when it made the resource."""
+        entry = self.ledger.find([key]).get(key)
+        args = self.ledger.arguments(claim.arguments)
         if entry is None or args is None or IDS not in args:
             return False
         made_in = json.loads(self.ledger.content(entry.kept) or "{}").get(PLACE)

@@ -1,4 +1,7 @@
-"""Ask a host for the members of a tree, and check its answer. `resources.members` is the host's side."""
+"""Ask a host for the files of a tree, such as an unpacked archive or a checkout, and validate its answer.
+
+`resources.members` is the host's side.
+"""
 
 from __future__ import annotations
 
@@ -18,12 +21,20 @@ if TYPE_CHECKING:
     from pyplay.ledger.readings import Manifest, MemberState
     from pyplay.ledger.resources.model import Attributes
 
-_MAX_TEXT = 256  # of an aspect or attribute, apart from a URL
+_MAX_TEXT = 256  # the longest value in a file's state
 _MAX_URL = 8192
 
 
 class TreeState(NamedTuple):
-    """A host's answer about one tree. `read_members` and `read_tree` on the host explain the fields."""
+    """A host's answer about one tree. `read_members` and `read_tree` on the host have the details.
+
+    Attributes:
+        attributes: Those of the tree itself, such as a checkout's commit. None if it is gone.
+        states: The state of each file, or None if it is missing.
+        listed: The paths in each of the requested listings.
+        below: All paths below the tree's directory, if they were asked for.
+        later: For each listed file that has changed since its listing was made, what has changed.
+    """
 
     attributes: Attributes | None
     states: dict[str, MemberState | None]
@@ -38,7 +49,7 @@ def top_of(key: Key) -> str:
 
 
 def recursive_aspects(claim: Claim, args: ModuleOptions) -> set[str]:
-    """Return the aspects that a `file` task with `recurse` sets on all that is below its directory."""
+    """Return the attributes that a `file` task with `recurse` sets on all that is below its directory."""
     if short_name(claim.module) != "file" or not read_boolean(args.get("recurse")):
         return set()
     return {"owner", "group", "mode"}.intersection(claim.watched)
@@ -47,7 +58,7 @@ def recursive_aspects(claim: Claim, args: ModuleOptions) -> set[str]:
 def tree_request(
     key: Key, claim: Claim, args: ModuleOptions, manifest: Manifest, listings: Sequence[str] = (), *, below: bool
 ) -> dict[str, Any]:
-    """Return the request for the members of `manifest` and of `listings`, and perhaps for all that is `below`."""
+    """Return the request for the files in `manifest` and in `listings`, and perhaps for all that is `below`."""
     request: dict[str, Any] = {
         "top": top_of(key),
         "paths": "".join(f"{path}\0" for path, state in manifest.items() if state[0] is not None),
@@ -74,11 +85,12 @@ def tree_state(text: object) -> TreeState | None:
         return None
     if not all(is_list(paths) and all(isinstance(path, str) for path in paths) for paths in (*listed, below)):
         return None
-    own = None
+    own: dict[str, Any] | None = None
     if is_map(attributes):
-        own = {
-            name: attributes[name] and str(attributes[name])[:_MAX_URL] for name in {"commit", "repo"} & {*attributes}
-        }
+        own = {}
+        for name in {"commit", "repo"}.intersection(attributes):
+            value = attributes[name]
+            own[name] = str(value)[:_MAX_URL] if value else value
     return TreeState(own, dict(states), list(listed), list(below or ()), dict(later))
 
 

@@ -3,8 +3,7 @@
 With these, a user corrects what pyplay believes: `own` lets it remove a resource that it only found, and `forget` makes
 it leave one alone. No host is contacted. Each edit takes the ledger's locks, so that it cannot interfere with an apply.
 
-An entry's key looks like `web1:path:/etc/motd`, where `web1` is its *scope*. A *stack* is the claims of one playbook.
-An *intent* announces a change that an apply is about to make.
+A pattern is matched against an entry's key, such as `web1:path:/etc/motd`.
 """
 
 from __future__ import annotations
@@ -86,8 +85,12 @@ def _edit(
         locks.take({scope_lock(entry.key.scope) for entry in matching_entries(ledger, patterns, stack)})
         entries = list(matching_entries(ledger, patterns, stack))  # again, since they may have changed before the lock
         check_each_matches(entries, patterns)
-        changed = (edited for entry in entries if (edited := change(entry)) != entry)
-        ledger.write(Transaction(put=list(changed), durable=True))
+        changed: list[LedgerEntry] = []
+        for entry in entries:
+            edited = change(entry)
+            if edited != entry:
+                changed.append(edited)
+        ledger.write(Transaction(put=changed, durable=True))
     return entries
 
 
@@ -143,7 +146,7 @@ def push(project: Project, ledger: Ledger, lines: Iterable[bytes], *, force: boo
 
 
 def rebind(project: Project, ledger: Ledger, hosts: Sequence[str]) -> None:
-    """Forget the addresses and host keys (*anchors*) by which the ledger recognizes `hosts`. Raises LedgerError."""
+    """Forget the anchors by which the ledger recognizes `hosts`: their addresses and host keys. Raises LedgerError."""
     transaction = Transaction(durable=True)
     with locks_of(project, ledger, "ledger rebind") as locks:
         locks.take(set(map(scope_lock, hosts)))
@@ -178,7 +181,8 @@ def _forget_in(
     ledger: Ledger, scope: str, patterns: Sequence[str], stack: str | None, transaction: Transaction
 ) -> None:
     """Add to `transaction` what `forget` does in one scope. If nothing is left there, its machine is forgotten too."""
-    entries, document = ledger.entries(scope), ledger.document(INTENT, scope)
+    entries = ledger.entries(scope)
+    document = ledger.document(INTENT, scope)
     selected = [entry for entry in entries.values() if matches(entry, patterns, stack)]
     for entry in selected:
         of_other_stacks = tuple(claim for claim in entry.claims if claim.stack != stack)

@@ -40,8 +40,8 @@ def record_existing(
 ) -> list[LedgerEntry]:
     """Record the existing resources of `plan` in the ledger, and return their entries. Raises AuthorError.
 
-    Resources that the ledger already records for the playbook (its *stack*) are skipped, and so are those that
-    `patterns` exclude. With `own`, they count as created by pyplay.
+    Resources that the playbook's stack already has are skipped, and so are those that `patterns` exclude. With `own`,
+    they count as created by pyplay.
     """
     with closing(open_ledger(project)) as ledger:
         # This only narrows the types. Both are None with `ledger = never`, which `open_ledger` has just refused.

@@ -1,7 +1,7 @@
-"""The container of a plan file: a zip with a signed manifest and encrypted entries.
+"""The container of a plan file: a zip of encrypted files, with a signed list of them.
 
 A plan holds secrets, decides what runs on hosts, and often travels between CI jobs. So nobody without the key may read
-or alter it. The manifest lists the digest of each entry, and the signature covers the manifest. It is not encrypted, so
+or alter it. `manifest.json` lists the digest of each file, and the signature covers that list. It is not encrypted, so
 that a wrong key or a newer format gets an error of its own.
 
 Within this module, DecryptionError stands for any tampering.
@@ -27,13 +27,16 @@ from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionErro
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-FORMAT, FORMAT_VERSION = "pyplay-plan", 7
-MANIFEST, SIGNATURE = "manifest.json", "signature"
+FORMAT = "pyplay-plan"
+FORMAT_VERSION = 7
+MANIFEST = "manifest.json"
+SIGNATURE = "signature"
 UPGRADE = "upgrade pyplay, or make a new plan"
 
 _KEY_PURPOSE = "plan file"
 _ZIP_MAGIC = b"PK\x03\x04"
-_MAX_MANIFEST, _MAX_ENTRY = 1 << 16, 1 << 30  # bytes
+_MAX_MANIFEST = 1 << 16  # bytes
+_MAX_FILE = 1 << 30
 _ZIP_ERRORS = (zipfile.BadZipFile, ValueError, KeyError, EOFError, RuntimeError, OSError, OverflowError, zlib.error)
 
 
@@ -61,15 +64,15 @@ def _is_empty_file(path: str) -> bool:
     return is_file(path) and Path(path).stat().st_size == 0
 
 
-def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Mapping[str, bytes]) -> None:
+def write_archive(path: str, key: Key, metadata: Mapping[str, str], files: Mapping[str, bytes]) -> None:
     """Write a plan file atomically, readable only by its owner. Raises AuthorError.
 
-    `metadata` is added to the manifest, which is not encrypted.
+    `metadata` is added to `manifest.json`, which is not encrypted.
     """
-    if any(len(data) > _MAX_ENTRY for data in entries.values()):
+    if any(len(data) > _MAX_FILE for data in files.values()):
         raise plan_file_error(path, "would be too large", "plan fewer hosts at a time, with --limit")
     file_key = key.derive(_KEY_PURPOSE)
-    encrypted = {name: file_key.encrypt(zlib.compress(data, 1), name) for name, data in entries.items()}
+    encrypted = {name: file_key.encrypt(zlib.compress(data, 1), name) for name, data in files.items()}
     digests = {name: hashlib.sha256(data).hexdigest() for name, data in encrypted.items()}
     fields = {
         "format": FORMAT,
@@ -85,11 +88,11 @@ def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Map
         raise plan_file_error(path, f"cannot be written: {error.strerror}", "choose another location") from error
 
 
-def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
+def _write_zip(target: Path, files: Mapping[str, bytes]) -> None:
     descriptor, temporary = tempfile.mkstemp(dir=target.parent, prefix=".pyplay-")
     try:
         with os.fdopen(descriptor, "wb") as file, zipfile.ZipFile(file, "w") as archive:
-            for name, data in entries.items():
+            for name, data in files.items():
                 archive.writestr(name, data)
         Path(temporary).replace(target)
     finally:
@@ -97,7 +100,7 @@ def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
 
 
 def read_archive(path: str, key: Key | None, names: Sequence[str]) -> list[bytes]:
-    """Verify the whole file, and return the decrypted contents of the entries that are listed in `names`.
+    """Verify the whole archive, and return the decrypted contents of the files that are listed in `names`.
 
     Raises AuthorError if the file is damaged or was altered, or if it has a different key or an unknown format.
     """
@@ -106,13 +109,13 @@ def read_archive(path: str, key: Key | None, names: Sequence[str]) -> list[bytes
         raise plan_file_error(path, problem, "save a plan with `pyplay plan -o FILE PLAYBOOK`")
     try:
         with zipfile.ZipFile(path) as archive:
-            manifest = _entry(archive, MANIFEST, _MAX_MANIFEST)
+            manifest = _read_file(archive, MANIFEST, _MAX_MANIFEST)
             fields = json.loads(manifest)
             file_key = _key_for(path, fields, key)
-            signature = _entry(archive, SIGNATURE, _MAX_MANIFEST)
+            signature = _read_file(archive, SIGNATURE, _MAX_MANIFEST)
             if not hmac.compare_digest(file_key.digest(manifest).encode(), signature):
                 raise DecryptionError  # noqa: TRY301  # same message for all tampering
-            encrypted = _listed_entries(archive, fields["entries"])
+            encrypted = _listed_files(archive, fields["entries"])
         return [_decompress(file_key.decrypt(encrypted[name], name)) for name in names]
     except DecryptionError as error:
         raise plan_file_error(path, "was altered after it was saved") from error
@@ -121,10 +124,11 @@ def read_archive(path: str, key: Key | None, names: Sequence[str]) -> list[bytes
 
 
 def _key_for(path: str, fields: Any, key: Key | None) -> Key:
-    """Check the manifest's `fields`, which are not verified yet, and return the file's key. Raises AuthorError."""
+    """Check the `fields` of `manifest.json`, which are not verified yet, and return the key. Raises AuthorError."""
     if not is_map(fields) or fields.get("format") != FORMAT:
         raise plan_file_error(path, "is not a plan file")
-    made_by, layout = fields.get("pyplay_version"), fields.get("format_version")
+    made_by = fields.get("pyplay_version")
+    layout = fields.get("format_version")
     if layout not in range(1, FORMAT_VERSION + 1):
         # Anybody may have written these values, so they are escaped and cut short.
         problem = f"was made by pyplay {made_by!a:.40} in format {layout!a:.10}, which this release cannot read"
@@ -135,18 +139,18 @@ def _key_for(path: str, fields: Any, key: Key | None) -> Key:
     return key.derive(_KEY_PURPOSE)
 
 
-def _listed_entries(archive: zipfile.ZipFile, digests: Mapping[str, str]) -> dict[str, bytes]:
-    """Return the entries of the zip. Raises DecryptionError unless their names and hashes match `digests` exactly."""
+def _listed_files(archive: zipfile.ZipFile, digests: Mapping[str, str]) -> dict[str, bytes]:
+    """Return the files in the zip. Raises DecryptionError unless their names and hashes match `digests` exactly."""
     if sorted(archive.namelist()) != sorted([MANIFEST, SIGNATURE, *digests]):
         raise DecryptionError
-    entries = {name: _entry(archive, name, _MAX_ENTRY) for name in digests}
-    if any(hashlib.sha256(data).hexdigest() != digests[name] for name, data in entries.items()):
+    files = {name: _read_file(archive, name, _MAX_FILE) for name in digests}
+    if any(hashlib.sha256(data).hexdigest() != digests[name] for name, data in files.items()):
         raise DecryptionError
-    return entries
+    return files
 
 
-def _entry(archive: zipfile.ZipFile, name: str, limit: int) -> bytes:
-    """Return an entry. Raises ValueError if it exceeds `limit`, or uses zip compression, which pyplay never does."""
+def _read_file(archive: zipfile.ZipFile, name: str, limit: int) -> bytes:
+    """Return one file. Raises ValueError if it exceeds `limit`, or uses zip compression, which pyplay never does."""
     info = archive.getinfo(name)
     if info.compress_type != zipfile.ZIP_STORED or max(info.file_size, info.compress_size) > limit:
         raise ValueError(name)
@@ -155,7 +159,7 @@ def _entry(archive: zipfile.ZipFile, name: str, limit: int) -> bytes:
 
 def _decompress(data: bytes) -> bytes:
     stream = zlib.decompressobj()
-    plain = stream.decompress(data, _MAX_ENTRY + 1)
+    plain = stream.decompress(data, _MAX_FILE + 1)
     if not stream.eof:
         raise EOFError
     return plain

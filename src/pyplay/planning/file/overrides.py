@@ -44,9 +44,13 @@ def _with_absolute_paths(name: str, value: Any) -> Any:
     if value.__class__ in (tuple, list):
         return tuple(_with_absolute_paths(name, item) for item in value)
     if name == "vault_id":  # `label@source`, or just `source`
-        label, at, source = value.partition("@") if "@" in value else ("", "", value)
-        return value if source in ("prompt", "prompt_ask_vault_pass") else label + at + absolute(source)
-    return absolute(value) if name in _PATH_OPTIONS and value != "-" else value
+        source = value.split("@", 1)[-1]
+        if source in ("prompt", "prompt_ask_vault_pass"):
+            return value
+        return value.removesuffix(source) + absolute(source)
+    if name in _PATH_OPTIONS and value != "-":
+        return absolute(value)
+    return value
 
 
 def absolute(path: str) -> str:

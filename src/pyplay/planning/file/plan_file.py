@@ -1,6 +1,6 @@
-"""Save a *proposal*, which is a plan with its options and the files that it has read, and read it back.
+"""Save a `Proposal`, which is a plan with its options and its snapshot, and read it back.
 
-The file has two entries. `document` is the plan as it is displayed, with secrets masked, and is all that `pyplay show`
+The zip has two files. `document` is the plan as it is displayed, with secrets masked, and is all that `pyplay show`
 decodes. `plan` has what an apply needs. Passwords for hosts and vaults are left out, and the apply must be given them
 again. `archive` encrypts and signs both.
 """
@@ -29,11 +29,11 @@ def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> Non
     """Save `proposal` as a plan file. `version` is the version of pyplay. Raises AuthorError."""
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
     stripped = replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())
-    entries = {
+    files = {
         "document": encode(proposal.document, share_maps=True).encode(),
         "plan": _without_own_secrets(encode(stripped)).encode(),
     }
-    write_archive(path, key, {"pyplay_version": version, "created": created, "by": _author()}, entries)
+    write_archive(path, key, {"pyplay_version": version, "created": created, "by": _author()}, files)
 
 
 def _without_own_secrets(text: str) -> str:
@@ -56,16 +56,16 @@ def read_proposal(path: str, key: Key | None) -> Proposal:
     plan that has already been applied.
     """
     (data,) = read_archive(path, key, ("plan",))
-    return replace(_decode_entry(path, data), fingerprint=hashlib.sha256(data).hexdigest()[:32])
+    return replace(_decoded(path, data), fingerprint=hashlib.sha256(data).hexdigest()[:32])
 
 
 def read_document(path: str, key: Key | None) -> JsonObject:
     """Return only the document of the proposal saved at `path`. Raises AuthorError."""
     (data,) = read_archive(path, key, ("document",))
-    return _decode_entry(path, data)
+    return _decoded(path, data)
 
 
-def _decode_entry(path: str, data: bytes) -> Any:
+def _decoded(path: str, data: bytes) -> Any:
     try:
         return decode(data.decode())
     except ValueError as error:

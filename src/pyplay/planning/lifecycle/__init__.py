@@ -1,8 +1,13 @@
-"""Carry out a task's `lifecycle` keyword in plain runs, plans and applies. Start reading at the module `item`.
+"""Carry out a task's `lifecycle` keyword in plain runs, plans and applies.
 
-From a task's rules, and from what the ledger records, these modules decide whether an item is checked, ignored in
-part, replaced or refused. The rules are stored with the claim, so `prevent_destroy` holds after its task is deleted.
+Suppose that a task creates a database, with `ignore_changes`, an action on `after_create`, and `prevent_destroy`:
 
-The workers' modes for runs without a plan are here too, since each must honour the rules: `plain_mode`, and
-`guard_mode` beside a ledger to which the run does not write.
+1. `item` wraps the task. It evaluates the rules, and tries the module call in check mode.
+2. The database is new, so the call is made. In later runs, `ignoring` keeps the ignored options from changing it.
+3. `item_actions` finds that `after_create` fires, and `triggers` runs that action.
+4. The apply stores the rules with the claim, so `prevent_destroy` holds even after the task is deleted.
+5. Somebody then runs `state: absent` in a plain run. `guard_mode` has `ledger_guard` check the call, which refuses it.
+
+`modes` creates the workers' mode for a run without a plan: `guard_mode` or `plain_mode`. `watching` evaluates
+`replace_triggered_by`, and `data_resource` answers `pyplay.builtin.data`.
 """

@@ -30,10 +30,13 @@ def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool)
 
     `replaces` is false in a plain run. That records nothing, so that the next apply still sees the change.
     """
-    if (ledger_view := recorder.ledger_view) is None or not replaces:
+    ledger_view = recorder.ledger_view
+    if ledger_view is None or not replaces:
         return Finding({"changed": False})
-    address, key = recorder.item.task.address, recorder.claimant.key()
-    machine, stack = recorder.machine(), ledger_view.stack
+    address = recorder.item.task.address
+    key = recorder.claimant.key()
+    machine = recorder.machine()
+    stack = ledger_view.stack
     # `key` is the loop item's name in brackets, such as "[alice]".
     is_unnamed_loop_item = recorder.item.item_vars and not key.strip("[]")
     if is_unnamed_loop_item:

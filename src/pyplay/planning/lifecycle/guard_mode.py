@@ -33,7 +33,8 @@ class GuardMode(RunMode):
     """Runs the tasks of `playbooks`, and refuses to remove what the ledger protects."""
 
     def __init__(self, playbooks: Sequence[str]) -> None:
-        self._playbooks, self._plain = playbooks, PlainMode()
+        self._playbooks = playbooks
+        self._plain = PlainMode()
         self._guarded: TaskContext | None = None
         self._guard: LedgerGuard | None = None
 

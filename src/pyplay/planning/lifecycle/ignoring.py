@@ -42,34 +42,34 @@ def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
     if value is None:
         return []
     values = value if is_list(value) else [value]
-    entries = [str(each) for each in values]
+    ignored = [str(each) for each in values]
     traits = traits_of(task.resolved_action)
     canonical_names = builtin_table(traits.name).names
-    for entry in tuple(entries):
-        option = _checked_option(entry, task, rules, canonical_names)
-        member = entry.removeprefix(option)  # such as `.Name` in `tags.Name`
+    for spelling in tuple(ignored):
+        option = _checked_option(spelling, task, rules, canonical_names)
+        subkey = spelling.removeprefix(option)  # such as `.Name` in `tags.Name`
         canonical = canonical_names.get(option, option)
         aliases = (name for name in task.args if name != option and canonical_names.get(name) == canonical)
-        entries += [alias + member for alias in aliases]
+        ignored += [alias + subkey for alias in aliases]
     calls_copy = traits.ahead == "copy"
-    return ["content" if calls_copy and entry == "src" else str.__str__(entry) for entry in entries]
+    return ["content" if calls_copy and spelling == "src" else str.__str__(spelling) for spelling in ignored]
 
 
-def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, str]) -> str:
-    """Return the option that `entry` names. Raises PlaybookError if the module has no such option.
+def _checked_option(spelling: str, task: Task, rules: Rules, options: Mapping[str, str]) -> str:
+    """Return the option that `spelling` names: `tags` for `tags.Name`. Raises PlaybookError if the module lacks it.
 
     A rule that is inherited from a block may be meant for other tasks. In such a rule, an unknown option is an error
     only if it looks like a misspelling.
     """
-    name, *_ = option_path(entry) or ("",)
+    name, *_ = option_path(spelling) or ("",)
     if name in task.args or name in options or name in _ALWAYS_KNOWN:
         return name
-    suggestion = did_you_mean(entry, task.args)
+    suggestion = did_you_mean(spelling, task.args)
     is_inherited = "ignore_changes" not in rules.own
     may_be_valid = is_inherited or not options  # the options of a third-party module are not known
     if name and may_be_valid and not suggestion:
         return name
-    message = f"'ignore_changes' names an unknown option of {task.action}: '{entry}'"
+    message = f"'ignore_changes' names an unknown option of {task.action}: '{spelling}'"
     hint = suggestion or "see `pyplay doc`"
     raise PlaybookError.of("bad-lifecycle", message, rules.places["ignore_changes"], help=hint)
 
@@ -82,7 +82,8 @@ def covers(ignored: Sequence[str], resources: Sequence[Resource]) -> bool:
         return False
     differing = set[str]()
     for resource in resources:
-        before, after = resource.before or {}, resource.after or {}
+        before = resource.before or {}
+        after = resource.after or {}
         differing.update(name for name, value in after.items() if before.get(name) != value)
         differing.update(resource.unknown)  # a value that is known only after the change may differ, too
     return bool(differing) and differing.issubset(ignored)
@@ -98,27 +99,28 @@ def call_without(
     Raises ActionRefused if such a value is needed and `applied` is None.
     """
     new_args = copy.deepcopy(dict(args))
-    kind = "path" if resource.id.kind == "part" else resource.id.kind  # a part is a piece of a file, such as a line
+    kind = "path" if resource.id.kind == "part" else resource.id.kind
     omittable = kind_of(kind).on_request
     if module == "copy" and "content" in ignored:  # `copy` needs content, so `file` sets the rest
         attributes = {name: args[name] for name in _FILE_OPTIONS if name in args and args[name] != "preserve"}
-        module, new_args = "file", {"path": resource.id.identity, **attributes}
+        module = "file"
+        new_args = {"path": resource.id.identity, **attributes}
     is_builtin = bool(traits_of(module).name)
-    for entry in ignored:
-        path = option_path(entry) or (entry,)  # ("tags", "Name") for `tags.Name`
+    for spelling in ignored:
+        path = option_path(spelling) or (spelling,)  # ("tags", "Name") for `tags.Name`
         option = path[0]
         # A third-party module may reset an option that the task has dropped since it was applied.
         may_be_reset = not is_builtin and option in (applied or ())
         if option not in new_args and not may_be_reset:
             continue
-        if is_builtin and entry in omittable:
-            del new_args[entry]
+        if is_builtin and spelling in omittable:
+            del new_args[spelling]
         elif applied is not None:
             _restore(new_args, applied, path)
         elif resource.changes:
             raise ActionRefused(
-                f"ignore_changes needs the last applied value of '{entry}', which is not in the ledger: run `pyplay "
-                "apply` once without this rule"
+                f"ignore_changes needs the last applied value of '{spelling}', which is not in the ledger: run "
+                "`pyplay apply` once without this rule"
             )
     return module, new_args
 
@@ -128,8 +130,8 @@ def as_applied(ignored: Sequence[str], args: ModuleOptions, applied: Mapping[str
     new_args = copy.deepcopy(dict(args))
     if applied is None:
         return new_args
-    for entry in ignored:
-        _restore(new_args, applied, option_path(entry) or (entry,))
+    for spelling in ignored:
+        _restore(new_args, applied, option_path(spelling) or (spelling,))
     return new_args
 
 

@@ -1,17 +1,17 @@
-"""Carry out the `lifecycle` keyword for one task or loop item, in these steps.
+"""Carry out the `lifecycle` keyword for one task or loop item, in this order.
 
 1. Check its preconditions.
 2. If it has `ignore_changes` or `action_trigger`, try its module call in check mode to learn what it would change.
 3. Run the `before_*` actions of that change, and then the call, without the ignored options.
 4. Check its postconditions, and run its `after_*` actions.
 
-If the item fails after it has created its resource, that is marked as *tainted*, and the next apply replaces it.
+If the item fails after it has created its resource, that is marked as tainted, and the next apply replaces it.
 
 The rules must work alike in plain runs, plans and applies. So they are middleware, which `ItemRules.around` puts around
 whatever the item does anyway. What plans and applies add is in `predict.planned_lifecycle` and `apply.applied_item`.
 
-A `Finding` is a call's result together with its resources. An *event* is `create`, `update` or `destroy`. `DATA` is
-`pyplay.builtin.data`, which like Terraform's `terraform_data` is a resource that exists only in the ledger.
+The events in `action_trigger` are `create`, `update` and `destroy`. A `Finding` is a call's result together with its
+resources. `DATA` is the module `pyplay.builtin.data`, which calls no host (see `data_resource`).
 """
 
 from __future__ import annotations
@@ -100,11 +100,14 @@ class ItemRules:
     runs do not.
 
     Attributes:
-        is_renewed: Whether the item's resources are replaced, or are applied again as if they were new.
+        is_renewed: Whether the item's resources are replaced under the same name, or are applied again as if they were
+            new, as with `--replace`. An apply sets it.
     """
 
     def __init__(self, recorder: ItemRecorder, task_run: triggers.TaskRunFactory, *, replaces: bool) -> None:
-        self._recorder, self._item, self._replaces = recorder, recorder.item, replaces
+        self._recorder = recorder
+        self._item = recorder.item
+        self._replaces = replaces
         self._rules: Rules = self._item.task.lifecycle or Rules()
         self._actions = ItemActions(recorder, self._rules.action_trigger, task_run)
         self._predictor: Predictor | None = None
@@ -132,7 +135,7 @@ class ItemRules:
                 await self._after_success(result)
             # The item failed (through failed_when, for example) before its postconditions and actions could run.
             elif result.get("failed") and self._item.task.lifecycle:
-                self._recorder.tainted = self._is_left_unfit()
+                self._recorder.tainted = self._must_taint()
         except StopError as stop:
             return {**stop.result, "changed": bool(result.get("changed"))}
         except AuthorError as error:
@@ -162,19 +165,19 @@ class ItemRules:
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._item.visible(result))
         if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
             await self._record_actions(self_vars)
+        # The item counts as tainted while its checks and actions run, so that it stays so if one of them raises.
         if not (self._recorder.is_check_mode and result.get("changed")):  # in check mode, the change has not happened
-            self._recorder.tainted = self._is_left_unfit()  # this stays if the check raises
+            self._recorder.tainted = self._must_taint()
             await self._check("postcondition", self_vars)
-        self._recorder.tainted = self._recorder.taints_if_unfinished  # likewise
+        self._recorder.tainted = self._recorder.taints_if_unfinished
         await self._actions.run("after", self_vars)
         self._recorder.tainted = False
 
-    def _is_left_unfit(self) -> bool:
+    def _must_taint(self) -> bool:
         """Whether the item's resources must be tainted if it ends before its actions."""
-        recorder = self._recorder
-        return self._has_created() or (
-            recorder.taints_if_unfinished and any(each.changes for each in recorder.resources)
-        )
+        if self._has_created():
+            return True
+        return self._recorder.taints_if_unfinished and any(each.changes for each in self._recorder.resources)
 
     def _has_created(self) -> bool:
         """Whether the item has created a resource that it names, and not just a parent directory, for example."""
@@ -205,9 +208,12 @@ class ItemRules:
 
     def _read_rules(self) -> None:
         """Evaluate the item's rules for the recorder, and warn about those that have no effect in this run."""
-        rules, evaluated, templar = self._rules, self._recorder.rules, self._item.templar()
+        rules = self._rules
+        evaluated = self._recorder.rules
+        templar = self._item.templar()
         for name in FLAGS:
-            if (raw_value := getattr(rules, name)) is not None:
+            raw_value = getattr(rules, name)
+            if raw_value is not None:
                 evaluated[name] = _evaluate_flag(templar, name, raw_value)
         if rules.prevent_destroy is not None:
             evaluated["place"] = str(rules.places["prevent_destroy"])  # a refusal says where the rule was set
@@ -314,7 +320,9 @@ class ItemRules:
         """
         if self._recorder.ledger_view is None:
             return None
-        task, machine, identity = self._item.task, self._recorder.machine(), probe.machine
+        task = self._item.task
+        machine = self._recorder.machine()
+        identity = probe.machine
         machine_record = self._recorder.ledger_view.machines.record_of(machine)
         claims: list[Claim] = []
         for entry in entries:
@@ -333,8 +341,8 @@ class ItemRules:
         if self._predictor is not None and (unknown := self._predictor.unknown_events(finding)):
             return unknown
         changes = {each.change for each in _managed(finding)}
-        renews = self.is_renewed or (self._replaces and any(entry.tainted for entry in entries))
-        if renews and any(each.after is not None for each in _managed(finding)):
+        counts_as_new = self.is_renewed or (self._replaces and any(entry.tainted for entry in entries))
+        if counts_as_new and any(each.after is not None for each in _managed(finding)):
             return {"create": True}
         return {event: True for event, causes in _EVENTS.items() if changes.intersection(causes)}
 

@@ -45,8 +45,10 @@ class ItemActions:
     def __init__(
         self, recorder: ItemRecorder, action_triggers: Sequence[Trigger], task_run: triggers.TaskRunFactory
     ) -> None:
-        self._recorder, self._item = recorder, recorder.item
-        self._triggers, self._task_run = action_triggers, task_run
+        self._recorder = recorder
+        self._item = recorder.item
+        self._triggers = action_triggers
+        self._task_run = task_run
         self.events: Mapping[str, bool | Unknown] = {}
         self.notified: list[str] = []
 
@@ -66,7 +68,7 @@ class ItemActions:
             for action in trigger.actions:
                 variables = {**item.loop_state.overlay, **item.item_vars, **self_vars, triggers.FIRES: fires}
                 action_result = await triggers.run_action(self._task_run, self._recorder, trigger, action, variables)
-                self._take_action(action_result, moment, action.label)
+                self._merge_result(action_result, moment, action.label)
                 if (action_result.failed or action_result.unreachable) and not action_result.ignored:
                     self._action_failed(trigger, action_result, action.label)
 
@@ -83,9 +85,10 @@ class ItemActions:
                     return True
         return False
 
-    def _take_action(self, result: TaskResult, moment: str, name: str) -> None:
+    def _merge_result(self, result: TaskResult, moment: str, name: str) -> None:
         """Merge the steps, variables and notifications of a finished action into the item, and report the action."""
-        item, state = self._item, self._item.loop_state
+        item = self._item
+        state = item.loop_state
         if moment == "before":
             self._recorder.steps_before += steps_of(result)
         else:

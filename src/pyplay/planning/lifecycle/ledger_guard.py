@@ -36,15 +36,16 @@ if TYPE_CHECKING:
     from pyplay.tasks.context import RemoteRequest, TaskContext
     from pyplay.tasks.parts import RemoteCall
 
-_PATIENCE = 5.0  # seconds
+_TIMEOUT = 5.0  # seconds
 
 
 class LedgerGuard:
-    """The protections that the ledger holds for a run of `playbooks`. Each scope (machine or service) is read once."""
+    """The protections that the ledger holds for a run of `playbooks`. Each scope is read once."""
 
     def __init__(self, context: TaskContext, playbooks: Sequence[str]) -> None:
-        self._context, self._playbooks = context, playbooks
-        self._readings: dict[str, tuple[Future[Protections], float]] = {}  # by scope, each with its deadline
+        self._context = context
+        self._playbooks = playbooks
+        self._futures: dict[str, tuple[Future[Protections], float]] = {}  # by scope, each with its deadline
 
     async def check(self, request: RemoteRequest, call: RemoteCall) -> None:
         """Raise ActionRefused if the call would remove a protected resource, or if the ledger cannot be read."""
@@ -60,13 +61,13 @@ class LedgerGuard:
 
     async def _protections(self, scope: str) -> Protections:
         """Return the protected resources of `scope`. Raises ActionRefused if they cannot be read in time."""
-        reading, deadline = self._reading_of(scope)
+        future, deadline = self._future_for(scope)
         try:
-            if reading.done():
-                return reading.result()
-            return await asyncio.wait_for(asyncio.wrap_future(reading), max(0, deadline - time.monotonic()))
+            if future.done():
+                return future.result()
+            return await asyncio.wait_for(asyncio.wrap_future(future), max(0, deadline - time.monotonic()))
         except TimeoutError:
-            reason = f"the ledger did not answer within {_PATIENCE:g} s"
+            reason = f"the ledger did not answer within {_TIMEOUT:g} s"
         except AuthorError as error:
             reason = error.diagnostics[0].message
         raise ActionRefused(
@@ -74,27 +75,27 @@ class LedgerGuard:
             "to run without that check, set `ledger = never` under [pyplay], or PYPLAY_LEDGER=never"
         )
 
-    def _reading_of(self, scope: str) -> tuple[Future[Protections], float]:
-        """Return the reading of `scope` that all tasks share, and its deadline. One that has failed is started anew."""
-        if scope in self._readings:
-            reading, deadline = self._readings[scope]
-            has_failed = reading.done() and reading.exception() is not None
+    def _future_for(self, scope: str) -> tuple[Future[Protections], float]:
+        """Return the query for `scope` that all tasks share, and its deadline. One that has failed is started anew."""
+        if scope in self._futures:
+            future, deadline = self._futures[scope]
+            has_failed = future.done() and future.exception() is not None
             if not has_failed:
-                return reading, deadline
-        reading = Future[Protections]()
-        reading.set_running_or_notify_cancel()  # other tasks still need it if this one is cancelled
-        self._readings[scope] = reading, time.monotonic() + _PATIENCE
+                return future, deadline
+        future = Future[Protections]()
+        future.set_running_or_notify_cancel()  # other tasks still need it if this one is cancelled
+        self._futures[scope] = future, time.monotonic() + _TIMEOUT
         # A daemon thread, because a database that hangs must hold up neither the other hosts nor the exit.
-        threading.Thread(target=self._read, args=(scope, reading), daemon=True).start()
-        return self._readings[scope]
+        threading.Thread(target=self._read, args=(scope, future), daemon=True).start()
+        return self._futures[scope]
 
-    def _read(self, scope: str, reading: Future[Protections]) -> None:
+    def _read(self, scope: str, future: Future[Protections]) -> None:
         settings = self._context.settings
         try:
             entries, stack = inputs.on_controller(_read_entries, settings, self._context.vault, self._playbooks, scope)
-            reading.set_result(Protections(entries, {}, stack))
-        except Exception as error:  # noqa: BLE001  # raised again in the tasks that wait for the reading
-            reading.set_exception(error)
+            future.set_result(Protections(entries, {}, stack))
+        except Exception as error:  # noqa: BLE001  # raised again in the tasks that wait for the future
+            future.set_exception(error)
 
 
 def _read_entries(

@@ -1,7 +1,7 @@
-"""Create the *mode* of the workers of a run without a plan, which decides whether they record or guard resources.
+"""Create the workers' mode for a run without a plan. It decides whether they record or guard resources.
 
 Only the workers need a mode's code, and importing it takes time. So the controller sends one of these functions to the
-zygote, the process that forks the workers. The import happens when the zygote calls it.
+zygote, and the import happens when the zygote calls it.
 """
 
 from __future__ import annotations

@@ -63,13 +63,14 @@ async def run_action(
     task_run: TaskRunFactory, recorder: ItemRecorder, trigger: Trigger, action: Task, variables: Variables
 ) -> TaskResult:
     """Run one action of the item of `recorder`, with the additional `variables`."""
-    context, ledger_view = recorder.item.context, recorder.ledger_view
+    context = recorder.item.context
+    ledger_view = recorder.ledger_view
     if ledger_view is not None and ledger_view.records:
         context = replace(context, remote=partial(_guarded_remote, context, ledger_view))
     context = replace(context, variables=_WithVariables(context.variables, variables), emit=_drop)
     task = replace(action, when=(Trusted(FIRES), *trigger.condition, *action.when))
     result = await task_run(context, task, recorder.item.host).run()
-    steps = tuple(_as_action(step) for step in steps_of(result))  # the action's entries in the plan
+    steps = tuple(_as_action(step) for step in steps_of(result))
     return replace(result, attachments=Attachments(steps))
 
 
@@ -156,7 +157,9 @@ async def _render_actions_of(trigger: Trigger, context: TaskContext, request: Re
 
 async def _render_action(context: TaskContext, request: RemoteRequest, *, is_local: bool) -> dict[str, Any]:
     """Render the action of `request`. `is_local` says whether the resource is on the controller."""
-    task, templar, evaluate = request.task, request.templar, context.evaluator.run
+    task = request.task
+    templar = request.templar
+    evaluate = context.evaluator.run
     target = await evaluate(delegate_of, templar, task) or request.owner
     connection, become = await context.remote(replace(request, target=target)).route()
     # No delegate is stored if the action runs on the machine that has the resource. The same host name does not prove

@@ -1,8 +1,8 @@
 """Evaluate `replace_triggered_by` during planning: find the tasks that it names, and check whether they change.
 
 With `replace_triggered_by: [Write config]`, a task's resource is removed and created again whenever that earlier task
-changes something. Each entry becomes a `Watch`, and is looked up among the steps that were planned so far. If the
-change is not certain, neither is the replacement, and the apply decides.
+changes something. Each name in the list becomes a `Watch`, and is looked up among the steps that were planned so far.
+If the change is not certain, neither is the replacement, and the apply decides.
 """
 
 from __future__ import annotations
@@ -78,12 +78,13 @@ def watches_of(templar: Templar, task: Task, lineage: Lineage, directory: str) -
     """Return the tasks that `replace_triggered_by` of `task` names, each with its display name. Raises AuthorError."""
     origin = task.lifecycle.places[TRIGGERED_BY]
     value = templar.resolve(task.lifecycle.replace_triggered_by)
-    if (unknown := unknown_in(value)) is not None:
+    unknown = unknown_in(value)
+    if unknown is not None:
         unknown.refuse()  # raises, since the plan cannot tell which tasks are meant
-    entries = value if is_list(value) else [value]
+    names = value if is_list(value) else [value]
     watches: dict[Watch, str] = {}
-    for entry in entries:
-        reference = reference_of(entry, origin)  # a task's name, and perhaps a loop item and an attribute
+    for text in names:
+        reference = reference_of(text, origin)  # a task's name, and perhaps a loop item and an attribute
         named_tasks = triggering_tasks(reference, task, lineage.names)
         # The name of an include stands for the tasks in it.
         watched_tasks = (inner for named in named_tasks for inner in lineage.with_included(named))

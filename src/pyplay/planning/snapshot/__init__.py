@@ -1,7 +1,13 @@
-"""The snapshot: everything that a plan read on the controller, so that its apply sees the same inputs.
+"""Take the snapshot of a plan, and replay it in the apply, so that an edit after the review cannot reach a host.
 
-All reads of files, environment variables, the clock and so on go through a *view* that is installed in
-`base/source/inputs.py`. A plan installs a `Recorder`, and an apply installs a `Replay`.
+All reads of files, environment variables, the clock and so on go through `base/source/inputs.py`. Suppose that a plan
+renders `motd.j2`, which has a `{{ 60 | random }}`, and that somebody edits the template before the apply:
 
-An edit after the review therefore cannot reach a host. Credentials are read afresh instead, and are never stored.
+1. The plan installs a `Recorder` (`recorder`) in `inputs`. That stores the template's text.
+2. It stores the random number, too. `replay_keys` gives that a key from the task and the host.
+3. `taking` finishes the snapshot. `reserve` adds the files that undecided tasks may read.
+4. The apply installs a `Replay` (`replay`), which answers with the stored text and the same number.
+
+`view` has what `Recorder` and `Replay` share. `assumed_sources` notices if a task of the apply itself rewrites the
+template. Credentials are never stored, and are read afresh.
 """

@@ -1,10 +1,13 @@
 """Notice in an apply that a task has rewritten a template, or a file of tasks or variables.
 
-A plan assumes that a command on the controller leaves such *sources* alone, and records the state of each. An apply
-sees another state only if the file changes while it runs (see `replay`). What the plan has made of that file is then
-void, so the task that reads it counts as one that the plan could not predict (see `apply.unplanned`).
+A plan assumes that a command on the controller leaves such files alone, and records the state of each. An apply sees
+another state only if the file changes while it runs (see `replay`). What the plan has made of that file then no longer
+holds, so the task that reads it counts as one that the plan could not predict (see `apply.unplanned`).
 
 The same goes for the result of a filter or test plugin that shows no sign of reading what an earlier task writes.
+
+All of this is stored with `inputs.constant(key, function)`. In the plan, that records what the function returns. In the
+apply, it returns the record, and calls the function only if there is none. So `bool` and `list` serve as defaults.
 """
 
 from __future__ import annotations
@@ -34,9 +37,10 @@ def assume_unchanged(paths: Iterable[str]) -> None:
 def was_rewritten(path: str) -> bool:
     """Whether the apply has changed `path`, which its plan has assumed to stay."""
     assumed = inputs.constant((_LABEL, path), list[str])
-    return (
-        bool(assumed) and assumed[0] != _state(path, by_content=False) and assumed[1] != _state(path, by_content=True)
-    )
+    if not assumed:
+        return False
+    by_time, by_content = assumed
+    return by_time != _state(path, by_content=False) and by_content != _state(path, by_content=True)
 
 
 def assume_result(question: inputs.Question, result: object) -> None:
@@ -46,10 +50,11 @@ def assume_result(question: inputs.Question, result: object) -> None:
 
 
 def is_other_result(question: inputs.Question, result: object) -> bool:
-    """Whether the plan has assumed another answer to `question` than `result`."""
+    """Whether the plan has assumed another result than `result` for the plugin call that `question` identifies."""
     if isinstance(CURRENT.get(), Rehearsal):
         return False
-    return inputs.constant((_LABEL, question), bool) and not inputs.constant((_LABEL, question, result), bool)
+    has_assumed_any = inputs.constant((_LABEL, question), bool)
+    return has_assumed_any and not inputs.constant((_LABEL, question, result), bool)
 
 
 def outdate_record(question: inputs.Question) -> None:
@@ -58,7 +63,7 @@ def outdate_record(question: inputs.Question) -> None:
 
 
 def is_record_outdated(question: inputs.Question) -> bool:
-    """Whether the plan has called `outdate_record` at this place."""
+    """Whether the plan has called `outdate_record` for this task and host."""
     return not isinstance(CURRENT.get(), Rehearsal) and inputs.answer((_LABEL, question), bool)
 
 

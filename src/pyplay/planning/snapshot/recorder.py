@@ -4,8 +4,8 @@
 If a template is edited after the review, the apply still gets the text that was recorded here (see `replay`).
 
 Credentials must not be stored, so they are read under the replay key `LIVE`, and only their names are noted.
-The same holds for environment variables that are read under `NESTED`, that is, inside a lookup whose whole answer is
-recorded. A record's key is the kind of read, a space, and its subject, such as a path.
+The same holds for environment variables that are read under `NESTED`, that is, inside a lookup whose whole result is
+recorded. A record's key is the kind of read, a space, and its subject, as in `stat /etc/hosts`.
 """
 
 # ruff: noqa: PTH109  # paths stay as users wrote them
@@ -43,7 +43,8 @@ from pyplay.planning.snapshot.view import SnapshotView
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
-MAX_FILE, MAX_TOTAL = 16 << 20, 256 << 20
+MAX_FILE = 16 << 20
+MAX_TOTAL = 256 << 20
 """The size limits in bytes, per file and in total. For a file beyond them, only a digest is kept."""
 CREDENTIAL = "credential"
 """The kind of record that names a file or variable from which a password was read."""

@@ -1,10 +1,13 @@
 """During an apply, answer reads of the controller's files and environment with what the plan recorded.
 
-`Replay` is installed in `base/source/inputs.py`, through which all these reads go. Files that the apply itself writes
-are the exception, and are read from disk. So are credentials, which are read under the replay key `LIVE`. The key
-`NESTED` is in effect inside a lookup that has no recorded answer, which sees the real environment.
+`Replay` is installed in `base/source/inputs.py`, through which all these reads go. So a template that is edited after
+the review does not reach a host.
 
-So a template that is edited after the review does not reach a host, but a file that one task fetches reaches the next.
+These reads are not replayed:
+
+- files that the apply itself writes, so that a file which one task fetches reaches the next;
+- credentials, which are read under the replay key `LIVE`;
+- the environment inside a lookup that has no recorded result, which runs under `NESTED`.
 """
 
 # ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH208  # paths stay as users wrote them
@@ -59,7 +62,8 @@ class Replay(SnapshotView):
     def __init__(self, snapshot: Snapshot, *, writes_here: bool) -> None:
         super().__init__(snapshot)
         self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
-        self._planned_ns, self._started_ns = int(snapshot.began.timestamp() * 1e9), time.time_ns()
+        self._planned_ns = int(snapshot.began.timestamp() * 1e9)
+        self._started_ns = time.time_ns()
         self._writes_here = writes_here
         # Note how the paths look before the first task, to tell the apply's own changes from earlier ones.
         watched = self.records if writes_here else {}
@@ -97,7 +101,7 @@ class Replay(SnapshotView):
         """
         if kind not in (STAT, LISTING, CONTENT) or CURRENT.get() is LIVE or self._is_changed_by_apply(path):
             return None
-        if absent := self._absent_part(path):
+        if absent := self._absent_ancestor(path):
             return None if self._is_changed_by_apply(absent) else _ABSENT
         is_source = path.startswith(self._projects) or f"{STAT} {path}" in self.records
         # Each CI job reinstalls collections, so their files are always newer than the plan.
@@ -106,7 +110,7 @@ class Replay(SnapshotView):
             raise _stale_error(path)
         return None
 
-    def _absent_part(self, path: str) -> str:
+    def _absent_ancestor(self, path: str) -> str:
         """If `path` or one of its parents did not exist when the plan was made, return that path.
 
         Otherwise return "".

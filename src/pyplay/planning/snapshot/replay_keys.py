@@ -2,17 +2,17 @@
 
 If the plan has shown a cron job at the minute `{{ 60 | random }}`, the apply must write that same minute.
 
-A *question* is a read whose result can differ each time, such as a random number or a lookup. A *replay key* is one
-attempt at a task or loop item on a host. The key of an answer combines four things:
+The caller identifies such a read by a tuple, its `question`: the kind of read and its arguments, such as a lookup's
+name and terms. The key of the recorded value combines four things:
 
-- the question
-- the replay key
+- that tuple
+- the replay key: one attempt at a task or loop item on a host
 - the templates that are being rendered
-- the number of times that the question has been asked in this place
+- how often the same three have occurred so far
 
 Each new replay key restarts the count. A worker may start a task early and then discard the attempt, and this must not
-use up recorded answers. Nor must a rendering that starts again in a thread, since that may happen in the plan but not
-in the apply. A retry with `until` continues the count, and so gets a new answer.
+use up recorded values. Nor must a rendering that starts again in a thread, since that may happen in the plan but not
+in the apply. A retry with `until` continues the count, and so gets a new value.
 """
 
 from __future__ import annotations
@@ -60,7 +60,8 @@ class ReplayKey:
     def __init__(
         self, name: tuple[Any, ...] = (), state: RenderState | None = None, counts: dict[str, int] | None = None
     ) -> None:
-        self._name, self._state = name, state
+        self._name = name
+        self._state = state
         self._counts = counts or {}
 
     def __enter__(self) -> None:
@@ -75,7 +76,7 @@ class ReplayKey:
         return partial(type(self), self._name, counts=dict(self._counts))
 
     def next_key(self, question: Question) -> str:
-        """Return the key of the next answer to `question`."""
+        """Return the key for the value of the read `question`. Each repetition gets another one."""
         templates = [label for _, _, label in self._state.stack] if self._state else []
         key = key_of((*question, self._name, templates))
         count = self._counts.get(key, 0) + 1
@@ -89,17 +90,17 @@ class ReplayKey:
 
 
 class Rehearsal(ReplayKey):
-    """A replay key that is only tried out. A question without a recorded answer raises UnrecordedQuestion."""
+    """A replay key for rendering a template only as a trial. A read that has no record raises UnrecordedQuestion."""
 
     __slots__ = ()
 
 
 class UnrecordedQuestion(BaseException):
-    """A rehearsal needs an answer that the plan does not have. As a BaseException, it passes `errors='ignore'`."""
+    """A trial rendering needs a value that the plan lacks. As a BaseException, it passes `errors='ignore'`."""
 
 
 NESTED = ReplayKey()
-"""The replay key in effect while an answer is being computed. Questions asked meanwhile are not recorded."""
+"""The replay key in effect while a lookup or the like is computed. Varying reads inside it are not recorded."""
 LIVE = ReplayKey()
 """The replay key in effect while credentials are read. Reads go to the real system, and no values are recorded."""
 CURRENT: ContextVar[ReplayKey | None] = ContextVar("occasion", default=None)
@@ -107,7 +108,7 @@ CURRENT: ContextVar[ReplayKey | None] = ContextVar("occasion", default=None)
 
 @contextmanager
 def during(replay_key: ReplayKey | None) -> Generator[None]:
-    """Attribute the questions of this asyncio task or thread to `replay_key`."""
+    """Make the reads of this asyncio task or thread under `replay_key`."""
     before = CURRENT.get()
     CURRENT.set(replay_key)
     try:
@@ -117,7 +118,7 @@ def during(replay_key: ReplayKey | None) -> Generator[None]:
 
 
 def key_of(question: Question) -> str:
-    """Return the key of the answer to `question`."""
+    """Return the key for the value of the read `question`."""
     kind = question[0]
     digest = hashlib.blake2s(_dumps(question).encode(), digest_size=16).hexdigest()
     return f"{kind} {digest}"

@@ -1,8 +1,8 @@
 """Add files to a plan's snapshot that the apply may need although the plan did not read them.
 
-The *snapshot* stores the controller's files in the plan. The plan cannot evaluate some tasks, so it does not know which
-files they will read. This module adds the likely ones. A playbook may be located in a home directory, so only the usual
-source directories are included, and only up to a size limit.
+The plan cannot evaluate some tasks, so it does not know which files they will read. For an undecided task with
+`src: "conf/{{ name }}.j2"`, this module adds all of `conf/`. A playbook may be located in a home directory, so only the
+usual source directories are included, and only up to a size limit.
 """
 
 # ruff: noqa: PTH111, PTH118, PTH120  # paths stay as users wrote them
@@ -29,7 +29,8 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.language.playbook.model import Task
 
-_MAX_BYTES, _MAX_PATHS = 64 << 20, 20_000
+_MAX_BYTES = 64 << 20
+_MAX_PATHS = 20_000
 _FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils",
             "templates", "files")  # fmt: skip
 _SUFFIXES = (".yml", ".yaml", ".j2")
@@ -37,7 +38,7 @@ _ENV_LOOKUP = re.compile(rb"""env['"]\s{0,9},\s{0,9}['"](\w{1,200})['"]""")
 _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}" + SECRET_WORD.encode())
 
 
-class Reserve:
+class ExtraFiles:
     """Adds files to `recorder`, which must be installed in `base/source/inputs.py`.
 
     `passwords` holds the paths of password files, which are never added.
@@ -71,11 +72,11 @@ class Reserve:
         For a templated name such as `conf/{{ x }}.j2`, add the whole directory that is known (here, `conf/`).
         """
         traits = traits_of(task.resolved_action)
-        places = [task.role.path] if task.role else []
-        places.append(os.path.dirname(task.origin.path))
+        directories = [task.role.path] if task.role else []
+        directories.append(os.path.dirname(task.origin.path))
         subdirectory = "tasks" if traits.statement else traits.subdir  # a statement is an include, for example
         for name in _file_names(task, args):
-            for path in candidates(places, basedir, subdirectory, name):
+            for path in candidates(directories, basedir, subdirectory, name):
                 self.add_tree(os.path.normpath(path))
         if source := plugin_source(task, args, basedir):
             self.add_tree(source)
@@ -127,11 +128,11 @@ def plugin_source(task: Task, args: ModuleOptions, basedir: str) -> str | None:
     name = args.get("src")
     if not traits_of(task.resolved_action).is_third_party or not isinstance(name, str):
         return None
-    place = task.role.path if task.role else basedir
-    paths = candidates([place], basedir, "templates", name)
-    return next(
-        (path for path in paths if path.startswith((f"{place}/", f"{basedir}/")) and inputs.is_file(path)), None
-    )
+    directory = task.role.path if task.role else basedir
+    for path in candidates([directory], basedir, "templates", name):
+        if path.startswith((f"{directory}/", f"{basedir}/")) and inputs.is_file(path):
+            return path
+    return None
 
 
 def _listed(directory: str) -> list[str]:
@@ -143,7 +144,8 @@ def _listed(directory: str) -> list[str]:
 
 def _uploads(args: ModuleOptions) -> list[str]:
     """Return the files of a request: its `src`, and those of its form."""
-    names, body = [args.get("src")], args.get("body")
+    names = [args.get("src")]
+    body = args.get("body")
     if args.get("body_format") == "form-multipart" and is_map(body):
         names += (field.get("filename") for field in body.values() if is_map(field) and field.get("content") is None)
     return [name for name in names if name and isinstance(name, str)]

@@ -1,8 +1,7 @@
 """Take the snapshot of a plan, and replay it during the apply.
 
-A *snapshot* holds everything that planning read on the controller, such as files and environment variables, so that the
-apply sees the same inputs. It also holds a *reserve*: files that planning did not read, but that the apply may need for
-steps that could not be predicted.
+Besides what the plan has read, the snapshot gets the files that the apply may need for steps that could not be
+predicted. This module chooses those, and `reserve` adds them.
 """
 
 # ruff: noqa: PTH112, PTH118  # paths stay as users wrote them
@@ -23,7 +22,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import recording_in
 from pyplay.planning.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.planning.snapshot.replay import Replay
-from pyplay.planning.snapshot.reserve import Reserve
+from pyplay.planning.snapshot.reserve import ExtraFiles
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator, Sequence
@@ -38,27 +37,27 @@ _NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)
 
 
 def take_snapshot(recorder: Recorder, project: Project, plan: Plan) -> Snapshot:
-    """Return the snapshot of what `project` read for `plan`, with the reserve added. Raises AuthorError."""
+    """Return the snapshot of what `project` read for `plan`, with the extra files added. Raises AuthorError."""
     playbook_dirs = list(dict.fromkeys(play.basedir for play in project.loader.plays.values()))
     role_dirs = list(dict.fromkeys(role.path for role in project.loader.roles.values()))
-    reserve = Reserve(recorder, _password_files(project))
+    extra = ExtraFiles(recorder, _password_files(project))
     for directory in project.plugins.folders("callback"):  # planning loads no callbacks, but the apply will
-        reserve.add_tree(directory)
+        extra.add_tree(directory)
     # These steps were not run in check mode, or an earlier step may change what they do.
     uncertain_steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
     if plan.has_work or uncertain_steps:
-        _reserve_step_files(reserve, project, uncertain_steps)
+        _add_step_files(extra, project, uncertain_steps)
         for files in project.inventory.vars_files:
             for name in ("group_vars", "host_vars"):
-                reserve.add_tree(os.path.join(files.basedir, name))
+                extra.add_tree(os.path.join(files.basedir, name))
         for directory in (*role_dirs, *playbook_dirs):
-            reserve.add_project(directory)
+            extra.add_project(directory)
         if plan.undecided_plays or any(step.open_ended for step in uncertain_steps):
             # There are tasks that the plan has not seen, and they may use any role.
             beside_playbooks = [os.path.join(basedir, "roles") for basedir in playbook_dirs]
             for directory in (*beside_playbooks, *project.settings.roles_path):
-                reserve.add_roles(directory)
-        reserve.add_variables()
+                extra.add_roles(directory)
+        extra.add_variables()
     snapshot = recorder.finish(playbook_dirs, role_dirs, project.secrets)
     # An apply may show these texts before the task that reads their secrets has run.
     secrets_in_texts = (secret for text in _file_texts(plan) for secret in project.secrets.parts_of(text))
@@ -73,16 +72,16 @@ def _file_texts(plan: Plan) -> Iterator[str]:
         yield from (text for text in texts if isinstance(text, str))
 
 
-def _reserve_step_files(reserve: Reserve, project: Project, steps: Iterable[Step]) -> None:
-    """Add to `reserve` the files that the tasks of `steps` use: source files, and modules that are not built in."""
+def _add_step_files(extra: ExtraFiles, project: Project, steps: Iterable[Step]) -> None:
+    """Add the files that the tasks of `steps` use: source files, and modules that are not built in."""
     tasks = {task.address: task for task in project.loader.tasks.values()}
     step_tasks: dict[str, Task] = {}
     for step in steps:
         if task := tasks.get(step.address):
             step_tasks[step.address] = task
-            reserve.add_sources(task, step.arguments or {}, project.loader.plays[task.play_id].basedir)
+            extra.add_sources(task, step.arguments or {}, project.loader.plays[task.play_id].basedir)
     for task in step_tasks.values():  # the raw arguments may name a directory, as `conf/{{ x }}.j2` does
-        reserve.add_sources(task, task.args, project.loader.plays[task.play_id].basedir)
+        extra.add_sources(task, task.args, project.loader.plays[task.play_id].basedir)
     actions = {task.resolved_action for task in step_tasks.values()}
     for action in actions:
         if traits_of(action).name:  # it is built in
@@ -90,15 +89,16 @@ def _reserve_step_files(reserve: Reserve, project: Project, steps: Iterable[Step
         with contextlib.suppress(AuthorError):
             module = project.search.find(action)
             for path in (module.place, *module.utils):
-                reserve.add_tree(path)
+                extra.add_tree(path)
             collection, separator, _ = module.place.rpartition("/plugins/")
             if separator:
-                reserve.add_tree(f"{collection}/plugins/module_utils")
+                extra.add_tree(f"{collection}/plugins/module_utils")
 
 
 def _password_files(project: Project) -> Iterator[str]:
-    """Yield the paths of the password and key files, which must stay out of the reserve."""
-    args, settings = project.request, project.settings
+    """Yield the paths of the password and key files, which must stay out of the snapshot."""
+    args = project.request
+    settings = project.settings
     for vault_id in (*(args.vault_id or ()), *settings.vault_identity_list):
         yield vault_id.split("@", 1)[-1]  # `label@file`, or just `file`
     yield from args.vault_password_file or ()
@@ -117,7 +117,8 @@ def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Gener
         or any(map(_may_write_to_controller, _distinct_steps(plan)))
     )
     replay = Replay(snapshot, writes_here=writes_here)
-    started_in, planned_in = Path.cwd(), Path(snapshot.directory)
+    started_in = Path.cwd()
+    planned_in = Path(snapshot.directory)
     with (
         contextlib.chdir(planned_in if os.access(planned_in, os.X_OK) else "."),
         replay.installed(),

@@ -1,10 +1,13 @@
 """The base class of `Recorder` and `Replay`, which intercept the controller's reads during a plan and an apply.
 
-A *record* is the stored result of one read. If a read has a record, it is answered from that record.
+A read that has a record in the snapshot is answered from that. There are three kinds of read:
 
-A *question* is a read of something other than a path or a variable, such as a lookup. If its answer *varies*, as a
-random number does, it is recorded under the current *replay key*, which names the task and host. Two keys are special:
-`LIVE` is in effect while credentials are read, and `NESTED` while another answer is computed (see `replay_keys`).
+    a path, as with `os.stat`           `query_path` and `content`
+    an environment variable             `environ`
+    anything else, such as a lookup     `answer`, whose caller identifies the read by a tuple, its `question`
+
+If the result `varies`, as a random number does, it is recorded under the current replay key. Two keys are special:
+`LIVE` is in effect while credentials are read, and `NESTED` inside another call of `answer` (see `replay_keys`).
 
 All that must be the same on both sides is here: the key of each read, and what is never recorded. The subclasses differ
 in what they do when a record is missing. A plan reads and stores the value, and an apply decides whether it may read
@@ -102,7 +105,7 @@ class Environment(Mapping[str, str]):
 
 
 class SnapshotView(inputs.InputView, ABC):
-    """A view over the records of `snapshot`."""
+    """Answers the reads that go through `inputs` from the records of `snapshot`."""
 
     is_live = False
 
@@ -116,7 +119,7 @@ class SnapshotView(inputs.InputView, ABC):
 
     @contextmanager
     def installed(self) -> Generator[None]:
-        """Install this view for the whole process during the block."""
+        """Have all reads of the process go through this object during the block."""
         before = inputs.install(self)
         try:
             yield
@@ -173,16 +176,16 @@ class SnapshotView(inputs.InputView, ABC):
         return Environment(self._variable)
 
     def answer(self, question: inputs.Question, ask: Callable[[], T], *, varies: bool) -> T:
-        """Return the recorded answer to `question`, or else call `ask`. If that raises, nothing is recorded."""
+        """Return the recorded result of the read `question`, or call `ask`. If that raises, nothing is recorded."""
         replay_key = CURRENT.get() or self._replay_key
         if replay_key is LIVE or (varies and replay_key is NESTED):
             return ask()
         try:
             key = replay_key.next_key(question) if varies else key_of(question)
-        except (UndefinedError, ValueError):  # a plugin's argument with an undefined member, or a cycle
+        except (UndefinedError, ValueError):  # a plugin's argument that holds an undefined value, or a cycle
             return ask()
         if key not in self.records:
-            # A *rehearsal* only tries a template out, so it must not run a new lookup. But it does call a filter with
+            # A `Rehearsal` only tries a template out, so it must not run a new lookup. But it does call a filter with
             # new arguments, or it could not tell what follows from a changed read.
             if varies and isinstance(replay_key, Rehearsal) and question[0] != PLUGIN_CALL:
                 raise UnrecordedQuestion
@@ -197,7 +200,7 @@ class SnapshotView(inputs.InputView, ABC):
     def use_vault(self, vault: VaultSecrets | None) -> None:
         """Set the vault that decrypts values in recorded answers.
 
-        It cannot be passed to the constructor, because the vault's own settings are read through this view.
+        It cannot be passed to the constructor, because the vault's own settings are read through this object.
         """
         self._vault = vault
 
@@ -227,9 +230,9 @@ class SnapshotView(inputs.InputView, ABC):
             kind, _, _subject = key.partition(" ")
             if kind not in dropped_kinds:
                 answers[key] = value
-        view = copy.copy(self)
-        view.records = answers
-        return view
+        reduced = copy.copy(self)
+        reduced.records = answers
+        return reduced
 
 
 def _live() -> AbstractContextManager[object]:
