@@ -52,7 +52,7 @@ TABLE = [
     ),
     (
         keeping.named_by_action,
-        {"facts": {"built_on": {FILE: OTHER_TASK}}},
+        {"facts": {"named_by_actions": {FILE: OTHER_TASK}}},
         "the task 'Other' is not undone, and may need it",
         {"removal": RESTORED},
     ),

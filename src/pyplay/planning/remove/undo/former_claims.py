@@ -54,8 +54,10 @@ class FormerClaims:
 
     def _is_added(self, claim: Claim) -> bool:
         """Whether the run has made `claim` for the first time. The names of runs sort by the time of their start."""
+        if claim.run != self._run:
+            return False
         first_recorded = timed_name(claim.order / 1e6)
-        return claim.run == self._run and first_recorded > self._run
+        return first_recorded > self._run
 
     def release(self, entry: LedgerEntry) -> Removal | None:
         """Return the removal that sets back the claims of a resource which the run has not changed, if one is due."""
