@@ -85,12 +85,12 @@ def _edit(
         locks.take({scope_lock(entry.key.scope) for entry in matching_entries(ledger, patterns, stack)})
         entries = list(matching_entries(ledger, patterns, stack))  # again, since they may have changed before the lock
         check_each_matches(entries, patterns)
-        changed: list[LedgerEntry] = []
+        transaction = Transaction(durable=True)
         for entry in entries:
             edited = change(entry)
             if edited != entry:
-                changed.append(edited)
-        ledger.write(Transaction(put=changed, durable=True))
+                transaction.put.append(edited)
+        ledger.write(transaction)
     return entries
 
 

@@ -105,7 +105,7 @@ def _name_of(removal: JsonObject) -> str:
 
 def _style_of(removal: JsonObject) -> str:
     """Return a removal's disposition, which the document calls `fate`, or a special case of that."""
-    disposition = removal["fate"]
+    disposition: str = removal["fate"]
     if removal.get("returns"):  # an undo is to bring the resource back
         return {"restore": "return", "keep": "lost"}.get(disposition, disposition)
     return "left" if removal.get("remains") else disposition
