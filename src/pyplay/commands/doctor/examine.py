@@ -400,8 +400,8 @@ class _Examination(Reachable):
         folders = [path for base in search_path(play, task) for path in (f"{base}/templates", base)]
         self._folders.update(dict.fromkeys(folders))
         if short_name(task.resolved_action) == "template":
-            source = self._known(task.args.get("src"), task)
-            paths = [] if source is None else files_like(str(source), folders)
+            sources = self.values(task.args.get("src"), task) or ()
+            paths = [path for source in sources for path in files_like(str(source), folders)]
             if any(key.endswith("_string") for key in task.args):  # it has other delimiters
                 self._checked.update(paths)
             for path in paths:

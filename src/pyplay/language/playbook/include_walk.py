@@ -16,7 +16,7 @@ from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.builtin import ROLE_LOAD_OPTIONS
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.playbook.walk import Position, Visitor, tasks_of
-from pyplay.language.templating.syntax import is_template
+from pyplay.language.playbook.workspace import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -65,6 +65,17 @@ class IncludeWalk(Visitor):
         del role, include
         return self.walk(blocks, position)
 
+    def values(self, written: Any, task: Task) -> list[Any] | None:
+        """Return the values that an option of `task` can have, given how it is `written`, or None if unknown."""
+        if written is None:
+            return None
+        if not is_template(written):
+            return [written]
+        texts = self.texts(written, task)
+        if texts is None:
+            return None
+        return [Trusted(text, origin_of(written)) for text in texts]
+
     def with_included(self, task: Task) -> list[Task]:
         """Return `task`, followed by all that the walk has loaded for it, at any depth."""
         tasks = [task]
@@ -102,7 +113,7 @@ class IncludeWalk(Visitor):
 
     def _files(self, include: Task, position: Position) -> Iterator[tuple[Task, Position]]:
         written_name = _name_in(include)
-        names = self._values(written_name, include)
+        names = self.values(written_name, include)
         if names is None:
             self.unread.add(include)
             names = self.guess_files(str(written_name), include)
@@ -144,22 +155,11 @@ class IncludeWalk(Visitor):
         written |= {option: include.args[option] for option in ROLE_LOAD_OPTIONS if option in include.args}
         choices: list[list[Any]] = []
         for written_value in written.values():
-            values = self._values(written_value, include)
+            values = self.values(written_value, include)
             if values is None:
                 return None
             choices.append(values)
         return [dict(zip(written, combination, strict=True)) for combination in product(*choices)]
-
-    def _values(self, written: Any, include: Task) -> list[Any] | None:
-        """Return the values that an option can have, given how it is `written`. Return None if they are unknown."""
-        if written is None:
-            return None
-        if not is_template(written):
-            return [written]
-        texts = self.texts(written, include)
-        if texts is None:
-            return None
-        return [Trusted(text, origin_of(written)) for text in texts]
 
 
 def _name_in(include: Task) -> Any:
