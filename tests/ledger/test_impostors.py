@@ -201,7 +201,7 @@ def test_an_older_record_is_bound_by_its_address_or_quoted_key(
     seen = machine_identity("id", address, key)
     for _ in ("before its first run", "after it"):
         assert machines.may_use(ledger.document(MACHINE, "web1").body, seen, FILE, reported.claim) == proven
-        ledger.write(machines.recording_batch(ledger, {"web1": seen}))
+        ledger.write(machines.recording_transaction(ledger, {"web1": seen}))
     assert list(ledger.entries("web1")) == [FILE]
 
 
@@ -210,7 +210,7 @@ def test_entries_that_an_older_version_set_aside_come_back(ledger: Ledger) -> No
     [entry] = ledger.entries("web1").values()
     void = Document(VOID, "web1 one", [("path", *ledger.codec.entry(entry))])
     ledger.write(Transaction(remove=[entry], put=[void, Document(MACHINE, "web1", {"id": "two"})]))
-    ledger.write(machines.recording_batch(ledger, {"web1": machine_identity("one")}))
+    ledger.write(machines.recording_transaction(ledger, {"web1": machine_identity("one")}))
     assert list(ledger.entries("web1")) == [FILE]
 
 

@@ -126,12 +126,12 @@ def test_what_stops_a_prune(seen, inventory, warnings):
 
 def test_entries_are_set_aside_for_another_machine_and_come_back_once(local):
     def meet(seen, **options):
-        local.write(machines.recording_batch(local, {"web1": seen}, **options))
+        local.write(machines.recording_transaction(local, {"web1": seen}, **options))
         return machines.known_machines(local)["web1"]["id"], list(local.entries("web1")), len(local.documents(VOID))
 
     meet(machine())
     Writer(local, "run").write([with_claim(report("a", None, {}), binding="b")])
-    assert machines.recording_batch(local, {"web1": machine(), "of an older plan": {"id": "2"}}).put == []
+    assert machines.recording_transaction(local, {"web1": machine(), "of an older plan": {"id": "2"}}).put == []
     assert meet(machine(id="")) == meet(machine(id="2"), replaces=False) == ("1", [FILE], 0)
     assert meet(machine(id="2", binding="c")) == ("2", [], 1)
     assert meet(machine(id="3", binding="d")) == ("3", [], 1)

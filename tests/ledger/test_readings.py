@@ -3,7 +3,7 @@
 import pytest
 
 from pyplay.ledger.model import Claim, Key, LedgerEntry
-from pyplay.ledger.readings import Reading, changed_members, expected_state, unread_members
+from pyplay.ledger.readings import Reading, changed_files, expected_state, unread_paths
 from pyplay.ledger.store.sql import Ledger
 from pyplay.planning.drift.comparing import compare
 from pyplay.planning.drift.machine_state import MachineState
@@ -45,7 +45,7 @@ def test_a_reading_holds_until_pyplay_changes_the_attribute(recorded, found, rec
 )
 def test_only_the_managed_aspects_of_a_member_count(expected, states, is_changed, is_unread):
     manifest = {"/a": expected}
-    assert (bool(changed_members(manifest, states)), bool(unread_members(manifest, states))) == (is_changed, is_unread)
+    assert (bool(changed_files(manifest, states)), bool(unread_paths(manifest, states))) == (is_changed, is_unread)
 
 
 def compared(reading, watched=(), **found):

@@ -120,7 +120,7 @@ def test_an_intent_stays_open_until_it_is_observed(
 def test_the_entries_of_a_replaced_machine_wait_for_its_return(ledger: Ledger) -> None:
     Writer(ledger, "run").write([report("a", None, A)])
     for machine, expected in (("one", [FILE]), ("two", []), ("one", [FILE])):
-        ledger.write(machines.recording_batch(ledger, {"web1": machine_identity(machine)}))
+        ledger.write(machines.recording_transaction(ledger, {"web1": machine_identity(machine)}))
         assert list(ledger.entries("web1")) == expected
 
 
@@ -145,7 +145,7 @@ def test_surprises_about_machines(met: Any, expected: Any) -> None:
 def test_moves_are_seen_at_once_and_made_with_the_first_write(ledger: Ledger) -> None:
     new = Key("www", "path", "/srv/app.conf")
     Writer(ledger, "run").write([report("play > a", None, A), report("player", B, B, new, stack="other")])
-    ledger.write(machines.recording_batch(ledger, {"web1": machine_identity("1")}))
+    ledger.write(machines.recording_transaction(ledger, {"web1": machine_identity("1")}))
     names = [("host:web1", "host:web"), ("host:web", "host:www"), ("stack:site.yml", "stack:all.yml")]
     moves = [move_of(*pair) for pair in (*names, ("address:play", "address:game"), ("key:path:/etc", "key:path:/srv"))]
     view, serial = MovedLedger(ledger, moves), ledger.serial()

@@ -139,10 +139,10 @@ def test_the_first_change_of_a_run_has_what_an_undo_needs(local):
 
 def test_arguments_are_stored_with_the_first_report_that_has_them(local):
     made = replace(with_claim(report("a", A, A), arguments="digest"), blob=b"arguments")
-    assert Writer(local, "run").batch([made]).blobs == {"digest": b"arguments"}
-    assert Writer(local, "run").batch([report("a", A, A)]).blobs == {}
+    assert Writer(local, "run").transaction_for([made]).blobs == {"digest": b"arguments"}
+    assert Writer(local, "run").transaction_for([report("a", A, A)]).blobs == {}
     run(local, [made])
-    again = Writer(local, "later").batch([made])
+    again = Writer(local, "later").transaction_for([made])
     assert (again.blobs, again.put, again.changes) == ({}, [], [])
 
 

@@ -39,7 +39,7 @@ from pyplay.planning.remove.execute.outcomes import apply_probe, batch_of
 from pyplay.planning.remove.execute.removal_calls import RemovalCall
 from pyplay.planning.remove.execute.undo_module import arguments_for
 from pyplay.planning.remove.orphans.coverage import PlanCoverage
-from pyplay.planning.remove.orphans.in_scope import ScopeView
+from pyplay.planning.remove.orphans.in_scope import ScopeClaims
 from pyplay.planning.remove.orphans.trace import Trace
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
 from pyplay.planning.remove.replacements.replacing import choose_replacements
@@ -133,7 +133,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
         reads=ReadLog(),
     )
     remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, covers=bool, is_limited=False))
-    view = ScopeView(
+    view = ScopeClaims(
         PlanCoverage(remover, plan, "s", Trace(remover.project), Git(Path("/"), Path("/"))),
         "h",
         ["h"],

@@ -53,7 +53,9 @@ def test_a_newcomer_gets_nothing_and_a_leaver_who_returns_gets_all(lab: Any, app
     apply(["bob"], ["blue"])
     assert lab.exec(HOST, "id -u bob; id -G bob") == ids
     assert not lab.exec(HOST, "runuser -u bob -- cat /home/ann/.ssh/token /srv/red/deep/plan")
-    assert not lab.exec(HOST, "find /home/ann /srv/red /var/tmp/ann /var/spool/cron -user bob -o -group bob -o -group blue")
+    assert not lab.exec(
+        HOST, "find /home/ann /srv/red /var/tmp/ann /var/spool/cron -user bob -o -group bob -o -group blue"
+    )
     apply(["bob", "ann"], ["blue", "red"])
     assert lab.exec(HOST, STATE) == before
     assert not lab.exec(HOST, "ls /var/lib/pyplay/kept")

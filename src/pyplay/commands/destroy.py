@@ -77,7 +77,7 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
             probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
             probed = with_actions(with_all_handlers(probed) if request.only else naming_handlers(probed))
             selection = Selection(ledger, stack, request.only)
-            probed = selection.without_heirs(probed)
+            probed = selection.without_new_claims(probed)
             code = confirm(remover, _orphans(remover, stack, probed, notes), "destroy", ask=not auto_approve)
             if code is None:
                 code = _carry_out_destroy(remover, probed, stack, auto_approve=auto_approve)

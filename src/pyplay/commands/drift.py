@@ -27,7 +27,7 @@ from pyplay.planning.drift.comparing import compare, with_drift_accepted
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
-from pyplay.planning.record.hosts import settle_intents
+from pyplay.planning.record.hosts import resolve_intents
 from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import is_superseded, is_unwanted
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
@@ -87,7 +87,7 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     """
     stack = stack_of(project) if project.request.playbooks else project.request.stack
     hosts = {*select_names(project.inventory, ["all", CONTROLLER], limit=project.options.limit)}
-    settle_intents(project, ledger, hosts)
+    resolve_intents(project, ledger, hosts)
     scopes, not_in_inventory = _scopes_by_machine(ledger, stack, hosts, project.inventory.hosts)
     if not scopes:
         message = f"the ledger's workspace {ledger.workspace} has no entries for these hosts"
@@ -220,7 +220,7 @@ def _machine_report(
             if accepts:
                 user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
                 accepted = with_drift_accepted(ledger, entry, answer, comparison, transaction)
-                transaction.put.append(writer.credited(user, entry, accepted, transaction, changes=False))
+                transaction.put.append(writer.with_note_of_user(user, entry, accepted, transaction, changes=False))
         elif comparison.not_probed:
             report["not_probed"].append(_describe_resource(entry) | comparison.not_probed._asdict())
         else:

@@ -65,9 +65,9 @@ def _take_back(
     from pyplay.planning.remove.execute.remover import Remover  # noqa: PLC0415
     from pyplay.planning.remove.undo.undoing import RunUndo  # noqa: PLC0415
 
-    guard.hold(plain_mode())
+    guard.begin_undo(plain_mode())
     name, project = project.run_id, _for_undo(project)
-    console.write_note(f"Undoing run {name} on {join_names(sorted(guard.held))}, over the open connection.\n")
+    console.write_note(f"Undoing run {name} on {join_names(sorted(guard.undoing))}, over the open connection.\n")
     with Remembering() as history, closing(open_ledger(project)) as ledger:
         history.watch(project, console, "undo", ("undo", name))
         run, changes = check_can_be_undone(ledger, name, is_last=False), RunUndo(ledger, name, ledger.changes(name))

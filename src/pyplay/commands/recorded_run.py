@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.record.hosts import review_machines, settle_intents
+from pyplay.planning.record.hosts import resolve_intents, review_machines
 from pyplay.planning.record.opening import (
     open_ledger,
     project_of,
@@ -48,13 +48,13 @@ def run_recorded(
     with closing(open_ledger(project)) as ledger:
         stack = stack_of(project)
         join_stack(project, ledger, stack, project_of(project), is_plain=True)
-        settle_intents(project, ledger)
+        resolve_intents(project, ledger)
         recording = Recording(project, ledger, stack, "run")
         mode = partial(plain_mode, recording.recorder.ledger_view)
         code = run_playbooks(
             project, console, playbooks, zygote, mode=mode, observing=partial(_observing, recording), **options
         )
-        recording.recorder.taint_watchers()
+        recording.recorder.taint_triggered()
         recording.end(wants_all=True)
         review_machines(project, recording.recorder.earlier_machines or {}, recording.recorder.machines)
         return code

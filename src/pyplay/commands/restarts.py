@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 def repeat_restarts(remover: Remover, playbooks: Sequence[LoadedPlaybook], shown: Sequence[Removal]) -> list[Removal]:
     """Repeat the restarts on the held machines that still refuse the login. Return `shown` without those tasks."""
     guard, project = remover.guard, remover.project
-    if not (guard and guard.held and guard.restarts):
+    if not (guard and guard.undoing and guard.restarts):
         return list(shown)
     refusing = guard.refusing(set(guard.restarts.values()))
     repetition = _Repetition(remover, {task for task, machine in guard.restarts.items() if machine in refusing})

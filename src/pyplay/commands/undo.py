@@ -214,7 +214,7 @@ def _undo_removals(remover: Remover, changes: RunUndo, scopes: Iterable[str], *,
         decided = [removal for removal in decided if remover.covers(removal.claim)]
         removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
         objections = list(check_removals(removed, entries, "undo"))
-        if objections and remover.guard and remover.guard.held:  # a refusal would cost the login
+        if objections and remover.guard and remover.guard.undoing:  # a refusal would cost the login
             decided, objections = _sparing_protected(decided, entries), []
         removals += decided
         errors += objections

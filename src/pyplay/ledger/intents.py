@@ -133,7 +133,7 @@ def _resolve_run(ledger: Ledger, scope: str, observed: Mapping[Key, Attributes |
     intents = read(ledger, document)
     run_intents = [record for record in intents if record.entry.run == run and record.entry.key in observed]
     reports = list(_completed_changes(ledger, run_intents, entries, observed))
-    transaction = Writer(ledger, run).batch(reports)
+    transaction = Writer(ledger, run).transaction_for(reports)
     done = {report.key for report in reports}
     # The intent of a background job stays until its change is seen, since the job may still be running.
     closed = {id(record) for record in run_intents if record.entry.key in done or not record.entry.pending}

@@ -220,7 +220,7 @@ def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
     return {frozenset(names) for names in (*by_address.values(), *_names_by_machine(machines)) if len(names) > 1}
 
 
-def recording_batch(ledger: Ledger, machines: Mapping[str, Machine], *, replaces: bool = True) -> Transaction:
+def recording_transaction(ledger: Ledger, machines: Mapping[str, Machine], *, replaces: bool = True) -> Transaction:
     """Return the ledger writes that record these machine identities. A machine that is not proven is left out.
 
     If `replaces` is true and a machine was replaced, its entries are set aside. They are restored if the name refers to

@@ -20,12 +20,12 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import LedgerEntry
     from pyplay.ledger.resources.model import Attributes
 
-ASPECTS = ("type", "content", "owner", "group", "mode")
+FILE_ATTRIBUTES = ("type", "content", "owner", "group", "mode")
 """The attributes that a manifest has for each file, in this order. None stands for one that is not compared."""
 
-MemberState: TypeAlias = "list[str | None]"
+FileState: TypeAlias = "list[str | None]"
 """The state of one file of a tree: its values for those attributes."""
-Manifest: TypeAlias = "dict[str, MemberState]"
+Manifest: TypeAlias = "dict[str, FileState]"
 """The state of each file of a tree, by its path."""
 
 _NOTHING: Attributes = {}
@@ -97,26 +97,26 @@ def manifest_of(entry: LedgerEntry, content: Callable[[str], bytes | None]) -> M
     return None if stored is None else json.loads(stored)
 
 
-def changed_members(manifest: Manifest, states: Mapping[str, MemberState | None]) -> list[str]:
+def changed_files(manifest: Manifest, states: Mapping[str, FileState | None]) -> list[str]:
     """Return the paths whose present `states` differ from `manifest`. Those that could not be read do not count."""
     return sorted(path for path in manifest if path in states and _differs(manifest[path], states[path]))
 
 
-def unread_members(manifest: Manifest, states: Mapping[str, MemberState | None]) -> list[str]:
+def unread_paths(manifest: Manifest, states: Mapping[str, FileState | None]) -> list[str]:
     """Return the paths of `manifest` that could not be read in full."""
 
     def is_unread(path: str) -> bool:
         if path not in states:
             return True
         state = states[path]
-        content = ASPECTS.index("content")
+        content = FILE_ATTRIBUTES.index("content")
         return state is not None and state[content] is None and manifest[path][content] is not None
 
     return sorted(filter(is_unread, manifest))
 
 
-def _differs(expected: MemberState, state: MemberState | None) -> bool:
+def _differs(expected: FileState, state: FileState | None) -> bool:
     if state is None:
         # A task that only sets owners and modes does not ask for the file to exist.
-        return expected[ASPECTS.index("type")] is not None
+        return expected[FILE_ATTRIBUTES.index("type")] is not None
     return any(old is not None and new is not None and old != new for old, new in zip(expected, state, strict=True))

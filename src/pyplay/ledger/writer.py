@@ -128,14 +128,14 @@ class Writer:
         """Record `reports`, and the blobs with the `texts` of their files, in one transaction. Raises LedgerError."""
 
         def build_transaction() -> Transaction:
-            transaction = self.batch(reports)
+            transaction = self.transaction_for(reports)
             transaction.blobs.update(texts or {})
             return transaction
 
         if reports:
             update(self._ledger, build_transaction)
 
-    def batch(self, reports: Sequence[Report]) -> Transaction:
+    def transaction_for(self, reports: Sequence[Report]) -> Transaction:
         """Return the writes that record `reports`. Those of a machine that the ledger does not know are left out."""
         reports = admitted(self._ledger, reports)
         stored = self._read(reports)
@@ -226,7 +226,7 @@ class Writer:
         if resource.change is Change.CREATE and kind_of(entry.key.kind).is_container and not entry.is_hidden:
             path = PurePosixPath(entry.key.identity)
             self._created.update(Key(entry.key.scope, "path", str(each)) for each in (path, *path.parents[:-1]))
-        return self.credited(report.claim.limited_user, previous, entry, transaction, changes=resource.changes)
+        return self.with_note_of_user(report.claim.limited_user, previous, entry, transaction, changes=resource.changes)
 
     def _record_change(
         self, previous: LedgerEntry | None, entry: LedgerEntry, report: Report, transaction: Transaction
@@ -278,7 +278,7 @@ class Writer:
         if (former or previous.ended) and not has_become_secret:
             transaction.changes.append(record_of_claims(replace(previous, secret=entry.secret), former, self._run))
 
-    def credited(
+    def with_note_of_user(
         self, user: str, previous: LedgerEntry | None, entry: LedgerEntry, transaction: Transaction, *, changes: bool
     ) -> LedgerEntry:
         """Return `entry` with a note in its undo data that `user`, a `Claim.limited_user`, has reported its state.

@@ -14,7 +14,7 @@ from resource_cases import ACCESS, BUILDER, Machine
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.declarations import Declaration, Declarations
-from pyplay.ledger.resources.entries import BadEntryError, resources_of
+from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.planning.calls.examine import Terms, examine
 from pyplay.planning.model.steps import Call
 
@@ -88,7 +88,7 @@ def test_only_an_unchanged_call_with_permission_may_send_the_short_answer(
 @pytest.mark.long
 @given(st.sampled_from([*ENTRY, "needs", "reads", "moving", "endpoint"]), VALUES)
 def test_any_field_is_read_or_refused(key: str, value: Any) -> None:
-    with contextlib.suppress(BadEntryError):
+    with contextlib.suppress(BadResourceError):
         resources_of([ENTRY | {key: value}])
 
 
@@ -96,7 +96,7 @@ def test_any_field_is_read_or_refused(key: str, value: Any) -> None:
 def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
     desired = Declaration(kind="note", identity=["name"]).desired_resources({"name": "a"})
     answers.check_declared(resources_of([ENTRY]), desired)
-    with pytest.raises(BadEntryError):
+    with pytest.raises(BadResourceError):
         answers.check_declared(resources_of([ENTRY | lie]), desired)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.ledger.resources.entries import BadEntryError, resources_of
+from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.planning.model.forecast import Effect, Forecast
 
 
@@ -30,7 +30,7 @@ REPORTS = {
 @pytest.mark.parametrize("reason", REPORTS)
 def test_a_costly_report_is_refused(reason: str) -> None:
     count, entry = REPORTS[reason]
-    with pytest.raises(BadEntryError, match=reason):
+    with pytest.raises(BadResourceError, match=reason):
         resources_of(list(map(entry, range(count))))
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pyplay.ledger.resources.entries import BadEntryError, mapping_of, resources_of
+from pyplay.ledger.resources.entries import BadResourceError, mapping_of, resources_of
 
 ENTRY = {"kind": "path", "id": "/a", "change": "update", "before": {"mode": "1"}, "after": {"mode": "2"}}
 
@@ -23,7 +23,7 @@ def with_value(value):
 ])  # fmt: skip
 def test_each_limit_is_reached_but_not_passed(longest, make):
     assert len(resources_of([ENTRY | make(longest)])) == 1
-    with pytest.raises(BadEntryError):
+    with pytest.raises(BadResourceError):
         resources_of([ENTRY | make(longest + 1)])
 
 
@@ -35,13 +35,13 @@ def test_each_limit_is_reached_but_not_passed(longest, make):
     {"needs": ["ab"]}, {"needs": [["path"]]}, {"needs": [["path", "relative"]]},
 ], ids=str)  # fmt: skip
 def test_a_malformed_entry_is_refused(fields):
-    with pytest.raises(BadEntryError):
+    with pytest.raises(BadResourceError):
         resources_of([ENTRY | fields])
 
 
 @pytest.mark.parametrize("entries", [None, {}, ["text"], [ENTRY] * 25_001])
 def test_a_report_is_a_list_of_mappings(entries):
-    with pytest.raises(BadEntryError):
+    with pytest.raises(BadResourceError):
         resources_of(entries)
 
 

@@ -304,7 +304,7 @@ def test_a_host_that_has_failed_in_the_plan_contradicts_nothing(host, status, ha
 @pytest.mark.parametrize(("watches", "verdict", "is_reached"), [([1], "none", True), ([], "none", False), ([1], "failure", False)])  # fmt: skip
 def test_which_watchers_have_been_decided(watches, verdict, is_reached):
     applier = after(applier_of(), result(step(KEPT, lifecycle={WATCHES: watches}, verdict=verdict)))
-    assert applier.reached_watchers == ({("h", "path", "/a")} if is_reached else set())
+    assert applier.reached_with_triggers == ({("h", "path", "/a")} if is_reached else set())
 
 
 OTHERWISE = step(resource(OLD, {"content": "3"}), name="written")

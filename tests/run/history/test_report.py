@@ -155,6 +155,8 @@ def test_the_tiles_of_the_fleet_add_up_and_names_stay_whole(state, open_report) 
     page = open_report("-i", f"{long_name},db", "--format", "html", command=["status"])
     assert page.locator("#state option").all_inner_texts() == ["any", "failed", "pending", "ok"]
     assert page.inner_text("#totals").split() == ["2", "hosts", "1", "failed", "1", "ok"]
-    count_lines = "cell => { const text = new Range(); text.selectNode(cell.firstChild); return text.getClientRects().length }"
+    count_lines = (
+        "cell => { const text = new Range(); text.selectNode(cell.firstChild); return text.getClientRects().length }"
+    )
     page.set_viewport_size({"width": 700, "height": 600})
     assert page.locator("#fleet td", has_text=long_name).evaluate(count_lines) == 1

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.base.source.shapes import is_scope_name
-from pyplay.ledger.resources.entries import BadEntryError
+from pyplay.ledger.resources.entries import BadResourceError
 from pyplay.ledger.resources.model import DIGESTS, Change
 
 if TYPE_CHECKING:
@@ -23,29 +23,29 @@ _IMPLIED_KINDS = ("path", "group")  # any module may affect these, such as a new
 
 
 def check_consistent(resources: Sequence[Resource], result: ResultView, endpoint: str) -> None:
-    """Raise BadEntryError unless `resources` agree with the module's `result` and belong to the call's `endpoint`."""
+    """Raise BadResourceError unless `resources` agree with the call's `result` and belong to its `endpoint`."""
     for resource in resources:
         if resource.changes and not result.get("changed") and not result.get("failed"):
-            raise BadEntryError("one of them changes, but the result says 'changed: false'")
+            raise BadResourceError("one of them changes, but the result says 'changed: false'")
         if resource.endpoint != endpoint:
-            raise BadEntryError("one of them has an endpoint that the task does not name")
+            raise BadResourceError("one of them has an endpoint that the task does not name")
 
 
 def check_kinds(resources: Sequence[Resource], kind: str) -> None:
-    """Raise BadEntryError if the module reports a kind of resource that it does not manage.
+    """Raise BadResourceError if the module reports a kind of resource that it does not manage.
 
     `kind` is the kind that the module manages, or "" if it manages nothing. Any kind may be reported as a read.
     """
     allowed = (kind, *_IMPLIED_KINDS) if kind else ()
     if any(resource.id.kind not in allowed and resource.change is not Change.READ for resource in resources):
-        raise BadEntryError("one of them is of a kind that the module does not manage")
+        raise BadResourceError("one of them is of a kind that the module does not manage")
 
 
 def check_declared(resources: Sequence[Resource], desired: DesiredResources) -> None:
-    """Raise BadEntryError unless `resources` are the ones that a third-party module's arguments name."""
+    """Raise BadResourceError unless `resources` are the ones that a third-party module's arguments name."""
     check_kinds(resources, desired.kind)
     if desired.endpoint and not is_scope_name(desired.endpoint):
-        raise BadEntryError("their endpoint is not a valid name")
+        raise BadResourceError("their endpoint is not a valid name")
     names = {*desired.names, desired.file or None}
     for resource in resources:
         name = resource.id.identity.partition("#")[2] if desired.file else resource.id.identity
@@ -53,11 +53,11 @@ def check_declared(resources: Sequence[Resource], desired: DesiredResources) -> 
         is_shared = desired.endpoint and resource.change is not Change.READ
         must_be_named = is_shared or (resource.id.kind == desired.kind != "path" and not resource.implied)
         if must_be_named and (resource.id.kind != desired.kind or name not in names):
-            raise BadEntryError("one of them is not named by the task")
+            raise BadResourceError("one of them is not named by the task")
 
 
 def check_unaltered(resources: Sequence[Resource], args: ModuleOptions) -> None:
-    """Raise BadEntryError if an attribute's new value differs from the option of the same name."""
+    """Raise BadResourceError if an attribute's new value differs from the option of the same name."""
     for resource in resources:
         if not resource.changes or resource.implied:
             continue
@@ -65,4 +65,4 @@ def check_unaltered(resources: Sequence[Resource], args: ModuleOptions) -> None:
             requested = args.get(name)
             comparable = type(requested) is type(value) or (isinstance(requested, str) and isinstance(value, str))
             if comparable and requested != value and name not in (*DIGESTS, *resource.moving):
-                raise BadEntryError(f"the attribute '{name}' does not match the option's value")
+                raise BadResourceError(f"the attribute '{name}' does not match the option's value")

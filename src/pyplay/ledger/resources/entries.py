@@ -40,7 +40,7 @@ _VALID_EXISTENCE = {  # for each change, the valid pairs of (exists before, exis
 _CHANGES = {change.value: change for change in Change}
 
 
-class BadEntryError(ValueError):
+class BadResourceError(ValueError):
     """A host's list of resources is invalid. The message never quotes data from the host."""
 
 
@@ -58,12 +58,12 @@ def mapping_of(resource: Resource) -> dict[str, Any]:
 
 
 def resources_of(mappings: object) -> tuple[Resource, ...]:
-    """Return the resources that a host has sent. Raises BadEntryError."""
+    """Return the resources that a host has sent. Raises BadResourceError."""
     if not is_list(mappings) or len(mappings) > _MAX_RESOURCES:
-        raise BadEntryError(f"they must be a list of at most {_MAX_RESOURCES}")
+        raise BadResourceError(f"they must be a list of at most {_MAX_RESOURCES}")
     resources = tuple(map(_resource, mappings))
     if reason := exceeded_bound(resources):
-        raise BadEntryError(reason)
+        raise BadResourceError(reason)
     return resources
 
 
@@ -74,14 +74,14 @@ def is_name(value: object) -> bool:
 
 def _resource(fields: Any) -> Resource:
     if not is_map(fields):
-        raise BadEntryError("each must be a mapping")
+        raise BadResourceError("each must be a mapping")
     change = fields.get("change")
     before = _attributes(fields.get("before"))
     after = before if fields.get("after") == before else _attributes(fields.get("after"))
     if not isinstance(change, str) or change not in _VALID_EXISTENCE:
-        raise BadEntryError(f"'change' must be one of {', '.join(_VALID_EXISTENCE)}")
+        raise BadResourceError(f"'change' must be one of {', '.join(_VALID_EXISTENCE)}")
     if (before is not None, after is not None) not in _VALID_EXISTENCE[change]:
-        raise BadEntryError(f"'before' and 'after' do not match the change '{change}'")
+        raise BadResourceError(f"'before' and 'after' do not match the change '{change}'")
     lists: dict[str, Any] = {name: _list(fields[name], validate) for name, validate in _LISTS.items() if name in fields}
     return Resource(
         id=_resource_id(fields.get("kind"), fields.get("id")),
@@ -103,19 +103,19 @@ def _resource(fields: Any) -> Resource:
 
 def _path_digests(value: Any) -> str:
     if not isinstance(value, str) or len(value) > _MAX_RESOURCES * 20:
-        raise BadEntryError("'members' must be a string of digests")
+        raise BadResourceError("'members' must be a string of digests")
     return value
 
 
 def _listing(value: Any) -> str:
     if not isinstance(value, str) or len(value) > _MAX_LISTING:
-        raise BadEntryError(f"'listing' must be a string of at most {_MAX_LISTING} characters")
+        raise BadResourceError(f"'listing' must be a string of at most {_MAX_LISTING} characters")
     return value
 
 
 def _list(value: Any, validate_item: Callable[[Any], Any]) -> tuple[Any, ...]:
     if not is_list(value) or len(value) > _MAX_ITEMS:
-        raise BadEntryError(f"expected a list of at most {_MAX_ITEMS} items")
+        raise BadResourceError(f"expected a list of at most {_MAX_ITEMS} items")
     return tuple(map(validate_item, value))
 
 
@@ -123,7 +123,7 @@ def _attributes(value: Any) -> dict[str, Any] | None:
     if value is None:
         return None
     if not is_map(value) or len(value) > _MAX_ATTRIBUTES:
-        raise BadEntryError(f"'before' and 'after' must be null or mappings of at most {_MAX_ATTRIBUTES} attributes")
+        raise BadResourceError(f"'before' and 'after' must be null or mappings of at most {_MAX_ATTRIBUTES} attributes")
     _check_names(*value)
     return {
         name: attribute if attribute.__class__ is str and len(attribute) <= _MAX_TEXT else _attribute(attribute)
@@ -147,7 +147,7 @@ def _scalar(value: Any) -> Any:
     else:
         is_valid = value is None or (isinstance(value, (int, float)) and abs(value) < 1 << 64)
     if not is_valid:
-        raise BadEntryError(
+        raise BadResourceError(
             f"an attribute must be a number, a string of up to {_MAX_TEXT} characters, or a list of them"
         )
     return value
@@ -155,25 +155,25 @@ def _scalar(value: Any) -> Any:
 
 def _name(value: Any) -> str:
     if not is_name(value):
-        raise BadEntryError("names of kinds and attributes may contain only letters, digits and underscores")
+        raise BadResourceError("names of kinds and attributes may contain only letters, digits and underscores")
     return value
 
 
 def _text(value: Any) -> str:
     if not isinstance(value, str) or not 0 < len(value) <= _MAX_TEXT or "\0" in value:
-        raise BadEntryError(f"an identity or a path must be a string of 1 to {_MAX_TEXT} characters")
+        raise BadResourceError(f"an identity or a path must be a string of 1 to {_MAX_TEXT} characters")
     return value
 
 
 def _path(value: Any) -> str:
     if _text(value)[0] != "/":
-        raise BadEntryError("paths must be absolute")
+        raise BadResourceError("paths must be absolute")
     return value
 
 
 def _id(pair: Any) -> ResourceId:
     if not is_list(pair) or len(pair) != 2:
-        raise BadEntryError("a reference to a resource needs its kind and its identity")
+        raise BadResourceError("a reference to a resource needs its kind and its identity")
     return _resource_id(*pair)
 
 

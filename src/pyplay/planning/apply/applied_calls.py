@@ -131,7 +131,7 @@ class AppliedCalls:
 
     def strict_lines(self, step: Step) -> list[str]:
         """Return a line that says so, if the host stops at `step` only because of the playbook and `--strict`."""
-        if self._apply_options.strict and self._approvals.is_own_work(self._item.host, step):
+        if self._apply_options.strict and self._approvals.may_be_caused_by_playbook(self._item.host, step):
             return [CAUSED_BY_PLAYBOOK]
         return []
 

@@ -169,7 +169,7 @@ class AppliedItem:
         is_in_waiting_block = self._approvals.awaits(self._item.host, self._item.task.attempt)
         if (
             is_in_waiting_block
-            or self._approvals.is_own_work(self._item.host, step)
+            or self._approvals.may_be_caused_by_playbook(self._item.host, step)
             or await self._changes_by_itself(step, reread)
         ):
             reread = replace(reread, read=reread.read._replace(is_caused_by_playbook=True))
@@ -207,8 +207,8 @@ class AppliedItem:
     async def _mark_replaced_as_changed(self, proceed: RunAction, call: ActionCall) -> Result:
         """Run the action. If it replaces its resource, it counts as changed whatever the module says."""
         answer = await proceed(call)
-        is_renewed = self._rules is not None and self._rules.is_renewed
-        return {**answer, "changed": True} if is_renewed and not answer.get("failed") else answer
+        is_recreated = self._rules is not None and self._rules.is_recreated
+        return {**answer, "changed": True} if is_recreated and not answer.get("failed") else answer
 
     async def _act(self, proceed: RunAction, call: ActionCall) -> Result:
         """Find the item's step, and run the action as far as the step asks for it."""
@@ -301,7 +301,7 @@ class AppliedItem:
         if removed.status is not Status.DONE:
             raise ActionRefused(removed.reason)
         self._calls.settled = False  # the plan saw the host before this removal
-        return after_removal(step) if rules.is_renewed else step
+        return after_removal(step) if rules.is_recreated else step
 
     async def _check_transfer(self, call: ActionCall, step: Step) -> None:
         """Note what rsync is about to do. Raises HaltError if `step` does not allow that."""
@@ -378,7 +378,9 @@ class AppliedItem:
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         is_strict = self._apply_options.strict
-        self._calls.may_be_changed_by_playbook = not is_strict and self._approvals.is_own_work(self._item.host, step)
+        self._calls.may_be_changed_by_playbook = not is_strict and self._approvals.may_be_caused_by_playbook(
+            self._item.host, step
+        )
         self._calls.settled = is_strict or (step.settled and not self._calls.may_be_changed_by_playbook)
         if step.lifecycle and any(is_removed_by_force(step, resource) for resource in step.resources):
             self._calls.settled = False  # `force_destroy` removes a path whatever it holds by now
@@ -461,7 +463,7 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
         for text in removed.complaints:
             item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
     if removed is None or removed.status is Status.DONE:
-        rules.is_renewed = replacement.forced  # the same resource is made anew, and not one with another name
+        rules.is_recreated = replacement.forced  # the same resource is made anew, and not one with another name
         recorder.replacement = replace(replacement, sure=True)  # it no longer depends on a trigger
     return removed
 

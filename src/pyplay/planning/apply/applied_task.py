@@ -134,7 +134,7 @@ class AppliedTask(TaskHooks):
         deviation = self._deviations.find(items, checks.hides_values) if self._deviations else None
         if not deviation:
             return []
-        is_play_planned = checks.approvals.binds(self._run.host, self._run.play.address)
+        is_play_planned = checks.approvals.covers_play(self._run.host, self._run.play.address)
         if not is_play_planned or checks.may_differ():
             return []
         return deviation.lines + checks.causes(volatile=deviation.by_condition)

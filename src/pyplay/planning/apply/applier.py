@@ -46,7 +46,7 @@ from pyplay.planning.record.trigger_history import TriggerHistory
 from pyplay.planning.render.contradictions import halting_result
 from pyplay.planning.render.document import HIDDEN
 from pyplay.planning.render.plan_text import pluralize
-from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
+from pyplay.planning.snapshot.replay_keys import ReplayOnly, UnrecordedQuestion
 from pyplay.scheduler.context import Observer
 from pyplay.tasks.contract.messages import TaskResult
 
@@ -112,7 +112,7 @@ class Applier(Observer):
         self.unplanned = UnplannedTasks(plan)
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.answers: dict[tuple[str, str], object] = {}
-        self.reached_watchers: set[Key] = set()  # the resources whose `replace_triggered_by` has been evaluated
+        self.reached_with_triggers: set[Key] = set()  # the resources whose `replace_triggered_by` has been evaluated
 
         # For the summary.
         self.changes: Counter[Change] = Counter()
@@ -184,7 +184,7 @@ class Applier(Observer):
         approvals = self._approvals
         if (
             VERSIONS not in self._store.used  # every read so far has found what the plan found
-            or not approvals.binds(host, play.address)
+            or not approvals.covers_play(host, play.address)
             or approvals.own_steps(host, task.address, WHOLE_TASK)  # a meta task has a step only if it is undecided
             or self.unplanned.may_deviate(task, host)
         ):
@@ -238,7 +238,7 @@ class Applier(Observer):
             self.replacing.result_received(task, result)
         for step in steps_of(result):
             if step.lifecycle.get(WATCHES) and step.verdict is not Verdict.FAILURE:
-                self.reached_watchers.update(key_of(result.host, step, resource) for resource in step.managed)
+                self.reached_with_triggers.update(key_of(result.host, step, resource) for resource in step.managed)
         self._note_unshown_changes(task, result)
         self._count_steps(task, result)
 
@@ -397,7 +397,7 @@ def _is_failed_trigger(task: Task, step: Step) -> bool:
 
 def _evaluate_when(templar: Templar, task: Task, view: View) -> ConditionResult:
     """Evaluate the `when` of `task` with the plan's values or those just read, without running any lookup again."""
-    with Rehearsal(), viewing(view):
+    with ReplayOnly(), viewing(view):
         return templar.check(task.when)
 
 

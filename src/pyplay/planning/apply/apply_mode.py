@@ -2,7 +2,7 @@
 
 - An ordinary task runs as an `AppliedTask`, which stops the host if it would not do what the plan showed.
 - A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw (`comparing`).
-- An `OpenEndedRound` says that the host has tasks which the plan could not predict. If this task is one of them, or
+- An `UncheckedRound` says that the host has tasks which the plan could not predict. If this task is one of them, or
   reads their variables, it runs without the checks (`unplanned`).
 
 `begin` gets each round first, and keeps those two kinds for `task_run`.
@@ -23,7 +23,7 @@ from pyplay.planning.apply.unplanned import PlanExemption, note_result
 from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.snapshot.assumed_sources import is_record_outdated
 from pyplay.tasks.contract.comparison import ComparisonRound
-from pyplay.tasks.contract.uncertainty import OpenEndedRound
+from pyplay.tasks.contract.uncertainty import UncheckedRound
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 
@@ -51,7 +51,7 @@ class ApplyMode(RunMode):
         self.ledger_view = ledger_view
         # The rounds that `begin` keeps for `task_run`, by host and task id.
         self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
-        self._open_ended_rounds: dict[tuple[str, int], OpenEndedRound] = {}
+        self._open_ended_rounds: dict[tuple[str, int], UncheckedRound] = {}
 
     @cached_property
     def _approvals(self) -> Approvals:
@@ -84,7 +84,7 @@ class ApplyMode(RunMode):
         """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""
         if isinstance(work, ComparisonRound):
             self._comparisons[work.hosts[0], work.task_id] = work
-        elif isinstance(work, OpenEndedRound):
+        elif isinstance(work, UncheckedRound):
             self._open_ended_rounds.update({(host, work.task_id): work for host in work.hosts})
 
     @cached_property

@@ -135,7 +135,7 @@ def apply_plan(
             if recording is not None and not applier.may_have_acted:
                 recording.release_plan()
             elif recording is not None:
-                recording.recorder.taint_watchers(applier.reached_watchers)
+                recording.recorder.taint_triggered(applier.reached_with_triggers)
             raise
 
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
@@ -216,7 +216,7 @@ def _outcome_of_tasks(applier: Applier, progress: ApplyProgress, code: int, retr
         failed=progress.failures.hosts,
         incomplete=[host for host in others if applier.plan.orphans.has_work and applier.has_missed_changes(host)],
         failed_handlers={host: dict(progress.of(host)) for host in retried},
-        on_mended=progress.mended,
+        on_handlers_succeeded=progress.mended,
         answers=applier.answers,
     )
 
@@ -237,7 +237,7 @@ def _end_recording(
         outcome = replace(outcome, code=code)
     code = prune(pruner, playbooks, recording, applier.plan.orphans, outcome)
     # The rest comes last, because a removal refuses an entry that has changed since the plan.
-    recording.recorder.taint_watchers(applier.reached_watchers)
+    recording.recorder.taint_triggered(applier.reached_with_triggers)
     if _has_removals(applier.plan) and code != INTERRUPTED:
         reading.read_after_removals([*replacer.done, *pruner.done], pruner.guard)
     for note in reading.record():

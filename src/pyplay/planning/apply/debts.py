@@ -26,7 +26,7 @@ from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.runs import amend
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.attachments import reads_of, steps_of
-from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units, tasks_to_load
+from pyplay.planning.record.debts import end_unit_debts, load_debt, loaded_tasks, tasks_to_load
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.run.history.owed import Debt, Owing
 from pyplay.run.resume.pending_handlers import task_key
@@ -98,7 +98,7 @@ class ApplyDebts:
             for debt in self._record.debts(host):
                 if debt.kind is not Owing.UNIT:
                     self._settle(host, debt)
-        settle_units(self._project, self._recording.ledger, self._record, finished)
+        end_unit_debts(self._project, self._recording.ledger, self._record, finished)
         self._record.tell_debts(self._plan.hosts)
 
     def _name_of(self, task: Task) -> str:

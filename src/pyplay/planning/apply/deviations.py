@@ -34,7 +34,7 @@ from pyplay.planning.model.values import differences, is_known, to_stored
 from pyplay.planning.record.item_recorder import contacts_host, replay_key_name
 from pyplay.planning.render.arguments import SUBJECTS
 from pyplay.planning.render.plan_text import pluralize
-from pyplay.planning.snapshot.replay_keys import Rehearsal, UnrecordedQuestion
+from pyplay.planning.snapshot.replay_keys import ReplayOnly, UnrecordedQuestion
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.keywords import FalseCondition, delegate_of, first_false
 from pyplay.tasks.loops import evaluate_loop, has_loop
@@ -159,7 +159,7 @@ class DeviationCheck:
 
     def _evaluate(self, view: View, position: int | None, evaluate: Callable[[], T]) -> T | _NoValue:
         """Call `evaluate` with the variables of `view`, and the lookup results that the plan has for `position`."""
-        replay_key = Rehearsal(replay_key_name(self._task, self._host, position), self._base.environment.state)
+        replay_key = ReplayOnly(replay_key_name(self._task, self._host, position), self._base.environment.state)
         try:
             with replay_key, viewing(view):
                 return evaluate()

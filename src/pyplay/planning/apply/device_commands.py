@@ -31,7 +31,7 @@ from pyplay.planning.model.steps import Verdict
 from pyplay.planning.predict.probes import content_diffs
 from pyplay.planning.record.item_recorder import contacts_host
 from pyplay.planning.render.contradictions import halting_result
-from pyplay.planning.snapshot.reserve import plugin_source
+from pyplay.planning.snapshot.extra_files import plugin_source
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, MAY_SAVE, REPLACED, REQUESTS
 from pyplay.tasks.item_outcome import HaltError
@@ -69,7 +69,7 @@ def _has_prediction(step: Step) -> bool:
 
 def _is_shown_as_work(step: Step) -> bool:
     """Whether the plan has told its reader that `step` may send more than reads."""
-    is_left_out = step.harmless or step.is_quiet
+    is_left_out = step.harmless or step.is_only_counted
     return not is_left_out and step.verdict not in (Verdict.NONE, Verdict.READ, Verdict.FAILURE)
 
 

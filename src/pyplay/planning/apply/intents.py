@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, cast
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
-from pyplay.ledger.machines import recording_batch
+from pyplay.ledger.machines import recording_transaction
 from pyplay.ledger.resources.model import Resource, text_digest
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.steps import Call, Step, Verdict
@@ -158,7 +158,7 @@ def _announce(ledger_view: LedgerView, recorder: ItemRecorder, step: Step) -> Aw
     machine = step.scope or host
     # The controller records a machine when it gets the task's result. After a crash it never would, so do that now.
     for identity in ledger_view.machines.unreported.get(machine, ()):
-        update(ledger, partial(recording_batch, ledger, {machine: identity}, replaces=False))
+        update(ledger, partial(recording_transaction, ledger, {machine: identity}, replaces=False))
     reports = ledger_view.reports_of(host, step)
     ledger_view.note_intents(host, step.address, reports)
     return ledger_view.intent_writer.add(reports)

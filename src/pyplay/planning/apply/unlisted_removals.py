@@ -73,7 +73,7 @@ class RemovalCheck:
         """Whether the plan has listed the item with all its arguments, and so has named what it removes."""
         item = recorder.item
         steps = self._approvals.candidates(item.host, item.task.address, recorder.position)
-        listed = (step.arguments for step in steps if step.arguments is not None and not step.is_quiet)
+        listed = (step.arguments for step in steps if step.arguments is not None and not step.is_only_counted)
         return any(is_known(args) and not differences(args, to_stored(item.arguments or {})) for args in listed)
 
     def _listed_for(self, host: str) -> set[Key]:

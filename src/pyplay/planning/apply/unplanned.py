@@ -13,7 +13,7 @@ variables they set. All other tasks on the host are still checked, and so are al
 `device_commands`).
 
 `UnplannedTasks` tracks those tasks and variables in the controller, and sends them to the worker in an
-`OpenEndedRound`. There, `PlanExemption` decides about one task.
+`UncheckedRound`. There, `PlanExemption` decides about one task.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from pyplay.language.variables.read_watch import watched
 from pyplay.planning.record.attachments import steps_of
 from pyplay.planning.snapshot.assumed_sources import is_other_result, was_rewritten
 from pyplay.scheduler.state import Frame, HostState, Phase
-from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, OpenEndedRound
+from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Generator, Iterator, Sequence
@@ -81,7 +81,7 @@ class UnplannedTasks:
             self._variables[host] = self._variables.get(host, frozenset[str]()).union(names)
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Split `rounds`, so that each host with unchecked tasks gets its own `OpenEndedRound`."""
+        """Split `rounds`, so that each host with unchecked tasks gets its own `UncheckedRound`."""
         if task.attempt is not None and task.attempt.is_repeated:
             self._add_variables([host for work in rounds for host in work.hosts], ())
         if not self._prefixes:
@@ -92,13 +92,13 @@ class UnplannedTasks:
         others = tuple(host for host in work.hosts if host not in self._prefixes)
         if others:
             if self._in_hostvars:
-                yield OpenEndedRound(task.id, others, work.position, unplanned=False, variables=self._in_hostvars)
+                yield UncheckedRound(task.id, others, work.position, unplanned=False, variables=self._in_hostvars)
             else:
                 yield replace(work, hosts=others)
         for host in work.hosts:
             if host in self._prefixes:
                 variables = self._in_hostvars.union(self._variables.get(host, ()))
-                yield OpenEndedRound(task.id, (host,), work.position, self._is_unplanned(task, host), variables)
+                yield UncheckedRound(task.id, (host,), work.position, self._is_unplanned(task, host), variables)
 
     def _is_unplanned(self, task: Task, host: str) -> bool:
         if task.attempt is not None and task.attempt.is_repeated and (host, task.address) in self._attempted:

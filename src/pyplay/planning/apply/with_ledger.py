@@ -24,7 +24,7 @@ from pyplay.ledger.store.trimming import trim
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import tasks_to_load
-from pyplay.planning.record.hosts import hosts_of, settle_intents
+from pyplay.planning.record.hosts import hosts_of, resolve_intents
 from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
@@ -94,7 +94,7 @@ class ApplyRecording(Recording):
         address or the host key) and an unchanged machine id. An unproven one gets no intents; see `ledger.machines`.
         """
         self.recorder.ledger_view.planned_machines = basis.machines
-        update(self.ledger, lambda: machines.recording_batch(self.ledger, basis.machines))
+        update(self.ledger, lambda: machines.recording_transaction(self.ledger, basis.machines))
 
 
 @contextmanager
@@ -120,7 +120,7 @@ def record_apply(
         # Find out what a crashed apply has left behind. Planning has done so, too, and if the hosts have been locked
         # ever since, no other apply can have crashed on them.
         if locks is None:
-            settle_intents(project, ledger)
+            resolve_intents(project, ledger)
         _refuse_stale(_why_stale(project, plan, ledger, fingerprint), "nothing was applied")
 
         owner = plan.ledger.project if plan.ledger else project_of(project)

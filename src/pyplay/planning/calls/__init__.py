@@ -5,7 +5,7 @@ Suppose that an apply creates the user `bob` on web1, and that a prune removes h
 1. `examine` sends the module with the code that reports resources. `protocol` has the keys that both sides use.
 2. `routes` notes which machine has answered, and that the call ran with `become`.
 3. `secrecy` decides that the ledger must encrypt the argument `password`.
-4. Before the connection is closed, `login_guard` checks that a new login still works. `held_runs` keeps the workers
+4. Before the connection is closed, `login_guard` checks that a new login still works. `lasting_runs` keeps the workers
    for that.
 5. The prune has no task for bob. `direct_calls` runs a play with one dummy task, and `direct_mode` makes the recorded
    call with `state: absent` instead of that task, once it has identified the machine.

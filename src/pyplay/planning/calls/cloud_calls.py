@@ -26,7 +26,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.resources.cloud import ById, texts_at, value_at
 from pyplay.ledger.resources.declarations import has_any_value
-from pyplay.ledger.resources.entries import BadEntryError, resources_of
+from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.planning.calls.protocol import CANDIDATES, CERTAIN, IDS
@@ -348,7 +348,7 @@ class CloudCall:
         """Return `finding` with `mappings` as its resources. An invalid one fails the call."""
         try:
             resources = resources_of(mappings)
-        except BadEntryError as error:
+        except BadResourceError as error:
             finding.result.update(failed=True, msg=f"the module reported invalid resources: {error}")
             return finding
         return replace(finding, resources=resources, ids=tuple(self._before))

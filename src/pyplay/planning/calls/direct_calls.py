@@ -69,7 +69,7 @@ def call_hosts(
 
     Raises AuthorError as a run does, and KeyboardInterrupt.
     """
-    if guard is not None and guard.held:
+    if guard is not None and guard.undoing:
         return _call_locked_out(guard, direct_calls, on_answer)
     by_executor: dict[str, dict[str, DirectCall]] = {}
     for name, call in direct_calls.items():

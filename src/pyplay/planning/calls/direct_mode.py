@@ -171,7 +171,7 @@ class DirectAccess:
         self._identified: dict[str, Mapping[str, Any]] = {}  # by route
         self._host_keys: dict[str, HostKey | None] = {}  # see `_DirectGate`
         self.keeps_login = False  # set once a new login or sudo may be refused
-        self.is_held = False  # whether the machine refuses new logins, so that only the open Runners reach it
+        self.is_locked_out = False  # whether the machine refuses new logins, so that only the open Runners reach it
         self._login: dict[str, str] = {}  # the connection variables to use unless a route sets them
         self._refuses_root = False  # see `identify_to_read`
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
@@ -197,7 +197,7 @@ class DirectAccess:
         access = DirectAccess(self._context, self._task, self._host, machine)
         destinations = self.probing({}).access.visits.of(machine)
         first = next(iter(destinations)).connection
-        access.is_held = True
+        access.is_locked_out = True
         access._login = {"ansible_connection": first.kind}
         if first.user:
             access._login["ansible_user"] = first.user

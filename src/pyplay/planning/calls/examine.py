@@ -20,7 +20,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import SENT_FILES
 from pyplay.ledger.resources import answers
-from pyplay.ledger.resources.entries import BadEntryError, mapping_of, resources_of
+from pyplay.ledger.resources.entries import BadResourceError, mapping_of, resources_of
 from pyplay.planning.calls.protocol import (
     AS_APPROVED,
     CONTRADICTED,
@@ -114,7 +114,7 @@ class _Unchanged(NamedTuple):
             validate = cast("Check", self.shared.check)
             try:
                 resources = validate(resources_of(self.mappings), result)
-            except BadEntryError:
+            except BadResourceError:
                 return None
         if terms.predicted and not _keeps_paths(terms.predicted.values(), resources):
             return None
@@ -316,7 +316,7 @@ class _Examiner:
         approved = self._terms.approved if is_as_approved else None  # the plan has validated its resources
         try:
             resources = approved.resources if approved else self._validate(resources_of(reported), result)
-        except BadEntryError as error:
+        except BadResourceError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure = bool(result.pop(UNSURE, False))
@@ -336,7 +336,7 @@ class _Examiner:
         )
 
     def _validate(self, resources: tuple[Resource, ...], result: ResultView) -> tuple[Resource, ...]:
-        """Return `resources` after checking that the module may report them. Raises BadEntryError if it may not."""
+        """Return `resources` after checking that the module may report them. Raises BadResourceError if it may not."""
         if self._builtin == JOB_STATUS:
             if validate_job := self._terms.job:
                 return validate_job(resources, result)

@@ -7,7 +7,8 @@ that change machines go through a `LoginGuard`:
 2. Before the run closes the connection to such a machine, it tries a new login (`check`; see `tasks.login_check`).
 3. If that is refused, it warns or asks the user. If the change is to be undone, the machine goes into `locked_out`, and
    the workers stay.
-4. The command then calls `hold`, which moves those machines to `held`, and undoes the run over the open connections.
+4. The command then calls `begin_undo`, which moves those machines to `undoing`, and undoes the run over the open
+   connections.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.shapes import ResultView
     from pyplay.executor.zygote import Zygote
     from pyplay.language.playbook.model import Play, Task
-    from pyplay.planning.calls.held_runs import LastingRun
+    from pyplay.planning.calls.lasting_runs import LastingRun
     from pyplay.planning.model.steps import Plan
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -71,7 +72,7 @@ class LoginGuard(ExitStack):
         can_undo: Whether the ledger has what is needed to take the operation back.
         plan: The plan of an apply, which says which tasks an undo can take back.
         locked_out: The machines that refuse a new login, and whose changes the command is to take back.
-        held: Those machines, once that undo has begun. They are reached only over the connections that are open.
+        undoing: Those machines, once that undo has begun. They are reached only over the connections that are open.
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
         lost: The machines that were unreachable, no longer answer, or were shut down.
@@ -90,7 +91,7 @@ class LoginGuard(ExitStack):
         self.can_undo = operation != "undo"
         self.plan: Plan | None = None
         self.locked_out: dict[str, _Change] = {}
-        self.held: Mapping[str, _Change] = {}
+        self.undoing: Mapping[str, _Change] = {}
         self.has_stopped = False
         self.failed: set[str] = set()
         self.lost: set[str] = set()
@@ -122,7 +123,7 @@ class LoginGuard(ExitStack):
         """
         if self.choice == IGNORE and not keeps_workers:
             return run_playbooks(project, console, playbooks, zygote, mode=mode, tracking=tracking, **options)
-        started = self._runs if self.held else self._ahead
+        started = self._runs if self.undoing else self._ahead
         run = next((run for run in started if run.project.loader is project.loader), None)
         if run is None:
             run = self._start(project, console, playbooks, zygote, mode)
@@ -133,7 +134,7 @@ class LoginGuard(ExitStack):
         def guarding(context: RunContext) -> Generator[RunContext]:
             with tracking(context) as tracked:
                 observer = _ChangeObserver(tracked.observer, self, project.loader.plays)
-                yield tracked if self.held else replace(tracked, observer=observer, may_leave=self._may_leave)
+                yield tracked if self.undoing else replace(tracked, observer=observer, may_leave=self._may_leave)
 
         return run.run(project, console, playbooks, guarding, **options)
 
@@ -145,7 +146,7 @@ class LoginGuard(ExitStack):
         zygote: Zygote | None,
         mode: RunMode | Callable[[], RunMode],
     ) -> LastingRun:
-        from pyplay.planning.calls.held_runs import LastingRun  # noqa: PLC0415  # after the zygote has been forked
+        from pyplay.planning.calls.lasting_runs import LastingRun  # noqa: PLC0415  # after the zygote has been forked
 
         workers = self.enter_context(closing(start_workers(project, console, playbooks, zygote, mode=mode)))
         return LastingRun(project, workers)
@@ -153,12 +154,12 @@ class LoginGuard(ExitStack):
     @property
     def opens_connections(self) -> bool:
         """Whether the guard may log in on its own account."""
-        return self.choice != IGNORE and not self.held
+        return self.choice != IGNORE and not self.undoing
 
     def may_read(self, machine: str) -> bool:
         """Whether `machine` can be expected to answer further calls."""
         has_trouble = self.has_stopped or machine in self.lost or machine in self._refusing
-        return not (self.held or has_trouble)
+        return not (self.undoing or has_trouble)
 
     def start_ahead(
         self, project: Project, console: Console, mode: Callable[[], RunMode], tracking: Tracking
@@ -181,7 +182,7 @@ class LoginGuard(ExitStack):
 
     def changed(self, machine: str, host: str, name: str, play: Play | None = None, *, is_sure: bool = True) -> None:
         """Note that the latest run has made the change `name` on `machine` for a task of `host`, or may have."""
-        if not self._runs or self.held or self.choice == IGNORE:
+        if not self._runs or self.undoing or self.choice == IGNORE:
             return
         earlier = self._unchecked.get(machine)
         if earlier is not None and not is_sure:  # the last change that is certain keeps the blame
@@ -230,24 +231,24 @@ class LoginGuard(ExitStack):
             self.close()
         return not self.has_stopped
 
-    def hold(self, mode: RunMode) -> None:
+    def begin_undo(self, mode: RunMode) -> None:
         """Begin to take back the changes of the machines that are `locked_out`. The next `check` is about those.
 
         The workers that are still connected to them go on in `mode`.
         """
-        self.held = self.locked_out
+        self.undoing = self.locked_out
         self._unchecked = dict(self.locked_out)
         self.locked_out = {}
         self.can_undo = False
         self.has_stopped = False
         for run in self._runs:
-            run.keep_open(self.held, mode)
+            run.keep_open(self.undoing, mode)
 
     def ask_locked_out(
         self, machines: Iterable[str], mode_for: Callable[[str, Sequence[str]], RunMode]
     ) -> Iterator[tuple[Sequence[str], ResultView]]:
-        """Like `_ask`, for `machines` that are `held`. `mode_for` gets a host and its machines."""
-        changes = {machine: self.held[machine] for machine in machines}
+        """Like `_ask`, for `machines` that are `undoing`. `mode_for` gets a host and its machines."""
+        changes = {machine: self.undoing[machine] for machine in machines}
         return self._ask(changes, lambda change, names: mode_for(change.host, names))
 
     def _ask(
@@ -297,7 +298,7 @@ class LoginGuard(ExitStack):
 
         def mode_for(change: _Change, machines: Sequence[str]) -> RunMode:
             return LoginCheckMode(
-                machines, change.run.later_task(change.host, change.play), as_at_first=bool(self.held)
+                machines, change.run.later_task(change.host, change.play), as_at_first=bool(self.undoing)
             )
 
         by_verdict: dict[Verdict, dict[str, LoginOutcome]] = {verdict: {} for verdict in Verdict}
@@ -322,7 +323,7 @@ class LoginGuard(ExitStack):
         self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)
         self.lost = self.lost.difference(working).union(gone)
         if mended := sorted(self._refusing.intersection(working)):
-            login = "The login that the run began with" if self.held else "The login"
+            login = "The login that the run began with" if self.undoing else "The login"
             self._console.write_note(f"{login} works again on {join_names(mended)}.\n")
         self._refusing = self._refusing.difference(working).union(refusing)
         for machine in (*mended, *refusing):
@@ -333,7 +334,7 @@ class LoginGuard(ExitStack):
         for names, outcome, notes, hint in self._grouped(refusing, changes):
             lost = "" if outcome.is_connected else ", and the open connection is lost too"
             message = f"the {self._operation} has locked you out of {names}{lost}: {outcome.reason}"
-            if self.held:
+            if self.undoing:
                 message = f"the undo has not mended the login; you are still locked out of {names}: {outcome.reason}"
             self._console.warn(Diagnostic("locked-out", message, notes=notes, help=hint, severity=Severity.WARNING))
         return refusing

@@ -12,7 +12,7 @@ from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply, conflict_of_stacks, groups_of
 from pyplay.ledger.model import Ownership, Unreadable
-from pyplay.ledger.readings import Reading, changed_members, expected_state, manifest_of, unread_members
+from pyplay.ledger.readings import Reading, changed_files, expected_state, manifest_of, unread_paths
 from pyplay.planning.drift.differences import Difference, Override
 from pyplay.planning.drift.prober import SECRET, NotProbed
 from pyplay.planning.drift.trees import top_of
@@ -77,9 +77,9 @@ def compare(ledger: Ledger, entry: LedgerEntry, answer: MachineState) -> Compari
         manifest = manifest_of(entry, ledger.content) or {}
         states = answer.trees[key].states
         is_gone = key.kind != "path" and not any(states.values())
-        if changed := changed_members(manifest, states):
+        if changed := changed_files(manifest, states):
             reason = f"changed in it: {_names_below(entry, changed) or 'some files'}"
-        if unread := unread_members(manifest, states):
+        if unread := unread_paths(manifest, states):
             not_probed = NotProbed(f"{_names_below(entry, unread) or 'some files'} cannot be read")
     note = "" if "groups" in names else _added_groups(entry, observed)
     if entry.reading and not note:  # if two stacks want it differently, the next apply of the other one will change it

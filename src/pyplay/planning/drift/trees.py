@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map
-from pyplay.ledger.readings import ASPECTS
+from pyplay.ledger.readings import FILE_ATTRIBUTES
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, Key
-    from pyplay.ledger.readings import Manifest, MemberState
+    from pyplay.ledger.readings import FileState, Manifest
     from pyplay.ledger.resources.model import Attributes
 
 _MAX_TEXT = 256  # the longest value in a file's state
@@ -37,7 +37,7 @@ class TreeState(NamedTuple):
     """
 
     attributes: Attributes | None
-    states: dict[str, MemberState | None]
+    states: dict[str, FileState | None]
     listed: list[list[str]]
     below: list[str]
     later: dict[str, str]
@@ -97,6 +97,6 @@ def tree_state(text: object) -> TreeState | None:
 def _is_state(state: object) -> bool:
     if state is None:
         return True
-    if not is_list(state) or len(state) != len(ASPECTS):
+    if not is_list(state) or len(state) != len(FILE_ATTRIBUTES):
         return False
     return all(value is None or (isinstance(value, str) and len(value) <= _MAX_TEXT) for value in state)

@@ -63,18 +63,20 @@ def _record(
     join_stack(project, ledger, basis.stack, basis.project)
     recording = Recording(project, ledger, basis.stack, "import")
     recording.begin()
-    update(ledger, lambda: machines.recording_batch(ledger, basis.machines))
+    update(ledger, lambda: machines.recording_transaction(ledger, basis.machines))
 
     recorded = (entry for scope in scopes for entry in ledger.entries(scope).values())
     in_stack = {entry.key for entry in recorded if matches(entry, patterns=(), stack=basis.stack)}
     new = [report for report in matching if report.key not in in_stack]
     # These differ from what their tasks ask for. As accepted drift, a plan checks them even under `--no-refresh`.
     differing = {report.key for report in new if report.resource.changes}
-    batch = Writer(ledger, recording.run).batch(list(map(_as_unchanged, new)))
-    entries = [replace(entry, accepted=entry.key in differing) for entry in batch.put if isinstance(entry, LedgerEntry)]
+    transaction = Writer(ledger, recording.run).transaction_for(list(map(_as_unchanged, new)))
+    entries = [
+        replace(entry, accepted=entry.key in differing) for entry in transaction.put if isinstance(entry, LedgerEntry)
+    ]
     if own:
         entries = [replace(entry, ownership=Ownership.OWNED, original=None) for entry in entries]
-    ledger.write(replace(batch, put=entries, durable=True))
+    ledger.write(replace(transaction, put=entries, durable=True))
     recording.end()
     return entries
 

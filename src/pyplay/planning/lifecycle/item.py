@@ -100,8 +100,8 @@ class ItemRules:
     runs do not.
 
     Attributes:
-        is_renewed: Whether the item's resources are replaced under the same name, or are applied again as if they were
-            new, as with `--replace`. An apply sets it.
+        is_recreated: Whether the item's resources are replaced under the same name, or are applied again as if they
+            were new, as with `--replace`. An apply sets it.
     """
 
     def __init__(self, recorder: ItemRecorder, task_run: triggers.TaskRunFactory, *, replaces: bool) -> None:
@@ -111,7 +111,7 @@ class ItemRules:
         self._rules: Rules = self._item.task.lifecycle or Rules()
         self._actions = ItemActions(recorder, self._rules.action_trigger, task_run)
         self._predictor: Predictor | None = None
-        self.is_renewed = False
+        self.is_recreated = False
 
     def around(self, parts: ItemParts, predictor: Predictor | None = None) -> ItemParts:
         """Return `parts` with the rules around them. A plan passes its `predictor`."""
@@ -182,7 +182,7 @@ class ItemRules:
     def _has_created(self) -> bool:
         """Whether the item has created a resource that it names, and not just a parent directory, for example."""
         named = (each for each in self._recorder.resources if not each.implied)
-        return self.is_renewed or any(each.change in _CREATING_CHANGES for each in named)
+        return self.is_recreated or any(each.change in _CREATING_CHANGES for each in named)
 
     async def _record_actions(self, self_vars: Variables) -> None:
         """Render the actions for a later removal, so that the ledger stores them with the item's rules."""
@@ -341,7 +341,7 @@ class ItemRules:
         if self._predictor is not None and (unknown := self._predictor.unknown_events(finding)):
             return unknown
         changes = {each.change for each in _managed(finding)}
-        counts_as_new = self.is_renewed or (self._replaces and any(entry.tainted for entry in entries))
+        counts_as_new = self.is_recreated or (self._replaces and any(entry.tainted for entry in entries))
         if counts_as_new and any(each.after is not None for each in _managed(finding)):
             return {"create": True}
         return {event: True for event, causes in _EVENTS.items() if changes.intersection(causes)}

@@ -59,7 +59,7 @@ class Approvals:
         """Note that the read of `step` gave its planned answer again, when it was repeated before the first task."""
         self._confirmed.add((host, id(step)))
 
-    def is_own_work(self, host: str, step: Step) -> bool:
+    def may_be_caused_by_playbook(self, host: str, step: Step) -> bool:
         """Whether a difference at `step` can be put down to an earlier task of this apply, and so is no contradiction.
 
         That needs an earlier task whose effects the plan could not predict, such as a command that counts as no
@@ -98,7 +98,7 @@ class Approvals:
         """
         return play in self._plan.undecided_plays and play not in self.host(host).plays
 
-    def binds(self, host: str, play: str) -> bool:
+    def covers_play(self, host: str, play: str) -> bool:
         """Whether the plan says what `host` does in the play with this address."""
         return self.host(host).status is HostStatus.PLANNED and not self.allows_unplanned(host, play)
 

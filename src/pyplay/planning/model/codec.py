@@ -78,7 +78,8 @@ def decode(text: str, vault: VaultSecrets | None = None) -> Any:
             raise ValueError(f"unknown tag {tag}")
         record = _RECORDS[tag]
         for name, stored in STORED_FIELD_NAMES.get(record, {}).items():
-            data[name] = data.pop(stored)
+            if stored in data:  # a field that has its default is not stored
+                data[name] = data.pop(stored)
         return record(**data)
 
     decoder = json.JSONDecoder(object_hook=revive)

@@ -15,7 +15,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.planning.model.checkout import Checkout
-from pyplay.planning.model.removals import Disposition, Neighbours, Orphans, Removal
+from pyplay.planning.model.removals import Disposition, Orphans, Preserved, Removal
 from pyplay.planning.model.replacements import Replacement, Watch
 from pyplay.planning.model.snapshot import Failure, FileStatus, LargeFile, Snapshot
 from pyplay.planning.model.steps import (
@@ -76,7 +76,7 @@ RECORDS: Mapping[str, type] = {
     "inventory-group": GroupPart,
     "inventory-source": Fragment,
     "large-file": LargeFile,
-    "neighbours": Neighbours,
+    "neighbours": Preserved,
     "origin": Origin,
     "orphans": Orphans,
     "ownership": Ownership,
@@ -96,7 +96,9 @@ RECORDS: Mapping[str, type] = {
     "watch": Watch,
 }
 
-STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {Removal: {"disposition": "fate"}}
+STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {
+    Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours"}
+}
 """The fields that plan files store under another name than they have in the code."""
 
 

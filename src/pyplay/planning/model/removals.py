@@ -36,7 +36,7 @@ class Disposition(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Neighbours:
+class Preserved:
     """The managed resources that a removal must preserve, such as the other managed lines of the same file.
 
     `kinds` holds the kind of each, by its identity. All removals in one file share one object, so that plans and
@@ -49,7 +49,7 @@ class Neighbours:
         return self.kinds.get(resource.identity) == resource.kind
 
 
-NO_NEIGHBOURS = Neighbours()
+NOTHING_PRESERVED = Preserved()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -61,9 +61,9 @@ class Decision:
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
         kept: The digests under which the ledger stores the undo data, oldest first.
-        heir: If the resource is kept because another one needs it, the new claim that ties it to that one. A
-            directory is thus kept for a managed file in it, and goes when the file goes.
-        neighbours: The resources that must be preserved: other parts of the same file, or services that this
+        new_claim: If the resource is kept because another one needs it, the new claim that ties it to that one.
+            A directory is thus kept for a managed file in it, and goes when the file goes.
+        preserved: The resources that must be preserved: other parts of the same file, or services that this
             resource may provide.
         with_data: Whether the resource is removed even if it holds data.
         force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
@@ -83,8 +83,8 @@ class Decision:
     rule: UndoRule = field(default_factory=UndoRule)
     former: Attributes | None = None
     kept: tuple[str, ...] = ()
-    heir: Claim | None = None
-    neighbours: Neighbours = NO_NEIGHBOURS
+    new_claim: Claim | None = None
+    preserved: Preserved = NOTHING_PRESERVED
     with_data: bool = False
     force: bool = False
     sealed: bool = False
@@ -126,7 +126,7 @@ class Decision:
         return all(claim.implied for claim in self.claims)
 
     @property
-    def is_spared(self) -> bool:
+    def has_destroy_false(self) -> bool:
         """Whether a task of the resource has `destroy: false`."""
         return any(claim.lifecycle.get("destroy") is False for claim in self.claims)
 
@@ -261,7 +261,7 @@ class RemovalAnswer:
     Attributes:
         quote: The names or the output that explain the `reason`. Only this may reveal the resource's secrets.
         needed_by: The identities of the resources that still need this one. Each is one of the removal's
-            `neighbours`, or has the same kind as the removed resource.
+            `preserved`, or has the same kind as the removed resource.
         edited: `(path, digest before, digest after)` if a file was edited, and otherwise empty.
         complaints: The errors of the destroy actions that failed.
         halts: Whether the last of these errors stops all further work on the host.

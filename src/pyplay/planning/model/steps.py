@@ -228,7 +228,7 @@ class Step:
         return self.expected in (Expectation.SKIPPED, Expectation.UNCHANGED)
 
     @property
-    def is_quiet(self) -> bool:
+    def is_only_counted(self) -> bool:
         """Whether the text of a plan only counts the step, because it is expected to change nothing.
 
         A step that may remove something, or may do what the apply cannot check, is listed even then.
@@ -238,7 +238,7 @@ class Step:
     @property
     def is_new(self) -> bool:
         """Whether the step is expected to do something, or may, that the last apply on its host has not done."""
-        if self.standing or self.is_quiet or self.verdict in (Verdict.READ, Verdict.CONTINGENT):
+        if self.standing or self.is_only_counted or self.verdict in (Verdict.READ, Verdict.CONTINGENT):
             return False
         if self.verdict is Verdict.NONE:
             return not self.settled or self.replacement is not None

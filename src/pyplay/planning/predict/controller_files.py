@@ -14,7 +14,7 @@ import posixpath
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source import inputs
-from pyplay.language.templating.unknowns.present import Doubt
+from pyplay.language.templating.unknowns.present import Flaw
 from pyplay.planning.model.forecast import OPAQUE, UNSEEN, Forecast, first_cause
 from pyplay.planning.model.steps import CONTROLLER
 from pyplay.planning.snapshot.assumed_sources import assume_unchanged
@@ -35,7 +35,7 @@ class Writer(NamedTuple):
     """An earlier task that may change what was read, and how far the present value can still be trusted."""
 
     task: str
-    doubt: Doubt
+    flaw: Flaw
 
 
 class ControllerFiles:
@@ -57,9 +57,9 @@ class ControllerFiles:
         trusted unless the plan lists a change to one of them.
         """
         if task := self.listed_writer_of(set(paths) - {"/"}):
-            return Writer(task, Doubt.REPLACED)
+            return Writer(task, Flaw.REPLACED)
         if task := self.listed_writer_of(paths):  # a program may read any file, but is not known to read that one
-            return Writer(task, Doubt.OUTDATED)
+            return Writer(task, Flaw.OUTDATED)
         return _writer("", self._possible.first or self._task_writing_anywhere())
 
     def writer_of(self, paths: Collection[str]) -> Writer | None:
@@ -83,7 +83,7 @@ class ControllerFiles:
         read `has_failed` for lack of a file, nothing is assumed, since that command is probably there to make it.
         """
         writer = self.writer_of(paths)
-        if writer is not None and writer.doubt is Doubt.NONE and not (has_failed and _lacks_a_file(paths)):
+        if writer is not None and writer.flaw is Flaw.NONE and not (has_failed and _lacks_a_file(paths)):
             assume_unchanged(paths)
             return None
         return writer
@@ -91,8 +91,8 @@ class ControllerFiles:
 
 def _writer(listed: str, possible: str) -> Writer | None:
     if listed:
-        return Writer(listed, Doubt.REPLACED)
-    return Writer(possible, Doubt.NONE) if possible else None
+        return Writer(listed, Flaw.REPLACED)
+    return Writer(possible, Flaw.NONE) if possible else None
 
 
 def _lacks_a_file(paths: Collection[str]) -> bool:

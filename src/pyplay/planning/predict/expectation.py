@@ -26,7 +26,7 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
-from pyplay.language.templating.unknowns.present import Assumptions, Doubt, Present
+from pyplay.language.templating.unknowns.present import Assumptions, Flaw, Present
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.conditions import any_of, truth_of
@@ -74,10 +74,10 @@ class ExpectedItem:
         shown = self._outcomes
         step = replace(self._step, expected=self._expectation())
         may_change = not (step.is_expected_idle or step.harmless)
-        if may_change and Doubt.OUTDATED in assumptions.refused:
+        if may_change and Flaw.OUTDATED in assumptions.refused:
             # The item reads a value that an earlier task is expected to change. The expectation was made without that
             # value, which might wrongly hide the step. But a preview that uses it is better than none.
-            assumptions = Assumptions(Doubt.OUTDATED)
+            assumptions = Assumptions(Flaw.OUTDATED)
             with_outdated = await self._reevaluation.outcomes(assumptions)
             if with_outdated and any(each.preview.changes is not False for each in with_outdated):
                 shown = with_outdated
@@ -179,15 +179,15 @@ class ExpectedItem:
             changed = facts_changed_by(self._probe.forecast.expected, str(fact_path or ""))
             is_changed = name.removeprefix("ansible_") in changed
             if before and is_changed:
-                return before._replace(doubt=Doubt.OUTDATED)
+                return before._replace(flaw=Flaw.OUTDATED)
             return before
         if not all(each.runs and name in _facts_of(each.preview) for each in running):
             return None
         last = running[-1].preview  # it overwrites what the earlier items have set
         if self._probe.has_changing_source():
-            return Present(_facts_of(last)[name], Doubt.REPLACED)
-        doubt = Doubt.OUTDATED if last.is_outdated or last.changes else Doubt.NONE
-        return Present(_facts_of(last)[name], doubt)
+            return Present(_facts_of(last)[name], Flaw.REPLACED)
+        flaw = Flaw.OUTDATED if last.is_outdated or last.changes else Flaw.NONE
+        return Present(_facts_of(last)[name], flaw)
 
 
 def _with_previews(step: Step, previews: Sequence[Preview]) -> Step:

@@ -27,7 +27,7 @@ from pyplay.language.templating.effects import UNDECLARED, Reads
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.own_variables import IS_FOR_OPTION
 from pyplay.language.templating.read_hook import read_plainly
-from pyplay.language.templating.unknowns.present import Doubt, Present, assume, is_preview
+from pyplay.language.templating.unknowns.present import Flaw, Present, assume, is_preview
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.planning.predict.controller_files import ControllerFiles, Writer
 from pyplay.planning.snapshot.assumed_sources import assume_result, outdate_record
@@ -100,10 +100,10 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
     if outcome.writer is None:
         assume_result(call.question, outcome.value)
         return outcome.value
-    if not has_preview and outcome.error is None and outcome.writer.doubt is Doubt.NONE:
+    if not has_preview and outcome.error is None and outcome.writer.flaw is Flaw.NONE:
         return outcome.value
     is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional
-    if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.doubt)):
+    if is_for_plugin or _may_connect_with(call, outcome, files) or assume(Present(None, outcome.writer.flaw)):
         return outcome.result()
     return _refuse(call, outcome.writer.task)
 

@@ -37,7 +37,7 @@ from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.standing import StandingSteps, without_standing
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import ended_units, loads_among
-from pyplay.planning.record.hosts import review_machines, settle_intents
+from pyplay.planning.record.hosts import resolve_intents, review_machines
 from pyplay.planning.record.ledger_recorder import MachineTracker
 from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of, uses_ledger
@@ -142,7 +142,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         stack = stack_of(project)
         owner = project_of(project)
         check_stack(project, ledger, stack, owner)
-        settle_intents(project, ledger)  # find out what interrupted runs have left behind
+        resolve_intents(project, ledger)  # find out what interrupted runs have left behind
         # Read before the hosts are probed, so that a run which begins meanwhile counts as newer than this plan.
         serial = ledger.serial()
         checkout = git_of(project).checkout()

@@ -150,7 +150,7 @@ class _PlannedTask(TaskHooks):
         self._run = run
         self._setup = setup
         self._recorder = TaskRecorder(run, ledger_view)
-        self._has_rescue = work.guarded  # a `rescue` section would handle its failure
+        self._has_rescue = work.has_rescue  # a `rescue` section would handle its failure
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
         self._items_known = True
         self._items: dict[int, PlannedItem] = {}  # by loop position; look-ahead may start one a second time
@@ -158,7 +158,7 @@ class _PlannedTask(TaskHooks):
         self._positions: dict[int, asyncio.Event] = {}
         self._failure_vars: dict[str, Any] = {}
         # If a failure would begin a block again, the variables that the block has set so far. Otherwise None.
-        self._set_by_retried_block = work.renewed
+        self._set_by_retried_block = work.set_in_attempt
         # A `rescue` section is planned although nothing has failed, so its variables have no values yet.
         if work.uncertainty is not None and work.uncertainty.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.uncertainty.reason))

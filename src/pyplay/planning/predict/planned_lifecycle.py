@@ -31,7 +31,7 @@ from pyplay.planning.model.values import to_stored
 from pyplay.planning.predict.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.planning.record.claiming import ABSENT_STATES
 from pyplay.planning.record.item_recorder import contacts_host
-from pyplay.planning.remove.replacements.extent import effect_of_removing
+from pyplay.planning.remove.replacements.contents import effect_of_removing
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -89,7 +89,7 @@ class PlannedLifecycle:
             stored = (to_stored(list(watch)) for watch in watches)
             self._recorder.rules[WATCHES] = [watch for watch in stored if not holds_secret(watch, secrets)]
             self._triggered = await evaluate(triggered_replacement, watches, self._task, item.host, records)
-            self._rules.is_renewed = bool(self._triggered and self._triggered.sure)
+            self._rules.is_recreated = bool(self._triggered and self._triggered.sure)
         return await proceed(attempts)
 
     def undecided_replacement(self) -> Replacement | None:
@@ -152,7 +152,7 @@ class PlannedLifecycle:
         # An implied resource, such as a parent directory, is not replaced.
         replaceable = frozenset(each.id for each in existing if each.after is not None and not each.implied)
         forced = replaceable.intersection(reasons)
-        if forced and not self._rules.is_renewed:  # a trigger that is sure to fire replaces all of them anyway
+        if forced and not self._rules.is_recreated:  # a trigger that is sure to fire replaces all of them anyway
             notes = sorted({reasons[resource_id] for resource_id in forced})
             return Replacement(resources=forced, forced=True, notes=tuple(notes))
         if self._triggered and replaceable:
@@ -169,7 +169,7 @@ class PlannedLifecycle:
             step = self._planned()
             is_known = step is None or step.settled or step.verdict is Verdict.READ
         else:
-            is_surely_replaced = self._rules.is_renewed and bool(finding.resources)
+            is_surely_replaced = self._rules.is_recreated and bool(finding.resources)
             is_known = is_surely_replaced or not self._may_differ(finding)
         return {} if is_known else self._possible_events()
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import ResultView, is_map
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.templating.unknowns.present import Doubt, Present
+from pyplay.language.templating.unknowns.present import Flaw, Present
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.planning.calls.protocol import CERTAIN
@@ -145,7 +145,7 @@ def predicted_facts(facts: Variables, forecast: Forecast, fact_path: str = "") -
         if not cause and not short.startswith(_STABLE):
             cause = opaque
         if cause:
-            present = Present(facts[name], Doubt.OUTDATED if short in expected_to_change else Doubt.NONE)
+            present = Present(facts[name], Flaw.OUTDATED if short in expected_to_change else Flaw.NONE)
             predicted[name] = Unknown(f"the fact {short} after '{cause}'", defined=True, present=present)
     return predicted
 

@@ -8,8 +8,8 @@ and a task with `when: result is changed`, are expected not to run. This decides
 `expectation`); the apply does not rely on it.
 
 The `members` of an `Unknown` are the keys that it is known to have, and `derived()` makes another one with the same
-reason. A `Present` says how far its value can be trusted: `Doubt.OUTDATED` if a planned change affects it, and
-`Doubt.INVENTED` if it is the empty output that `--check` makes up for a command.
+reason. A `Present` says how far its value can be trusted: `Flaw.OUTDATED` if a planned change affects it, and
+`Flaw.INVENTED` if it is the empty output that `--check` makes up for a command.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.scope import MISSING
-from pyplay.language.templating.unknowns.present import Assumptions, Doubt, Present, Unset
+from pyplay.language.templating.unknowns.present import Assumptions, Flaw, Present, Unset
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.planning.model.conditions import truth_of
 from pyplay.tasks.arguments import render_arguments
@@ -72,8 +72,8 @@ def present_result(
         members["changed"] = preview.changes
     members = _after_conditions(predicted.derived(members=members), shape, templar, unknown) or members
     if traits_of(task.resolved_action).is_command_or_shell:
-        return predicted.derived(members=members, present=Present(_COMMAND_UNDER_CHECK, Doubt.INVENTED))
-    return predicted.derived(members=members, present=Present(answer, Doubt.OUTDATED) if answer else None)
+        return predicted.derived(members=members, present=Present(_COMMAND_UNDER_CHECK, Flaw.INVENTED))
+    return predicted.derived(members=members, present=Present(answer, Flaw.OUTDATED) if answer else None)
 
 
 def _after_conditions(result: Any, shape: ResultShape, templar: Templar, unknown: Unknown) -> dict[str, Any] | None:
@@ -111,17 +111,17 @@ def value_before(item: ItemRun, name: str) -> Present | None:
 def with_present_values(item: ItemRun, facts: Variables) -> Variables:
     """Return `facts`, which the `set_fact` of `item` sets, with the present values of their unknown parts."""
     # First use only the values that no planned change affects. If that is not enough, use all, and mark the result.
-    for doubt in (Doubt.NONE, Doubt.OUTDATED):
-        assumptions = Assumptions(doubt)
+    for flaw in (Flaw.NONE, Flaw.OUTDATED):
+        assumptions = Assumptions(flaw)
         with suppress(AuthorError, BlockingLookup):
             args = assumptions.call(render_arguments, item.task, item.templar(), item.context.names)
-            facts = _paired(facts, args, doubt)
-        if Doubt.OUTDATED not in assumptions.refused:
+            facts = _paired(facts, args, flaw)
+        if Flaw.OUTDATED not in assumptions.refused:
             break
     return facts
 
 
-def _paired(value: Any, present: Any, doubt: Doubt) -> Any:
+def _paired(value: Any, present: Any, flaw: Flaw) -> Any:
     """Walk `value` and `present` side by side, and give each unknown that lacks a present value its counterpart.
 
     For `{"port": <unknown>}` and `{"port": 80}`, the port stays unknown, but has the present value 80.
@@ -130,13 +130,13 @@ def _paired(value: Any, present: Any, doubt: Doubt) -> Any:
         if value.present is not None or unknown_in(present) is not None:
             return value
         shape = {"defined": value.defined, "members": value.members, "text": value.text}
-        return value.derived(**shape, present=Present(present, doubt))
+        return value.derived(**shape, present=Present(present, flaw))
     if unknown_in(value) is None:
         return value
     if is_map(value) and is_map(present):
-        return {key: _paired(each, present.get(key, each), doubt) for key, each in value.items()}
+        return {key: _paired(each, present.get(key, each), flaw) for key, each in value.items()}
     if is_list(value) and is_list(present) and len(value) == len(present):
-        return [_paired(each, other, doubt) for each, other in zip(value, present, strict=True)]
+        return [_paired(each, other, flaw) for each, other in zip(value, present, strict=True)]
     return value
 
 
@@ -147,5 +147,5 @@ def with_loop_variables(result: Any, item_vars: Variables) -> Any:
     members = result.members or dict.fromkeys(("changed", "failed", "skipped", "skip_reason"), result.derived())
     present = result.present
     if present is not None:
-        present = Present(with_loop_variables(present.value, item_vars), present.doubt)
+        present = Present(with_loop_variables(present.value, item_vars), present.flaw)
     return result.derived(members={**members, **item_vars}, present=present)

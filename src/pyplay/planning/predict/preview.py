@@ -24,7 +24,7 @@ from pyplay.base.source.booleans import may_be_true, read_boolean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.templating.unknowns.present import Assumptions, Doubt
+from pyplay.language.templating.unknowns.present import Assumptions, Flaw
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
@@ -149,7 +149,7 @@ class Previewer:
         if runs or not (self._step.private or _uses_foreign_code_or_server(self._task, args)):
             return True
         # `--check` makes up an empty output and `rc: 0` for each command. Would the task run with those?
-        as_in_check_mode = Assumptions(Doubt.INVENTED)
+        as_in_check_mode = Assumptions(Flaw.INVENTED)
         return self._is_reached and as_in_check_mode.call(truth_of, templar, self._task.when, "when") is True
 
     async def _check(self, templar: Templar, args: ModuleOptions) -> Preview:

@@ -80,7 +80,7 @@ class AppliedSteps:
             for step in plan.hosts[host].steps:
                 if step.signature and has_run(host, step):
                     ran.append(self._digest_of(step))
-                elif step.signature and step.is_uncertain and not step.is_quiet:
+                elif step.signature and step.is_uncertain and not step.is_only_counted:
                     shown.append(self._digest_of(step))
             return {"ran": ran, "shown": shown}
 

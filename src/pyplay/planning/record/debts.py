@@ -80,7 +80,7 @@ async def _have_ended(units: Sequence[str], connect: DirectAccess) -> list[str]:
     return ended
 
 
-def settle_units(project: Project, ledger: Ledger, record: StoredHandlers, hosts: Iterable[str]) -> None:
+def end_unit_debts(project: Project, ledger: Ledger, record: StoredHandlers, hosts: Iterable[str]) -> None:
     """End the debts of `hosts` that are among the `ended_units`."""
     debts = {host: record.debts(host) for host in hosts}
     ended = ended_units(project, ledger, debts)

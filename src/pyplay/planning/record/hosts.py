@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 
-def settle_intents(project: Project, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
+def resolve_intents(project: Project, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
     """Resolve the intents that an interrupted apply left open on `hosts` (default: the hosts of the plays)."""
     if ledger.documents(INTENT):
         from pyplay.planning.record.recovery import recover  # noqa: PLC0415  # only after a crash

@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.readings import Manifest
     from pyplay.ledger.store.sql import Ledger
-    from pyplay.planning.calls.held_runs import LastingRun
+    from pyplay.planning.calls.lasting_runs import LastingRun
     from pyplay.planning.calls.login_guard import LoginGuard
     from pyplay.planning.model.removals import Removal
     from pyplay.run.project import Project

@@ -165,7 +165,7 @@ class LedgerRecorder(MachineTracker):
         is_apply = self._locks is not None
         return Writer(self._ledger, self._run, untaints=is_apply, is_partial=self.is_partial)
 
-    def taint_watchers(self, decided: Collection[Key] = ()) -> None:
+    def taint_triggered(self, decided: Collection[Key] = ()) -> None:
         """Taint the resources whose `replace_triggered_by` this run has fired. Raises LedgerError.
 
         An apply has already `decided` whether to replace some resources. Those are left out.
@@ -290,9 +290,9 @@ class LedgerRecorder(MachineTracker):
         if self._first_identities or self._later_identities:
             if self.earlier_machines is None:
                 self.earlier_machines = machines.known_machines(self._ledger)
-            update(self._ledger, partial(machines.recording_batch, self._ledger, self._first_identities))
+            update(self._ledger, partial(machines.recording_transaction, self._ledger, self._first_identities))
             for later in self._later_identities:
-                update(self._ledger, partial(machines.recording_batch, self._ledger, later, replaces=False))
+                update(self._ledger, partial(machines.recording_transaction, self._ledger, later, replaces=False))
             self._first_identities = {}
             self._later_identities = []
         # If the write fails, the closer is dropped with the reports. So no later flush deletes their intents.

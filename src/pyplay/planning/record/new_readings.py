@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.drift import groups_of, watched_groups
-from pyplay.ledger.readings import ASPECTS, Reading, changed_members, expected_state
+from pyplay.ledger.readings import FILE_ATTRIBUTES, Reading, changed_files, expected_state
 from pyplay.ledger.resources.kinds import kind_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
     from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.readings import Manifest, MemberState
+    from pyplay.ledger.readings import FileState, Manifest
     from pyplay.ledger.resources.model import Attributes
     from pyplay.planning.drift.trees import TreeState
     from pyplay.planning.record.own_changes import OwnChanges
@@ -48,7 +48,7 @@ def managed_in_tree(claim: Claim) -> frozenset[str]:
     ignored = claim.lifecycle.get("ignore_changes")
     if not claim.watched:
         return frozenset()
-    return frozenset(ASPECTS).difference(ignored if is_list(ignored) else ())
+    return frozenset(FILE_ATTRIBUTES).difference(ignored if is_list(ignored) else ())
 
 
 def new_state(entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim], own: OwnChanges) -> Attributes | None:
@@ -98,11 +98,11 @@ def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChang
         earlier = old.get(path)
         names: set[str] = set()  # the attributes to take from the host
         if earlier is not None:
-            names = {name for name, value in zip(ASPECTS, earlier, strict=True) if value is not None}
+            names = {name for name, value in zip(FILE_ATTRIBUTES, earlier, strict=True) if value is not None}
             # A task that has nothing to do, as with `creates`, lists no files. They are still the same ones.
             is_checked = tasks.are_all or path in own.removed
             if not is_checked:
-                names &= own.changed_attributes(path, earlier[ASPECTS.index("content")])
+                names &= own.changed_attributes(path, earlier[FILE_ATTRIBUTES.index("content")])
         if path in listed:
             names |= tasks.listed
         if path in below:
@@ -112,21 +112,21 @@ def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChang
     return manifest
 
 
-def _file_state(earlier: MemberState | None, tree: TreeState, path: str, names: Collection[str]) -> MemberState | None:
+def _file_state(earlier: FileState | None, tree: TreeState, path: str, names: Collection[str]) -> FileState | None:
     """Return the state of a file: the attributes `names` as the host has them, and the others as they were."""
     if not names or path not in tree.states:
         return earlier
     state = tree.states[path]
     if state is None:  # the file is gone
         return None
-    kept = earlier or [None] * len(ASPECTS)
-    return [new if name in names else old for name, old, new in zip(ASPECTS, kept, state, strict=True)]
+    kept = earlier or [None] * len(FILE_ATTRIBUTES)
+    return [new if name in names else old for name, old, new in zip(FILE_ATTRIBUTES, kept, state, strict=True)]
 
 
 def altered_files(old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges) -> tuple[bool, list[str]]:
     """Return whether files of a tree have changed after their task, and those that no earlier apply has shown."""
     if not tasks.listings:
-        changed = changed_members(old or {}, tree.states) if tasks.are_all and tasks.listed else []
+        changed = changed_files(old or {}, tree.states) if tasks.are_all and tasks.listed else []
         return bool(changed), changed
     listed = [path for paths in tree.listed for path in paths]
     missing = [path for path in listed if path in tree.states and tree.states[path] is None]
@@ -136,6 +136,6 @@ def altered_files(old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: 
     later = [path for path, name in tree.later.items() if name == "content" or not own.may_concern(path)]
     if old is None:
         return is_altered, [*later, *missing]
-    since_last_apply = set(changed_members(old, tree.states))
+    since_last_apply = set(changed_files(old, tree.states))
     later = [path for path in later if path in since_last_apply or path not in old]
     return is_altered, [*later, *since_last_apply.intersection(missing)]

@@ -11,7 +11,7 @@ import posixpath
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.readings import ASPECTS
+from pyplay.ledger.readings import FILE_ATTRIBUTES
 from pyplay.ledger.resources.model import FILE_CONTENT
 from pyplay.ledger.writer import file_of
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.claims import Report
 
-_ALL = frozenset({*ASPECTS, "target"})
+_ALL = frozenset({*FILE_ATTRIBUTES, "target"})
 _ACCESS = frozenset({"owner", "group", "mode"})
 
 

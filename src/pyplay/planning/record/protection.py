@@ -133,7 +133,7 @@ def check_removals(
     verbs = {Disposition.REMOVE: "remove", Disposition.RESTORE: "revert", Disposition.FORGET: "forget"}
     for removal in removals:
         # With `destroy: false`, or if a user only loses some groups, the resource stays.
-        stays = removal.is_spared or removal.revoked
+        stays = removal.has_destroy_false or removal.revoked
         if removal.disposition in verbs and not stays:
             whole = removal.disposition is Disposition.REMOVE and removal.rule.data  # it goes with all that it holds
             yield from protections.against(removal.key, f"{command} would {verbs[removal.disposition]}", whole=whole)

@@ -5,8 +5,8 @@ claim has the record of the last run that asked for the resource. Such a run is 
 changes nothing.
 
 A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
-because a prune uses a record only to find the sources that have vanished. It follows those through `set_fact`, items
-and includes in its own plan (see `remove.open_tasks`).
+because a prune uses a record only to find the inputs that are missing now. It follows those through `set_fact`, items
+and includes in its own plan (see `remove.orphans.tasks_with_doubts`).
 
 Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
 a claim by `Claim.order`, a number that holds no secret and survives moves. There are four kinds of document:
@@ -101,7 +101,7 @@ def portable(read: Read, project: Project, root: str) -> Read:
 
     group = {read_log.GROUP: read.name, read_log.MEMBERSHIP: read.source}.get(read.kind)
     if group in project.inventory.unfilled:
-        # An inventory script has listed no hosts in the group. It counts as missing, see `remove.vanished`.
+        # An inventory script has listed no hosts in the group. For a prune, it is a missing input.
         read = read._replace(source="")
     if read.source == read_log.EXTRA_VARS:
         return read._replace(source=read.source + relative(project.extra_vars_files.get(read.name, "")))
@@ -160,9 +160,9 @@ class Renewals:
         self._checkout = checkout
         self._distinct: dict[TaskReads, TaskReads] = {}  # so that hosts share equal values
         self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host, or under _ALL_HOSTS
-        self._renewed: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
+        self._asked_for: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
         # By scope, the claims that keep their records. Those that the run has pruned stay among them, for its undo.
-        self._not_renewed: defaultdict[str, set[int]] = defaultdict(set)
+        self._not_asked_for: defaultdict[str, set[int]] = defaultdict(set)
 
     def add(self, task: Task, result: TaskResult) -> None:
         """Collect the reads and claims of `result`."""
@@ -174,12 +174,12 @@ class Renewals:
         if notes is None:
             return
         for report in notes.reports:
-            self._renewed[report.key.scope].add(hash((report.key, report.claim.claimant)))
+            self._asked_for[report.key.scope].add(hash((report.key, report.claim.claimant)))
         for key, claimant in notes.confirmed:  # claims that the ledger holds already
-            self._renewed[key.scope].add(hash((key, claimant)))
+            self._asked_for[key.scope].add(hash((key, claimant)))
 
     def write(self) -> None:
-        """Give the renewed claims the records of this run. Call this once they are written. Raises LedgerError."""
+        """Write this run's read records, after the claims that it has asked for. Raises LedgerError."""
         update(self._ledger, self._transaction)
 
     def _transaction(self) -> Transaction:
@@ -200,14 +200,14 @@ class Renewals:
         for scope in self._ledger.scopes(self._stack):
             document = self._ledger.document(RENEWALS, dumps([self._stack, scope]))
             stored_records: list[Any] = document.body or []
-            older_records, renewed_claims = self._take_out_renewed(scope, stored_records)
+            older_records, claims_asked_for = self._take_out_asked_for(scope, stored_records)
             records: list[Any] = []
-            # A claim that is not renewed may still be wanted, by a task that has moved into a role or got another
+            # A claim that was not asked for may still be wanted, by a task that has moved into a role or got another
             # condition. So its record gains the sources of this run.
             for record in older_records:
                 reads_name = add_reads(self._reads_for(record["host"]))
                 records.append({**record, "reads": add_merged_reads(record["reads"], reads_name)})
-            for host, claims in renewed_claims.items():
+            for host, claims in claims_asked_for.items():
                 reads_name = add_reads(self._reads_for(host))
                 records.append({**of_this_run, "host": host, "reads": reads_name, "claims": claims})
             if records != stored_records:
@@ -220,25 +220,25 @@ class Renewals:
         transaction.put.extend(shared.unwritten())
         return transaction
 
-    def _take_out_renewed(self, scope: str, records: list[Any]) -> tuple[list[Any], Mapping[str, list[int]]]:
+    def _take_out_asked_for(self, scope: str, records: list[Any]) -> tuple[list[Any], Mapping[str, list[int]]]:
         """Return what remains of the older `records` of `scope`, and by host the claims that get a new one."""
-        if scope not in self._renewed:
+        if scope not in self._asked_for:
             return records, {}
         with_record = {order for record in records for order in record["claims"]}
-        renewed = defaultdict[str, list[int]](list)
-        not_renewed = self._not_renewed[scope]
+        asked_for = defaultdict[str, list[int]](list)
+        not_asked_for = self._not_asked_for[scope]
         for entry in self._ledger.entries(scope).values():
-            not_renewed.update(claim.order for claim in entry.ended)
+            not_asked_for.update(claim.order for claim in entry.ended)
             has_unasked_groups = _has_unasked_groups(entry)
             for claim in entry.claims:
-                was_asked_for = hash((entry.key, claim.claimant)) in self._renewed[scope]
+                was_asked_for = hash((entry.key, claim.claimant)) in self._asked_for[scope]
                 needs_older_record = has_unasked_groups and claim.order in with_record
                 if was_asked_for and not needs_older_record:
-                    renewed[claim.host].append(claim.order)
-                    not_renewed.discard(claim.order)
+                    asked_for[claim.host].append(claim.order)
+                    not_asked_for.discard(claim.order)
                 else:
-                    not_renewed.add(claim.order)
-        return restricted_to(records, not_renewed), renewed
+                    not_asked_for.add(claim.order)
+        return restricted_to(records, not_asked_for), asked_for
 
     @cached_property
     def _controller_reads(self) -> Mapping[str, set[Read]]:

@@ -1,7 +1,8 @@
 """Answer a module call from the ledger instead of from the host, for `plan --no-refresh`.
 
 Such a plan assumes that nobody has touched the hosts since the last apply. A task that repeats its last call then
-changes nothing, unless a later task has undone its work. In that case, and in any doubt, the host is asked after all.
+changes nothing, unless a later task has undone its work. In that case, or if that is not certain, the host is asked
+after all.
 """
 
 from __future__ import annotations

@@ -45,7 +45,7 @@ class TaskOutcome:
         failed: The hosts on which one of them has failed, even if it was rescued.
         incomplete: The hosts that lack a planned change, for example because a failure was rescued.
         failed_handlers: If nothing but the last handlers has failed, the handlers that are still to run, by host.
-        on_mended: Is called with the hosts of `failed_handlers` once those handlers have succeeded.
+        on_handlers_succeeded: Is called with the hosts of `failed_handlers` once those handlers have succeeded.
         answers: What the user has given for `vars_prompt`.
     """
 
@@ -53,7 +53,7 @@ class TaskOutcome:
     failed: Collection[str]
     incomplete: Collection[str]
     failed_handlers: ByHost
-    on_mended: Callable[[Collection[str]], None]
+    on_handlers_succeeded: Callable[[Collection[str]], None]
     answers: Mapping[tuple[str, str], object]
 
 
@@ -111,7 +111,7 @@ def _prune_with_retry(
         handlers.also_run(tasks.failed_handlers)
         code = handlers.around(first)
         if code == 0 and not remover.code and not remover.waiting_hosts:
-            tasks.on_mended(hosts)
+            tasks.on_handlers_succeeded(hosts)
             return handlers.around(rest)
     if any(removal.changes for removal in rest):
         remover.print_line("The other orphans stay until the handlers succeed.")

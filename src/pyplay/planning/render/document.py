@@ -186,7 +186,7 @@ def _expectation(step: Step, hide: Callable[[Any], Any]) -> dict[str, Any]:
     return _if_set(
         expected=step.expected.value if step.expected and not is_certain else None,
         assumed=step.assumed,
-        quiet=step.is_quiet,
+        quiet=step.is_only_counted,
         follows=step.follows and hide(step.follows),
         removes=step.removes,
         declaration=step.declaration and hide(step.declaration),

@@ -33,11 +33,11 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
 
 def write_drift(document: JsonObject, output: Output) -> None:
     """Write each drift once, under its hosts, and then the totals."""
-    for line in write_entries(document, output):
+    for line in write_paragraphs(document, output):
         output.line(line)
 
 
-def write_entries(document: JsonObject, output: Output) -> list[str]:
+def write_paragraphs(document: JsonObject, output: Output) -> list[str]:
     """Write the drift without the lines that sum it up, and return those."""
     sections = Sections(output, document)
     texts: list[HostLines] = []
@@ -50,7 +50,7 @@ def write_entries(document: JsonObject, output: Output) -> list[str]:
         output.line(one_line(f"In the ledger, but not in the inventory: {sections.names.of(others)}"))
     if document.get("hides_old_text"):
         output.line(HOW_TO_REVEAL)
-    return [*sections.odd_host_lines(), _summary(document)]
+    return [*sections.outlier_lines(), _summary(document)]
 
 
 def _host_lines(host: str, result: JsonObject, names: HostNames, *, lists_all: bool) -> Iterator[Line]:

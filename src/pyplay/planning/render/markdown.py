@@ -38,7 +38,7 @@ def write_plan(document: JsonObject, output: Output) -> None:
 
 def write_drift(document: JsonObject, output: Output) -> None:
     """Write the document of `pyplay drift`."""
-    _write(output, lambda plain: drift_text.write_entries(document, plain), "`pyplay drift`")
+    _write(output, lambda plain: drift_text.write_paragraphs(document, plain), "`pyplay drift`")
 
 
 def _write(output: Output, write_as_text: Callable[[Output], list[str]], command: str) -> None:

@@ -71,7 +71,7 @@ class PlanText:
             self._output.line(line)
         table = _role_table(document) if sections.is_long else []
         causes = [*owed_lines(document.get("owed", ())), *cause_lines(self._output, orphans)]
-        return [*table, *sections.odd_host_lines(), *causes, *_irreversible_lines(steps), summary(document)]
+        return [*table, *sections.outlier_lines(), *causes, *_irreversible_lines(steps), summary(document)]
 
     def _write_legend(self, sections: Sections, document: JsonObject) -> None:
         """Explain the signs that were used, and say which text of files was left out."""

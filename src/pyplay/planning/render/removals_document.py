@@ -98,7 +98,7 @@ def _is_shown(removal: Removal) -> bool:
 
     It is hidden if it only changes which task the ledger credits with the resource.
     """
-    return removal.disposition in _SHOWN and not (removal.heir is not None and removal.claim.along)
+    return removal.disposition in _SHOWN and not (removal.new_claim is not None and removal.claim.along)
 
 
 def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:

@@ -81,7 +81,7 @@ class Sections:
         self._output.out("\n".join((title, *lines, "", "")))
         self._line_count += len(lines) + 2
 
-    def odd_host_lines(self) -> list[str]:
+    def outlier_lines(self) -> list[str]:
         """Return a line that names the hosts which differ from most, if a reader could have missed them."""
         if not (self.is_long and self._outlier_counts):
             return []

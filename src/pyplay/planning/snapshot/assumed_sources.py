@@ -17,7 +17,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.source import inputs
-from pyplay.planning.snapshot.replay_keys import CURRENT, Rehearsal
+from pyplay.planning.snapshot.replay_keys import CURRENT, ReplayOnly
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -51,7 +51,7 @@ def assume_result(question: inputs.Question, result: object) -> None:
 
 def is_other_result(question: inputs.Question, result: object) -> bool:
     """Whether the plan has assumed another result than `result` for the plugin call that `question` identifies."""
-    if isinstance(CURRENT.get(), Rehearsal):
+    if isinstance(CURRENT.get(), ReplayOnly):
         return False
     has_assumed_any = inputs.constant((_LABEL, question), bool)
     return has_assumed_any and not inputs.constant((_LABEL, question, result), bool)
@@ -64,7 +64,7 @@ def outdate_record(question: inputs.Question) -> None:
 
 def is_record_outdated(question: inputs.Question) -> bool:
     """Whether the plan has called `outdate_record` for this task and host."""
-    return not isinstance(CURRENT.get(), Rehearsal) and inputs.answer((_LABEL, question), bool)
+    return not isinstance(CURRENT.get(), ReplayOnly) and inputs.answer((_LABEL, question), bool)
 
 
 def _states(path: str) -> list[str]:

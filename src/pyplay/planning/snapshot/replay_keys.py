@@ -89,7 +89,7 @@ class ReplayKey:
         return f"{key} {count}"
 
 
-class Rehearsal(ReplayKey):
+class ReplayOnly(ReplayKey):
     """A replay key for rendering a template only as a trial. A read that has no record raises UnrecordedQuestion."""
 
     __slots__ = ()

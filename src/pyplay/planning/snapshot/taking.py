@@ -1,7 +1,7 @@
 """Take the snapshot of a plan, and replay it during the apply.
 
 Besides what the plan has read, the snapshot gets the files that the apply may need for steps that could not be
-predicted. This module chooses those, and `reserve` adds them.
+predicted. This module chooses those, and `extra_files` adds them.
 """
 
 # ruff: noqa: PTH112, PTH118  # paths stay as users wrote them
@@ -21,8 +21,8 @@ from pyplay.base.source.project_roots import project_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import recording_in
 from pyplay.planning.model.steps import CONTROLLER, Plan, Step, Verdict
+from pyplay.planning.snapshot.extra_files import ExtraFiles
 from pyplay.planning.snapshot.replay import Replay
-from pyplay.planning.snapshot.reserve import ExtraFiles
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterable, Iterator, Sequence

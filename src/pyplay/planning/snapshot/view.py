@@ -38,8 +38,8 @@ from pyplay.planning.snapshot.replay_keys import (
     CURRENT,
     LIVE,
     NESTED,
-    Rehearsal,
     ReplayKey,
+    ReplayOnly,
     UnrecordedQuestion,
     during,
     key_of,
@@ -185,9 +185,9 @@ class SnapshotView(inputs.InputView, ABC):
         except (UndefinedError, ValueError):  # a plugin's argument that holds an undefined value, or a cycle
             return ask()
         if key not in self.records:
-            # A `Rehearsal` only tries a template out, so it must not run a new lookup. But it does call a filter with
+            # A `ReplayOnly` only tries a template out, so it must not run a new lookup. But it does call a filter with
             # new arguments, or it could not tell what follows from a changed read.
-            if varies and isinstance(replay_key, Rehearsal) and question[0] != PLUGIN_CALL:
+            if varies and isinstance(replay_key, ReplayOnly) and question[0] != PLUGIN_CALL:
                 raise UnrecordedQuestion
             with during(NESTED):
                 value = ask()

@@ -1,7 +1,7 @@
 """The extra information that the scheduler sends to workers about the uncertain parts of a plan.
 
 A `Round` is the scheduler's request to run one task on some hosts. While a plan is made, a `PlanRound` is sent instead.
-During an apply, an `OpenEndedRound` is sent for hosts whose plan is *open-ended*. Such a plan has a step that may add
+During an apply, an `UncheckedRound` is sent for hosts whose plan is *open-ended*. Such a plan has a step that may add
 tasks or variables that could not be predicted.
 """
 
@@ -42,20 +42,20 @@ class Uncertainty:
 class PlanRound(Round):
     """A round that is sent while a plan is made.
 
-    `guarded` means that a rescue would catch the task's failure. If the failure would begin a block again, `renewed`
-    names the variables that the block has set so far.
+    `has_rescue` means that a rescue would catch the task's failure. If the failure would begin a block again,
+    `set_in_attempt` names the variables that the block has set so far.
     """
 
     uncertainty: Uncertainty | None = None
-    guarded: bool = False
-    renewed: frozenset[str] | None = None
+    has_rescue: bool = False
+    set_in_attempt: frozenset[str] | None = None
 
 
 ANY_VARIABLE = "*"
 
 
 @dataclass(frozen=True, slots=True)
-class OpenEndedRound(Round):
+class UncheckedRound(Round):
     """A round that is sent during an apply, for a host whose plan is open-ended.
 
     `unplanned` means that the task is not part of the plan. `variables` names the variables that may differ from the

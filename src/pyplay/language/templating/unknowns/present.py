@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 
-class Doubt(IntEnum):
+class Flaw(IntEnum):
     """How much speaks against a present value."""
 
     NONE = 0  # no planned change is known to affect it
@@ -38,21 +38,21 @@ class Present(NamedTuple):
     """A present value. It may itself be an unknown, of which more is known."""
 
     value: Any
-    doubt: Doubt = Doubt.NONE
+    flaw: Flaw = Flaw.NONE
 
 
 class Assumptions:
-    """Evaluates templates with the present values whose doubt is at most `limit`.
+    """Evaluates templates with the present values whose flaw is at most `limit`.
 
     Attributes:
         is_used: Whether a template has read a present value.
-        refused: The doubts of the present values that templates did not get.
+        refused: The flaws of the present values that templates did not get.
     """
 
-    def __init__(self, limit: Doubt = Doubt.NONE) -> None:
+    def __init__(self, limit: Flaw = Flaw.NONE) -> None:
         self.limit = limit
         self.is_used = False
-        self.refused: set[Doubt] = set()
+        self.refused: set[Flaw] = set()
 
     def call(self, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`. Raises BlockingLookup instead of running a lookup that may have side effects."""
@@ -71,8 +71,8 @@ def assume(present: Present) -> bool:
     assumptions = _ASSUMPTIONS.get()
     if assumptions is None:
         return False
-    if present.doubt > assumptions.limit:
-        assumptions.refused.add(present.doubt)
+    if present.flaw > assumptions.limit:
+        assumptions.refused.add(present.flaw)
         return False
     assumptions.is_used = True
     return True

@@ -13,7 +13,7 @@ from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.lazy import RAW_LIST, RAW_MAP
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.undefined import Undefined
-from pyplay.language.templating.unknowns.present import Doubt, Present, Unset, assume
+from pyplay.language.templating.unknowns.present import Flaw, Present, Unset, assume
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -105,7 +105,7 @@ class UnknownUseError(TemplateError):
 
 def expected_value(value: Any) -> Any:
     """Return the present value of the unknown `value` if nothing speaks against it, and otherwise `value`."""
-    while isinstance(value, Unknown) and value.present is not None and value.present.doubt is Doubt.NONE:
+    while isinstance(value, Unknown) and value.present is not None and value.present.flaw is Flaw.NONE:
         value = value.present.value
     return value
 

@@ -80,7 +80,7 @@ def left_in_place(removal: Removal, reason: str, removable_with: tuple[str, ...]
     implied and pyplay has not created it.
     """
     is_side_effect = removal.is_implied and removal.entry.ownership is not Ownership.OWNED
-    remains = not (removal.is_spared or is_side_effect)
+    remains = not (removal.has_destroy_false or is_side_effect)
     return replace(
         removal, disposition=Disposition.FORGET, reason=reason, remains=remains, removable_with=removable_with
     )
@@ -132,7 +132,7 @@ def _reason_to_forget(removal: Removal, *, was_created: bool) -> str:
     can_restore = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     is_restorable = can_restore and entry.original is not None
     reasons = {
-        "its task has `destroy: false`": removal.is_spared,
+        "its task has `destroy: false`": removal.has_destroy_false,
         "pyplay found it like this": entry.ownership is Ownership.OBSERVED,
         "no task named it": all(ended.implied and not ended.along for ended in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
@@ -160,7 +160,7 @@ def keep_for(removal: Removal, dependent: ResourceId, stack: str, reason: str) -
     through `Claim.along`, so it ends when `dependent` is removed.
     """
     tied_claim = replace(removal.claim, stack=stack or removal.claim.stack, along=(dependent,))
-    return replace(removal, disposition=Disposition.KEEP, reason=reason, heir=tied_claim)
+    return replace(removal, disposition=Disposition.KEEP, reason=reason, new_claim=tied_claim)
 
 
 def keeps_its_dependencies(removal: Removal) -> bool:
@@ -168,7 +168,7 @@ def keeps_its_dependencies(removal: Removal) -> bool:
 
     A file can do without its owner's account, but a server refuses to drop the owner of a database.
     """
-    return removal.is_spared or (removal.remains and removal.key.kind not in KINDS)
+    return removal.has_destroy_false or (removal.remains and removal.key.kind not in KINDS)
 
 
 def keep_needed(removals: dict[Key, Removal], staying: list[LedgerEntry]) -> None:

@@ -69,13 +69,13 @@ class Selection:
         came_with = (Key(entry.key.scope, *resource) for resource in claim.along)
         return any(key in self._names for key in came_with)
 
-    def without_heirs(self, removals: Iterable[Removal]) -> list[Removal]:
+    def without_new_claims(self, removals: Iterable[Removal]) -> list[Removal]:
         """Return `removals`, changed so that no later command removes a named resource unasked.
 
         Say that `--only` names a directory, which has to stay because a managed file is in it. Normally the directory
         would get a new claim that ties it to the file, and would go when the file goes. Here it keeps its old claim.
         """
-        return [replace(removal, heir=None) if removal.key in self._names else removal for removal in removals]
+        return [replace(removal, new_claim=None) if removal.key in self._names else removal for removal in removals]
 
     def not_reverted(self, removals: Iterable[Removal], *, force: bool) -> list[str]:
         """Return the names given to `--only` whose resources will still have pyplay's changes after `removals`."""

@@ -43,8 +43,8 @@ def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence
 
 def _stacks_that_keep(removal: Removal, stack: str) -> set[str]:
     """Return the other stacks for whose sake the resource of `removal` stays on its host."""
-    if removal.heir is not None:  # its new claim is in the stack of a resource that needs it
-        return {removal.heir.stack} - {stack}
+    if removal.new_claim is not None:  # its new claim is in the stack of a resource that needs it
+        return {removal.new_claim.stack} - {stack}
     if removal.disposition is not Disposition.RELEASE or removal.entry.attributes is None:
         return set()
     # This stack lets go of the resource. The remaining claims say whose tasks still manage it.

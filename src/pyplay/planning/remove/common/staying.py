@@ -19,7 +19,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import text_digest
 from pyplay.ledger.resources.path_index import PathIndex
-from pyplay.planning.model.removals import NO_NEIGHBOURS, Disposition, Neighbours, Removal
+from pyplay.planning.model.removals import NOTHING_PRESERVED, Disposition, Preserved, Removal
 from pyplay.planning.remove.common.dispositions import (
     FORCE,
     Rules,
@@ -149,8 +149,8 @@ class _ScopeDecider:
                 file = _file_of(name)
                 parts[file][name.identity] = name.kind
                 self._relied_on[file] = max(self._relied_on.get(file, ""), self._relies_on_runs_before(name))
-        self._parts = {file: Neighbours(kinds) for file, kinds in parts.items()}
-        self._services = Neighbours(
+        self._parts = {file: Preserved(kinds) for file, kinds in parts.items()}
+        self._services = Preserved(
             {name.identity: name.kind for name in self.staying if name.kind == "service" and self._is_present(name)}
         )
 
@@ -236,7 +236,7 @@ class _ScopeDecider:
             """A dependency may be restored, unless it is the file of which `dependent` is a part."""
             if orphans[name].disposition is Disposition.REMOVE:
                 return True
-            return orphans[name].changes and dependent in self._parts.get(name.identity, NO_NEIGHBOURS)
+            return orphans[name].changes and dependent in self._parts.get(name.identity, NOTHING_PRESERVED)
 
         return sorted(filter(would_harm_dependent, needs & orphans.keys()))
 
@@ -245,7 +245,7 @@ class _ScopeDecider:
         kind = removal.key.kind
         may_provide_service = kind == "package" or is_unit_file(removal.key)
         if removal.disposition is Disposition.REMOVE and may_provide_service:
-            removal = replace(removal, neighbours=self._services)
+            removal = replace(removal, preserved=self._services)
         if not kind_of(kind).is_part or not removal.changes:
             return removal
         file = _file_of(removal.key.id)
@@ -253,7 +253,7 @@ class _ScopeDecider:
             return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
         if self._relied_on.get(file, "") > removal.entry.run:
             return left_in_place(removal, "a newer task edits this file, and may rely on these lines")
-        return replace(removal, neighbours=self._parts.get(file, NO_NEIGHBOURS))
+        return replace(removal, preserved=self._parts.get(file, NOTHING_PRESERVED))
 
     def _relies_on_runs_before(self, part: ResourceId) -> str:
         """If `part` is an edit that may rely on the lines of earlier runs, return the run that added it. Otherwise "".

@@ -35,7 +35,7 @@ from pyplay.planning.calls.direct_calls import follow_recorded_way
 from pyplay.planning.lifecycle.modes import plain_mode
 from pyplay.planning.model.removals import Disposition, Removal, by_scope
 from pyplay.planning.model.steps import CONTROLLER
-from pyplay.planning.record.debts import load_debt, loaded_tasks, settle_units, tasks_to_load
+from pyplay.planning.record.debts import end_unit_debts, load_debt, loaded_tasks, tasks_to_load
 from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, notifications, stored_handlers
 from pyplay.planning.remove.common.needs import is_unit_file, new_service_state
 from pyplay.planning.remove.common.order import Graph
@@ -313,7 +313,7 @@ class RemovalHandlers(Observer):
 
     def report_debts(self, hosts: Collection[str]) -> None:
         """Print what `hosts` are owed besides handlers, and tell the status."""
-        settle_units(self._remover.project, self._remover.ledger, self._stored, hosts)
+        end_unit_debts(self._remover.project, self._remover.ledger, self._stored, hosts)
         self._stored.save({})
         self._stored.tell_debts(hosts)
         for line in owed_lines(owed_document({host: self._stored.debts(host) for host in sorted(hosts)})):

@@ -2,7 +2,7 @@
 
 The ledger can only propose a removal; the host knows whether it is possible. It answers twice. The answer to the trial
 in check mode corrects the plan (`apply_probe`): a file that somebody has edited is left in place, for example. The
-answer to the real call decides what the ledger holds afterwards (`batch_of`). In between, `save_changes` records
+answer to the real call decides what the ledger holds afterwards (`transaction_of`). In between, `save_changes` records
 what `pyplay undo` needs.
 
 A removal drops the claims that have ended. If the resource is kept because another one needs it, it gets a new claim
@@ -42,7 +42,7 @@ def dependents_named(removal: Removal, outcome: RemovalAnswer) -> list[Key]:
     The host gives only names. Each is one of the managed resources that the host was told to preserve, such as a
     service when a package goes, or else is of the same kind, as when a package needs a package.
     """
-    kinds = removal.neighbours.kinds
+    kinds = removal.preserved.kinds
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
 
 
@@ -68,7 +68,7 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
         dependent = entries.get(key)
         if dependent is not None and dependent.claims:
             return keep_for(removal, dependent.key.id, dependent.claims[0].stack, outcome.reason)
-        if key.id in removal.neighbours:  # it is managed, but by a new task, so it is not in the ledger yet
+        if key.id in removal.preserved:  # it is managed, but by a new task, so it is not in the ledger yet
             return keep_for(removal, key.id, "", outcome.reason)
     if outcome.status is Status.LEFT:
         return left_in_place(removal, outcome.reason, _options_against(outcome, removal))
@@ -95,14 +95,14 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
     `RELEASE` because another task manages it or it is absent. `KEEP` holds on to them, unless the removal has a new
     claim to replace them.
     """
-    if removal.disposition is Disposition.KEEP and removal.heir is None:
+    if removal.disposition is Disposition.KEEP and removal.new_claim is None:
         return entry
     if removal.revoked:  # a user who has only left some groups
         groups = sorted(groups_of(entry.attributes or {}).difference(removal.revoked))
         return replace(entry, attributes={**(entry.attributes or {}), "groups": groups})
     claims = other_claims(entry, removal.claims)
-    if removal.heir is not None and all(claim.claimant != removal.heir.claimant for claim in claims):
-        claims += (removal.heir,)
+    if removal.new_claim is not None and all(claim.claimant != removal.new_claim.claimant for claim in claims):
+        claims += (removal.new_claim,)
     if removal.disposition is not Disposition.RELEASE:
         is_left = removal.remains and not claims
         entry = replace(entry, ended=removal.claims if is_left else ())
@@ -116,7 +116,7 @@ def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
     return replace(entry, claims=claims)
 
 
-def batch_of(
+def transaction_of(
     entries: Mapping[Key, LedgerEntry],
     completed: Sequence[tuple[Removal, RemovalAnswer]],
     run: str,

@@ -146,7 +146,7 @@ def _staying_dependents(
     leaving: set[Key] = set()
     for removal in removals:
         # It stays if it is needed by a managed resource that must be preserved, as a package is by its service.
-        is_needed = any(dependent.id in removal.neighbours for dependent in dependents_by_key.get(removal.key, ()))
+        is_needed = any(dependent.id in removal.preserved for dependent in dependents_by_key.get(removal.key, ()))
         if removal.is_work and not is_needed:
             leaving.add(removal.key)
     dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving

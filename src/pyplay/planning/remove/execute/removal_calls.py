@@ -24,7 +24,7 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
-from pyplay.ledger.resources.entries import BadEntryError
+from pyplay.ledger.resources.entries import BadResourceError
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.examine import place_of
@@ -37,7 +37,7 @@ from pyplay.planning.remove.common.rules import bare_name
 from pyplay.planning.remove.common.undo_data import undo_data_of
 from pyplay.planning.remove.execute.by_module import ModuleUndo, failure
 from pyplay.planning.remove.execute.lockout import may_grant_sudo, with_lockouts
-from pyplay.planning.remove.execute.outcomes import batch_of, save_changes
+from pyplay.planning.remove.execute.outcomes import save_changes, transaction_of
 from pyplay.planning.remove.execute.trust import safe_route, untrusted_creator
 from pyplay.planning.remove.execute.undo_module import (
     account_files_item,
@@ -113,7 +113,7 @@ class RemovalCall:
         outcomes = await self._attempt(connect, self._removals)
         if self._check:
             outcomes = _with_assumed_successes(self._removals, outcomes)
-            if not connect.is_held:
+            if not connect.is_locked_out:
                 outcomes = await with_lockouts(connect, self._removals, outcomes)
             if not self._diff:
                 outcomes = [replace(outcome, diff=None) for outcome in outcomes]
@@ -151,7 +151,7 @@ class RemovalCall:
                     answers = await self._remove_with_actions(connect, removals, items)
                 except HostUnreachable as error:
                     return [*outcomes, replace(failure({"msg": error}), reason="the host is unreachable")]
-                except (AuthorError, BadEntryError, BecomeError, RunnerError) as error:
+                except (AuthorError, BadResourceError, BecomeError, RunnerError) as error:
                     answers = [failure({"msg": error})] * len(removals)
                 outcomes += answers
                 answered = zip(removals, answers, strict=False)
@@ -452,7 +452,7 @@ async def remove_replaced(
     completed = [(removal, outcome) for removal, outcome in answered if outcome.is_complete]
     if len(completed) == len(changing):
         completed += [(removal, RemovalAnswer(Status.DONE)) for removal in removals if not removal.changes]
-    update(ledger, lambda: batch_of(ledger.entries(scope), completed, run))
+    update(ledger, lambda: transaction_of(ledger.entries(scope), completed, run))
     complaints = tuple(text for outcome in outcomes for text in outcome.complaints)
     return _first_failure(changing, outcomes) or RemovalAnswer(Status.DONE, complaints=complaints)
 

@@ -34,7 +34,7 @@ from pyplay.planning.remove.common.dispositions import describe
 from pyplay.planning.remove.common.order import Edge, Graph
 from pyplay.planning.remove.common.rules import rule_of
 from pyplay.planning.remove.execute.history_steps import HistorySteps
-from pyplay.planning.remove.execute.outcomes import batch_of, without_claims
+from pyplay.planning.remove.execute.outcomes import transaction_of, without_claims
 from pyplay.planning.remove.undo.undoing import not_undone
 from pyplay.report.shown import one_line
 
@@ -131,8 +131,8 @@ class Remover:
         A host that is not in the inventory is skipped, because it may belong to another inventory that shares the
         ledger.
         """
-        if self.guard and self.guard.held:  # after a lockout, only the machines whose connections are still open
-            return (claim.machine or claim.host) in self.guard.held
+        if self.guard and self.guard.undoing:  # after a lockout, only the machines whose connections are still open
+            return (claim.machine or claim.host) in self.guard.undoing
         if self.project.options.limit:
             return claim.host in self._selected_hosts
         if self.project.inventory.get_host(claim.host):
@@ -200,7 +200,7 @@ class Remover:
         from pyplay.planning.remove.execute.removal_calls import RemovalCall  # noqa: PLC0415
 
         # Check mode cannot end a login. But after a lockout, only the guard's open connections reach the machines.
-        guard = self.guard if self.guard and (self.guard.held or not check) else None
+        guard = self.guard if self.guard and (self.guard.undoing or not check) else None
 
         def on_answer(machine: str, answer: DirectCallFailure | Sequence[RemovalAnswer]) -> None:
             if isinstance(answer, DirectCallFailure):
@@ -234,7 +234,7 @@ class Remover:
                     self.done.append(removal)
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, RemovalAnswer]]) -> Transaction:
-        return batch_of(self.ledger.entries(scope), completed, self._run, self._update_entry)
+        return transaction_of(self.ledger.entries(scope), completed, self._run, self._update_entry)
 
     @contextmanager
     def as_run(
@@ -273,7 +273,7 @@ class Remover:
             raise
         changed = self._counts["removed"] + self._counts["restored"] + self._counts[_PARTLY]
         kept = (each for each in removals if each.disposition is Disposition.KEEP and not each.gone)
-        is_limited = project.options.limit or self.unknown_hosts or (self.guard and self.guard.held)
+        is_limited = project.options.limit or self.unknown_hosts or (self.guard and self.guard.undoing)
         is_unfinished = self.code or self.waiting_hosts or is_limited or any(not each.is_action for each in kept)
         partly_undone = undoes if undoes and is_unfinished else None
         amend(self.ledger, run.name, ended=now(), seen={}, changed=changed, partly_undoes=partly_undone)

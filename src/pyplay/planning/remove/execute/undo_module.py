@@ -19,7 +19,7 @@ from pyplay.ledger.resources.contents import describe_contents, validate_content
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.protocol import surveys_of
-from pyplay.planning.model.removals import Disposition, Neighbours, Obstacle, Removal, RemovalAnswer, Status
+from pyplay.planning.model.removals import Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.common.rules import bare_name
 from pyplay.planning.remove.common.undo_data import applied_and_former
 from pyplay.planning.remove.execute.by_module import MAX_REASON_LENGTH, with_loss
@@ -67,7 +67,7 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "former": former,
         "kept": undo_data,
         "creator": creator,
-        "neighbours": removal.neighbours,
+        "neighbours": removal.preserved,
     }
 
 
@@ -108,7 +108,7 @@ def arguments_for(items: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     }
 
 
-def _as_pairs(neighbours: Neighbours) -> list[list[str]]:
+def _as_pairs(neighbours: Preserved) -> list[list[str]]:
     return [[kind, identity] for identity, kind in neighbours.kinds.items()]
 
 
@@ -139,7 +139,7 @@ def outcome_of(answer: object) -> RemovalAnswer:
 
 
 def change_in(answer: JsonObject, removal: Removal) -> Resource:
-    """Return the change that a host has saved for `removal`. Raises BadEntryError.
+    """Return the change that a host has saved for `removal`. Raises BadResourceError.
 
     A host reports no attributes for what it does not restore by itself, such as a checkout.
     """

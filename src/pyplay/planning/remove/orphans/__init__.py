@@ -7,8 +7,8 @@ that removes it.
 Suppose that `bob` is taken out of the list `users`, over which a task loops:
 
 1. `trace` notes that the plan has evaluated the task on this host, and has read `users`.
-2. `vanished` looks for inputs that the read record has and the plan lacks. `users` is still defined, so there are none.
-3. `doubts` finds that `users` is not the host's state, and `open_tasks` that it does not come from a task with a doubt.
+2. `missing_inputs` looks for inputs that the read record has and the plan lacks. There are none: `users` is defined.
+3. `doubts` finds that `users` is not the host's state, and `tasks_with_doubts` that no such task has set it.
 4. `possible_owners` finds no other task that may want bob, and `coverage` says that his own was evaluated.
 5. `in_scope` puts that together for each claim of the host, and `evidence` decides that bob's has ended.
 6. `search` collects the results of all machines, and `causes` names the edit for the plan.

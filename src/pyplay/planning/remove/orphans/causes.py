@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.record.read_records import ReadRecord
     from pyplay.planning.remove.orphans.coverage import PlanCoverage
-    from pyplay.planning.remove.orphans.in_scope import ScopeView
+    from pyplay.planning.remove.orphans.in_scope import ScopeClaims
     from pyplay.planning.remove.orphans.trace import Evaluation
     from pyplay.run.project import Project
 
@@ -54,7 +54,7 @@ class Causes:
         self._coverage = coverage
         self._plays: dict[str, _PlayContents] = {}  # by the start of their tasks' addresses
 
-    def added_to(self, removals: Sequence[Removal], scope: ScopeView) -> list[Removal]:
+    def added_to(self, removals: Sequence[Removal], scope: ScopeClaims) -> list[Removal]:
         """Return the `removals` of one scope with their causes. What came along with a resource shares its cause."""
         removals = [self._with_corrected_evidence(removal, scope) for removal in removals]
         causes: dict[ResourceId, str] = {}
@@ -74,13 +74,13 @@ class Causes:
             waiting += new
         return [replace(removal, cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
 
-    def _with_corrected_evidence(self, removal: Removal, scope: ScopeView) -> Removal:
+    def _with_corrected_evidence(self, removal: Removal, scope: ScopeClaims) -> Removal:
         """Return `removal` so that it does not call a task gone which only has a new address."""
         if removal.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
             return replace(removal, evidence=str(Reason.NOT_ASKED_FOR))
         return removal
 
-    def _of_claim(self, entry: LedgerEntry, claim: Claim, scope: ScopeView) -> str:
+    def _of_claim(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:
         ruling = scope.ruling(entry, claim)  # there is none for a user who only leaves groups
         reason = ruling.reason if ruling else ""
         if not reason:
@@ -96,7 +96,7 @@ class Causes:
             return f"role {role} is gone from the play"
         return f"{_task_of(claim)} is gone"
 
-    def _has_new_address(self, claim: Claim, scope: ScopeView) -> bool:
+    def _has_new_address(self, claim: Claim, scope: ScopeClaims) -> bool:
         """Whether the task of `claim` still exists, although none has its address.
 
         An address changes with the name of the task or its play, and with the arguments of its role or include.
@@ -126,7 +126,7 @@ class Causes:
             self._plays[prefix] = _PlayContents(roles, labels, role_tasks)
         return self._plays[prefix]
 
-    def _of_variable(self, entry: LedgerEntry, claim: Claim, scope: ScopeView) -> str:
+    def _of_variable(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:
         """Return the cause if the task is as it was, and one variable alone has left the resource out. Else ""."""
         coverage = self._coverage
         record = coverage.records.of(entry, claim)

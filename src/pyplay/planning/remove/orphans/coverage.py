@@ -22,8 +22,8 @@ from pyplay.planning.model.steps import HostPlan, Plan, Step
 from pyplay.planning.record.last_wanted import LastWanted
 from pyplay.planning.record.read_records import ReadRecord, ReadRecords, task_digest
 from pyplay.planning.remove.orphans.evidence import Evidence
+from pyplay.planning.remove.orphans.missing_inputs import InputComparison, MissingInputs
 from pyplay.planning.remove.orphans.trace import entered_by
-from pyplay.planning.remove.orphans.vanished import InputComparison, MissingInputs
 
 if TYPE_CHECKING:
     from pyplay.base.source.read_log import Read
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from pyplay.planning.git import Git
     from pyplay.planning.remove.execute.remover import Remover
     from pyplay.planning.remove.orphans.loaded_tasks import LoadedTasks
-    from pyplay.planning.remove.orphans.open_tasks import TasksWithDoubts
+    from pyplay.planning.remove.orphans.tasks_with_doubts import TasksWithDoubts
     from pyplay.planning.remove.orphans.trace import Evaluation, Trace
 
 
@@ -79,7 +79,7 @@ class PlanCoverage:
         That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
         `sources` is the digest of its inventory sources.
         """
-        from pyplay.planning.remove.orphans.open_tasks import TasksWithDoubts  # noqa: PLC0415  # only if there may be orphans
+        from pyplay.planning.remove.orphans.tasks_with_doubts import TasksWithDoubts  # noqa: PLC0415  # only if there may be orphans
 
         remover = self._remover
         if (record, sources) not in self._missing_inputs:

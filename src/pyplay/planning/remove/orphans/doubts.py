@@ -24,8 +24,8 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.read_log import Read
     from pyplay.language.playbook.model import Play, Task
+    from pyplay.planning.remove.orphans.missing_inputs import MissingInputs
     from pyplay.planning.remove.orphans.trace import Trace
-    from pyplay.planning.remove.orphans.vanished import MissingInputs
     from pyplay.run.project import Project
 
 _FACT_PREFIXES = ("ansible_", "getent_", "facter_", "ohai_")
@@ -102,7 +102,7 @@ class Doubts:
         return earlier_doubt or self.all_variables
 
     def about_sources(self, reads: Iterable[Read]) -> str:
-        """Like `about`, but only look for missing inputs, such as a forgotten `-e` (see `vanished`)."""
+        """Like `about`, but only look for missing inputs, such as a forgotten `-e` (see `missing_inputs`)."""
         return min((self._missing_inputs[read] for read in reads if read in self._missing_inputs), default="")
 
     def _about_hosts(self, names: set[str], play: Play) -> str:

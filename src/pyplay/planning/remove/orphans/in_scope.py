@@ -40,7 +40,7 @@ _EXPANDED_ON_HOST = re.compile(r"^~[^/]*|\$\w+|\$\{\w+\}")
 _MAX_LINKS = 8  # links that are followed in one path; they may form a cycle
 
 
-class ScopeView:
+class ScopeClaims:
     """Compares the planned steps of `hosts` with the ledger's `entries` for one machine or endpoint."""
 
     def __init__(

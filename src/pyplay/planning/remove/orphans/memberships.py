@@ -25,11 +25,11 @@ if TYPE_CHECKING:
 
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.planning.remove.execute.remover import Remover
-    from pyplay.planning.remove.orphans.in_scope import ScopeView
+    from pyplay.planning.remove.orphans.in_scope import ScopeClaims
 
 
 def with_revocations(
-    remover: Remover, scope: ScopeView, entries: Iterable[LedgerEntry], removals: Sequence[Removal]
+    remover: Remover, scope: ScopeClaims, entries: Iterable[LedgerEntry], removals: Sequence[Removal]
 ) -> list[Removal]:
     """Return the `removals` of one machine, preceded by one for each user who stays but has to leave groups."""
     leaving = {removal.key for removal in removals if removal.disposition is not Disposition.RELEASE}
@@ -42,7 +42,7 @@ def with_revocations(
     return [*revocations.values(), *(removal for removal in removals if removal.key not in revocations)]
 
 
-def _revocation(remover: Remover, scope: ScopeView, entry: LedgerEntry) -> Removal | None:
+def _revocation(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) -> Removal | None:
     """Return the removal that takes the user of `entry` out of groups, or None.
 
     It starts from the groups that the user has gained, and drops each one that may be wanted or is not pyplay's.
@@ -81,7 +81,7 @@ def _revocation(remover: Remover, scope: ScopeView, entry: LedgerEntry) -> Remov
     )
 
 
-def _planned_claims(remover: Remover, scope: ScopeView, entry: LedgerEntry) -> list[Claim]:
+def _planned_claims(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) -> list[Claim]:
     """Return the claims that the plan's tasks will make on the user of `entry`."""
     return [
         report.claim
@@ -91,7 +91,7 @@ def _planned_claims(remover: Remover, scope: ScopeView, entry: LedgerEntry) -> l
     ]
 
 
-def _conclusive_claims(scope: ScopeView, entry: LedgerEntry, planned: Iterable[Claim]) -> list[Claim]:
+def _conclusive_claims(scope: ScopeClaims, entry: LedgerEntry, planned: Iterable[Claim]) -> list[Claim]:
     """Return the recorded claims whose tasks are known to want no more than the `planned` claims show."""
     planned_tasks = {claim.claimant for claim in planned}
 

@@ -1,6 +1,6 @@
 """Find the tasks that may still want a recorded resource, although the plan does not list it. A prune keeps it then.
 
-The candidates are the tasks with a doubt (see `open_tasks`), such as one that is skipped because of a registered
+The candidates are the tasks with a doubt (see `tasks_with_doubts`), such as one that is skipped because of a registered
 result.
 
 The task that made the resource is a possible owner if it has a doubt. But another task can be one, too. Say that "Copy
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.planning.record.attachments import TaskReads
     from pyplay.planning.record.read_records import ReadRecord
     from pyplay.planning.remove.orphans.coverage import PlanCoverage
-    from pyplay.planning.remove.orphans.open_tasks import TaskWithDoubt
+    from pyplay.planning.remove.orphans.tasks_with_doubts import TaskWithDoubt
 
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")

@@ -25,7 +25,7 @@ from pyplay.planning.remove.common.selection import count_left, left_note, remov
 from pyplay.planning.remove.common.stack_notes import stack_notes
 from pyplay.planning.remove.common.staying import decide
 from pyplay.planning.remove.orphans.coverage import PlanCoverage
-from pyplay.planning.remove.orphans.in_scope import ScopeView
+from pyplay.planning.remove.orphans.in_scope import ScopeClaims
 from pyplay.planning.remove.orphans.memberships import with_revocations
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     # Skip the scopes whose entries may describe another machine than the one that has their name now.
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries = reopened(ledger.entries(scope).values(), partial(remover.may_take_data, basis.stack))
-        in_scope = ScopeView(coverage, scope, acting_hosts.get(scope, ()), entries)
+        in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries)
         found = _removals_in_scope(remover, in_scope, entries)
         if found:
             from pyplay.planning.remove.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
@@ -96,7 +96,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
 
 
-def _removals_in_scope(remover: Remover, in_scope: ScopeView, entries: Collection[LedgerEntry]) -> list[Removal]:
+def _removals_in_scope(remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry]) -> list[Removal]:
     """Return the removals for the ended claims among `entries`, and for the groups that users have to leave."""
     project = remover.project
     decided: list[Removal] = []
@@ -139,15 +139,15 @@ def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Rem
         yield replace(kept, command=removal_command(remover.project.request, entries)) if can_revert else kept
 
 
-def _explained(project: Project, in_scope: ScopeView, removal: Removal) -> Removal:
+def _explained(project: Project, in_scope: ScopeClaims, removal: Removal) -> Removal:
     """Return `removal` with its evidence. If it stays only because a task may use it, the user can overrule that."""
-    if removal.disposition is Disposition.KEEP and removal.heir is None and removal.key.id in in_scope.wanted.used:
+    if removal.disposition is Disposition.KEEP and removal.new_claim is None and removal.key.id in in_scope.wanted.used:
         removal = replace(removal, command=removal_command(project.request, [removal.entry]))
     ruling = in_scope.ruling(removal.entry, removal.claim)
     return replace(removal, evidence=str(ruling.reason) if ruling else "")
 
 
-def _kept_for_doubt(in_scope: ScopeView, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
+def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
     """Yield a `KEEP` for each resource that the plan does not manage, and that stays only because of a doubt."""
     for entry in entries:
         if entry.attributes is None or in_scope.manages(entry):

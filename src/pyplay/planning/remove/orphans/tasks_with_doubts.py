@@ -33,8 +33,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
     from pyplay.planning.record.attachments import TaskReads
+    from pyplay.planning.remove.orphans.missing_inputs import MissingInputs
     from pyplay.planning.remove.orphans.trace import Evaluation, Trace
-    from pyplay.planning.remove.orphans.vanished import MissingInputs
     from pyplay.run.project import Project
 
 _UNFINISHED = {

@@ -1,7 +1,8 @@
 """Note during planning which tasks were evaluated on each host, how that went, and what they read.
 
 A prune must tell a task that the user has switched off from one that was never reached. The plan's steps cannot,
-because neither has a step. So the planner also passes each result to a `Trace`, which `open_tasks` reads afterwards.
+because neither has a step. So the planner also passes each result to a `Trace`, which `tasks_with_doubts` reads
+afterwards.
 """
 
 from __future__ import annotations

@@ -3,8 +3,8 @@
 Suppose that a task with an `id` makes a directory, and its `path` is edited from `/srv/v1` to `/srv/v2`:
 
 1. `replacing` collects the ledger's entries and the plan's orphans (`inputs`), and goes through the host's steps.
-2. `successors` finds that this task has made `/srv/v1`, and that it is an orphan now. So `/srv/v2` replaces it.
-3. `extent` adds what goes with it, such as the orphaned files in `/srv/v1`.
+2. `renamed` finds that this task has made `/srv/v1`, and that it is an orphan now. So `/srv/v2` replaces it.
+3. `contents` adds what goes with it, such as the orphaned files in `/srv/v1`.
 4. `prune_plan` probes the removals. If one of them fails, `replacing` withdraws the replacement.
 
 `forced` is for a resource that is recreated under the same name: with `--replace`, if it is tainted, or if

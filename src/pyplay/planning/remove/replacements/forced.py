@@ -19,7 +19,7 @@ from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replac
 from pyplay.planning.model.reports import claimant_of, key_of
 from pyplay.planning.remove.common.dispositions import describe, other_claims, own_disposition
 from pyplay.planning.remove.common.order import in_order
-from pyplay.planning.remove.replacements.extent import removed_with
+from pyplay.planning.remove.replacements.contents import removed_with
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence

@@ -16,7 +16,7 @@ from pyplay.planning.model.removals import Disposition, Removal
 from pyplay.planning.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.planning.model.reports import claimant_of
 from pyplay.planning.remove.common.dispositions import describe
-from pyplay.planning.remove.replacements.extent import outermost, removed_with
+from pyplay.planning.remove.replacements.contents import outermost, removed_with
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -141,7 +141,7 @@ class RenamedResources:
         if orphan is None:
             return "this plan cannot rule out that a task manages it"
         is_removable = orphan.disposition is Disposition.REMOVE or (
-            orphan.is_spared and orphan.disposition is Disposition.FORGET
+            orphan.has_destroy_false and orphan.disposition is Disposition.FORGET
         )
         is_unlabelled = "[]" in step.address + step.key or self._step_counts[self._tasks[number]] > 1
         ignores_name = not _NAMING_OPTIONS.isdisjoint(step.lifecycle.get("ignore_changes", ()))

@@ -4,7 +4,7 @@ A resource is replaced, instead of updated, for one of three reasons: a lifecycl
 changed, or its last change failed. A plan without replacements does not import this module.
 
 Workers only note that a step asks for a replacement. What may go depends on all steps of the host, so the controller
-decides that afterwards, with the rules in `forced` and `successors`. The removals are then tried in check mode, and
+decides that afterwards, with the rules in `forced` and `renamed`. The removals are then tried in check mode, and
 `apply_probe_results` withdraws a replacement whose old resource has to stay.
 """
 
@@ -33,7 +33,7 @@ from pyplay.planning.remove.common.needs import needs_of
 from pyplay.planning.remove.execute.actions import with_actions
 from pyplay.planning.remove.replacements.forced import ForcedReplacements, downgrade_to_reapply
 from pyplay.planning.remove.replacements.inputs import ReplacementInputs
-from pyplay.planning.remove.replacements.successors import RenamedResources
+from pyplay.planning.remove.replacements.renamed import RenamedResources
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.lineage import Lineage
 
@@ -219,7 +219,7 @@ def choose_replacements(
     """Yield `steps` with their `replacement` filled in. The removals have not been checked on the host yet.
 
     A step may recreate its resource under the same name, as with `--replace` (see `forced`). Or it may name another
-    resource than before, as when `dest: /srv/v1` becomes `dest: /srv/v2` (see `successors`).
+    resource than before, as when `dest: /srv/v1` becomes `dest: /srv/v2` (see `renamed`).
 
     `chosen_removals` collects the resources to be removed, so that no two steps remove the same one.
     """

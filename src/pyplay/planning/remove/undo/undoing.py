@@ -257,7 +257,7 @@ class RunUndo:
         undo_data = undo_data_of(self._ledger, removal)
         if kind.saved and not isinstance(rule.restore, bool):
             removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
-        if "file" in undo_data and not removal.is_spared:  # the edits of a third-party module
+        if "file" in undo_data and not removal.has_destroy_false:  # the edits of a third-party module
             removal = replace(removal, rule=UndoRule(remove=True, restore=True))
         elif not removal.returns:
             return removal

@@ -45,7 +45,7 @@ def names_below(top: str) -> "Iterator[str]":
 def read_members(request: dict) -> dict:
     """Read the members that `request` names by their `paths`, by `listings`, or as all that is `below` a directory.
 
-    The answer has their `states`, each as the list that `ledger.readings.ASPECTS` describes, or None if it is missing.
+    The answer has their `states`, each as a list of `ledger.readings.FILE_ATTRIBUTES`, or None if it is missing.
     It names the paths of each listing in `listed`, those `below`, and the aspect that has changed since in `later`.
     Contents are not read for the `unhashed` paths, or for those that are only below the directory. In the request, a
     NUL ends each path.
