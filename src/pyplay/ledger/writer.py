@@ -141,9 +141,11 @@ class Writer:
         stored = self._read(reports)
         entries = dict(stored)
         transaction = Transaction()
-        indexes: dict[Key, ClaimIndex] = {}  # for the entries with many claims
+        # A loop that edits one file gives it thousands of claims. To keep each report fast, such an entry has only a
+        # summary of its claims in the loop below, and an index has the real ones.
+        indexes: dict[Key, ClaimIndex] = {}
         paths = None  # if directories are removed: the entries that may still exist, by their locations
-        if any(_removes_tree(report.resource) for report in reports):
+        if any(_removes_directory(report.resource) for report in reports):
             paths = PathIndex((_location(key), key) for key in entries)
         for report in reports:
             key = report.key
@@ -164,10 +166,10 @@ class Writer:
             self._update_file_content(entries, report)
             if paths is not None:
                 paths.add(_location(key), key)
-                if _removes_tree(report.resource):  # whatever was in the directory is gone, too
+                if _removes_directory(report.resource):  # whatever was in the directory is gone, too
                     for inner in paths.take(_location(key) + "/"):
                         entries[inner] = replace(entries[inner], attributes=None)
-        for key, index in indexes.items():  # put the real claims back in place of the stand-ins
+        for key, index in indexes.items():  # the real claims take the place of the summary
             entries[key] = replace(entries[key], claims=index.claims)
         transaction.put.extend(entry for key, entry in entries.items() if entry != stored.get(key))
         return transaction
@@ -197,12 +199,12 @@ class Writer:
             if key in secret_keys or key.scope not in self._hidden or key in self._hidden[key.scope]
         }
         # The removal of a directory may change any entry of its scope.
-        with_removed_tree = {report.key.scope for report in reports if _removes_tree(report.resource)}
+        with_removed_directory = {report.key.scope for report in reports if _removes_directory(report.resource)}
         stored = self._ledger.find([key for key in keys if key.scope not in scopes_to_scan])
-        for scope in scopes_to_scan | with_removed_tree:
+        for scope in scopes_to_scan | with_removed_directory:
             entries = self._ledger.entries(scope)
             self._hidden[scope] = {key for key, entry in entries.items() if entry.alias}
-            stored |= {key: entry for key, entry in entries.items() if key in keys or scope in with_removed_tree}
+            stored |= {key: entry for key, entry in entries.items() if key in keys or scope in with_removed_directory}
         for key in secret_keys:
             self._hidden[key.scope].add(key)
         return stored
@@ -266,7 +268,10 @@ class Writer:
     def _record_former_claim(
         self, previous: LedgerEntry, entry: LedgerEntry, report: Report, transaction: Transaction
     ) -> None:
-        """Record for an undo what the claim of `report` has replaced: its own older version, or the `ended` claims."""
+        """Record what the claim of `report` has replaced, so that an undo can bring that back.
+
+        It is the same task's claim from an earlier run or, if the resource was left, the claims that it had before.
+        """
         if report.resource.changes and previous.run != self._run:  # the record of the first change has it
             return
         former = tuple(
@@ -274,6 +279,7 @@ class Writer:
             for claim in only_claimant(previous, report.claim).claims
             if claim.run != self._run and claim not in entry.claims
         )
+        # If the task has got a secret since, its old claim is not copied: the copy would not be encrypted.
         has_become_secret = report.claim.secret and not all(claim.secret for claim in former)
         if (former or previous.ended) and not has_become_secret:
             transaction.changes.append(record_of_claims(replace(previous, secret=entry.secret), former, self._run))
@@ -302,14 +308,19 @@ class Writer:
 
         Another task that merely adjusts the resource, for example its mode, does not repair it.
         """
-        if report.resource.change not in (Change.NONE, Change.UPDATE):
+        if report.resource.change not in (Change.NONE, Change.UPDATE):  # it was made anew, or is gone
             return False
-        if tainter := self._tainters.get(report.key):  # it has failed in this run, and a retry may have succeeded
-            return tainter != report.claim.claimant or not report.resource.changes
-        if not self._untaints or (entry.run == self._run and not report.resource.changes):
+        failed_task = self._tainters.get(report.key)
+        if failed_task:  # the taint is from this run
+            is_successful_retry = failed_task == report.claim.claimant and report.resource.changes
+            return not is_successful_retry
+        if not self._untaints:
             return True
+        if entry.run == self._run and not report.resource.changes:
+            return True  # an earlier task of this run has changed it without ending the taint, and this one did nothing
         if not self._is_partial:
             return False
+        # Under `--tags`, the task that made the resource may not run. Only that task, the first, can vouch for it.
         named = [claim for claim in entry.claims if not claim.implied] or entry.claims
         first = min(named, key=lambda claim: claim.order)
         return first.address != report.claim.address
@@ -352,7 +363,11 @@ class Writer:
 def _note_of_user(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_first: bool) -> dict[str, Any]:
     """Return the undo data that says how the report of `user`, a `Claim.limited_user`, has shaped `entry`.
 
-    `is_first` means that the report has supplied the state that a removal returns to.
+    `planning.remove.execute.trust` reads these keys, and limits a removal to the rights of the users in them:
+
+    first_user   has reported the state that a removal returns to (`is_first`)
+    users        have reported some state of the resource
+    owners       have only edited their own file, which they can do anyway; they count only for a setuid program
     """
     if not user:
         return {}
@@ -394,8 +409,8 @@ def _replaces_foreign_resource(report: Report, entries: Mapping[Key, LedgerEntry
     return any(key not in entries or entries[key].ownership is not Ownership.OWNED for key in _predecessors(report))
 
 
-def _removes_tree(resource: Resource) -> bool:
-    return resource.removes_tree and not resource.endpoint
+def _removes_directory(resource: Resource) -> bool:
+    return resource.removes_directory and not resource.endpoint
 
 
 def _location(key: Key) -> str:

@@ -39,8 +39,8 @@ def test_what_changes_only_caches(module, args, resources, expected):
         ({}, removed("package", {"version": "1"}), True),
         ({}, removed("package", {"version": "1"}, unavailable=True), False),
         ({}, removed("package", {"version": "1"}, loss="its configuration"), False),
-        ({"lasting": True, "arguments": {"cmd": "nft -f rules"}}, LISTS, False),
-        ({"lasting": True, "arguments": {"name": "ssh", "state": "restarted"}}, LISTS, True),
+        ({"irreversible": True, "arguments": {"cmd": "nft -f rules"}}, LISTS, False),
+        ({"irreversible": True, "arguments": {"name": "ssh", "state": "restarted"}}, LISTS, True),
     ],
 )
 def test_the_tasks_with_an_undo(fields, resource, expected):

@@ -138,6 +138,6 @@ class Resource:
         return has_new_content or "content" in self.unknown or "files" in self.unknown
 
     @property
-    def removes_tree(self) -> bool:
+    def removes_directory(self) -> bool:
         """Whether the resource is a directory that is removed."""
         return self.change is Change.REMOVE and (self.before or {}).get("type") == "directory"

@@ -370,7 +370,7 @@ class Applier(Observer):
             if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION):
                 address = stable_address(step.address)
                 done[address] -= 1
-                if done[address] < 0 and step.is_work:
+                if done[address] < 0 and step.stops_managing:
                     remaining.append(step)
         return remaining
 

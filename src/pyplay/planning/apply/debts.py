@@ -1,4 +1,4 @@
-"""Keep the debts of an apply up to date, so that a failure or a crash leaves them on record. There are two kinds here.
+"""Keep the debts of an apply up to date, so that a failure or a crash leaves them on record. Two kinds arise here.
 
 `Owing.CUT_OFF`: a task that no undo takes back, such as a command, was sent to a host and has not answered.
 
@@ -12,6 +12,8 @@
 A task counts as loading a change if its condition or loop reads the registered result, and it then does something that
 no undo takes back. The run's record lists the tasks whose changes were loaded. So an undo or a prune knows which of its
 own changes need that, too.
+
+The third kind, `Owing.UNIT`, is a service that runs on after a removal has taken its unit file. An apply only ends it.
 """
 
 from __future__ import annotations
@@ -55,10 +57,12 @@ class ApplyDebts:
         self._earlier = {host: {debt.key for debt in record.debts(host)} for host in plan.hosts}
         self._irreversible_on: defaultdict[str, set[str]] = defaultdict(set)  # hosts, by stable address
         for host, planned in plan.hosts.items():
-            for address in {step.address for step in planned.steps if step.lasting}:
+            for address in {step.address for step in planned.steps if step.irreversible}:
                 self._irreversible_on[stable_address(address)].add(host)
-        self._ever_loaded = loaded_tasks(recording.ledger, recording.stack)
-        self._loaded = tasks_to_load(plan.debts)
+        # The tasks whose changes another task loads, as with the `template` above: in any earlier run, and in this one.
+        # This run's list begins with those for which a load is still owed.
+        self._needed_load_before = loaded_tasks(recording.ledger, recording.stack)
+        self._need_load = tasks_to_load(plan.debts)
         # By host, variable and task key: the changes that the variable holds, as `rules` does those of the `template`.
         self._changes: defaultdict[str, dict[str, dict[str, list[Debt]]]] = defaultdict(dict)
 
@@ -110,11 +114,13 @@ class ApplyDebts:
     def _answered(self, host: str, task: Task, *, has_run: bool) -> None:
         if host in self._irreversible_on.get(stable_address(task.address), ()):
             debt = self._cut_off(task)
+            # If the task was cut off in an earlier run, only running it now makes up for that.
             if has_run or debt.key not in self._earlier[host]:
                 self._settle(host, debt)
 
     def _settle(self, host: str, debt: Debt) -> None:
-        self._record.settle(host, debt, is_told=debt.key in self._earlier.get(host, ()))
+        """End `debt`. If an earlier run has left it, `pyplay status` shows it, and must learn of its end."""
+        self._record.settle(host, debt, is_in_status=debt.key in self._earlier.get(host, ()))
 
     def _changes_in(self, task: Task, result: TaskResult) -> dict[str, list[Debt]]:
         """Return a possible debt for each change in `result`, under the key of `task`.
@@ -126,7 +132,7 @@ class ApplyDebts:
             return {}
         changed = (step for step in steps_of(result) if any(resource.changes for resource in step.resources))
         debts = [load_debt(task.address, step.key, self._name_of(task)) for step in changed]
-        if key in self._ever_loaded:
+        if key in self._needed_load_before:
             for debt in debts:
                 self._record.owe(result.host, debt)
         owed = (debt for debt in self._plan.debts.get(result.host, ()) if debt.kind is Owing.LOAD)
@@ -135,9 +141,9 @@ class ApplyDebts:
 
     def _load(self, result: TaskResult, changes: dict[str, list[Debt]]) -> None:
         """Record that the task of `result` acts on `changes`. Their debts end if it has succeeded."""
-        if not self._loaded.issuperset(changes):
-            self._loaded.update(changes)
-            amend(self._recording.ledger, self._recording.run, loaded=sorted(self._loaded))
+        if not self._need_load.issuperset(changes):
+            self._need_load.update(changes)
+            amend(self._recording.ledger, self._recording.run, loaded=sorted(self._need_load))
         has_failed = (result.failed or result.unreachable) and not result.ignored
         for debt in chain.from_iterable(changes.values()):
             if has_failed or result.includes:  # the included tasks are still to come
@@ -152,4 +158,4 @@ def _may_load(task: Task, result: TaskResult) -> bool:
         return False
     if not contacts_host(task):
         return bool(result.includes or result.notify)
-    return any(step.lasting or step.unseen or step.verdict is Verdict.FAILURE for step in steps_of(result))
+    return any(step.irreversible or step.may_write or step.verdict is Verdict.FAILURE for step in steps_of(result))

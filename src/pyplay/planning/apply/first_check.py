@@ -98,7 +98,9 @@ class FirstCheck:
         """Return the ids of the machines on which the plan has work for `hosts`."""
         ids: set[str] = set()
         for host in hosts:
-            ids.update(self._machine_id(step.scope or host) for step in self._plan.hosts[host].steps if step.is_work)
+            ids.update(
+                self._machine_id(step.scope or host) for step in self._plan.hosts[host].steps if step.stops_managing
+            )
         return ids
 
     def _waiting_at(self, ids: set[str], context: RunContext) -> dict[str, set[str]]:

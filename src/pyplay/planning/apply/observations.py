@@ -102,7 +102,7 @@ def planned_contents_of(resource: Resource, planned_at: float) -> Mapping[str, A
 
     If the plan has no list of its contents, whatever is newer than the time `planned_at` counts as added.
     """
-    if not resource.removes_tree:
+    if not resource.removes_directory:
         return None
     if resource.contents:
         return resource.contents

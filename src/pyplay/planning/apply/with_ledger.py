@@ -127,7 +127,7 @@ def record_apply(
         join_stack(project, ledger, stack, owner)
         recording = ApplyRecording(project, ledger, stack, held_locks, plan.ledger)
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
-        recording.begin((step.name for step in steps if step.lasting or step.unseen), tasks_to_load(plan.debts))
+        recording.begin((step.name for step in steps if step.irreversible or step.may_write), tasks_to_load(plan.debts))
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         AppliedSteps(ledger, stack).begin(plan)

@@ -23,7 +23,7 @@ EXAMINERS = "pyplay.remote.module_utils.examining."
 SURVEY_PACKAGE = "pyplay.remote.module_utils.resources."
 
 FOR_CHANGES = EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
-"""The modules that `examination` imports only when the call is about to change something."""
+"""The modules that the host's wrapper imports only when the call is about to change something."""
 
 # The keys that the host adds to a module's result. `Finding` describes them.
 RESOURCES, CONTRADICTED, UNSURE, MACHINE = "_resources", "_contradicted", "_unsure", "_machine"
@@ -33,13 +33,16 @@ AS_APPROVED = "as approved"  # the resources are as the plan has them
 IDS = "_ids"
 """The pseudo-argument that records which cloud resources a call has managed. A repeated call acts on no others."""
 CANDIDATES = "_candidates"
-"""The pseudo-argument with the recorded `ids` that a task should keep, and those that other tasks have `taken`."""
+"""The pseudo-argument with the cloud ids that this task has managed so far (`ids`), and those of others (`taken`).
+
+It keeps two tasks from taking the same instance for theirs.
+"""
 CERTAIN = "_ansible_certain"
-"""The key of a check-mode result that holds the path of a value which the real call will return, too."""
+"""The key of a check-mode result that names a value in it, such as `vpc.id`, which the real call will return, too."""
 OBSERVE = "_ansible_observe"
 """The pseudo-argument that lists the resources to read. See `observing_call`."""
 EACH = "_each"
-"""The result key that answers `Terms.each`: for each call its resources, or None unless it would change nothing."""
+"""The result key that answers `examine.Terms.each`: for each call its resources, or None if it needs a change."""
 TREES = "_trees"
 """The result key with the answers to the read option `tree`, in their order. See `planning.drift.trees`."""
 DIFFERENCES = "_differences"

@@ -55,7 +55,7 @@ class ItemActions:
     async def run(self, moment: str, self_vars: Variables) -> None:
         """Run the actions that the item's events trigger. `moment` is "before" or "after". Raises StopError.
 
-        After the call, `self_vars` gives the actions the item's result as `self`.
+        After the item's module has run, `self_vars` gives the actions the item's result as `self`.
         """
         item = self._item
         happening = {f"{moment}_{event}": happens for event, happens in self.events.items()}

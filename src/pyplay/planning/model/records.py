@@ -97,7 +97,8 @@ RECORDS: Mapping[str, type] = {
 }
 
 STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {
-    Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours"}
+    Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours"},
+    Step: {"irreversible": "lasting", "may_write": "unseen"},
 }
 """The fields that plan files store under another name than they have in the code."""
 

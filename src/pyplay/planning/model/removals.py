@@ -116,8 +116,8 @@ class Decision:
         return self.disposition in (Disposition.REMOVE, Disposition.RESTORE)
 
     @property
-    def is_work(self) -> bool:
-        """Whether the resource is removed, restored or forgotten."""
+    def stops_managing(self) -> bool:
+        """Whether pyplay stops managing the resource: it is removed, restored or forgotten."""
         return self.changes or self.disposition is Disposition.FORGET
 
     @property
@@ -228,7 +228,7 @@ class Orphans:
     @property
     def has_work(self) -> bool:
         """Whether an apply would remove, restore or forget a resource."""
-        return self.prunes and any(removal.is_work for removal in self.removals)
+        return self.prunes and any(removal.stops_managing for removal in self.removals)
 
     @property
     def has_failures(self) -> bool:

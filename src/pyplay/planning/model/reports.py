@@ -104,7 +104,7 @@ def action_report(stack: str, host: str, step: Step) -> Report:
     resource = Resource(
         id=ResourceId(ACTION, short_name(step.action)),
         change=Change.NONE,
-        after={"reported": step.lasting, "restarts": restarts(args)},
+        after={"reported": step.irreversible, "restarts": restarts(args)},
         needs=tuple(ResourceId("path", path) for path in paths_named(args)),
     )
     task = replace(step, key="", route={})

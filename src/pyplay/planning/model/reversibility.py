@@ -45,7 +45,7 @@ def tasks_with_undo(plan: Plan) -> set[tuple[str, str]]:
 
 
 def _has_undo(step: Step) -> bool:
-    if step.lasting:
+    if step.irreversible:
         return restarts(step.arguments or {})  # the undo of a lockout repeats a restart
     return not any(map(_loses_something, step.resources))
 

@@ -107,11 +107,11 @@ class Step:
         transfer: What `synchronize` sends and deletes.
         harmless: The step counts as no change, whether or not it runs. Examples are an undecided `stat`, and a command
             with `changed_when: false`.
-        unseen: The step reports no change, but may make one, as a command with `changed_when: false` does.
+        may_write: The step reports no change, but may make one, as a command with `changed_when: false` does.
         guessed: An earlier step on its machine counts as no change, but the plan has not run it. This step was
             predicted as if that one wrote nothing. The apply does not rely on that.
         ran: The plan has run the step for real, since it only reads.
-        lasting: No undo takes back what the step changes, as with a command.
+        irreversible: No undo takes back what the step changes, as with a command.
         private: The task has `no_log`.
         is_private_item: It is an item of such a task's loop, and so has no `key`.
         hides_diff: The task has `diff: false`, or a template there.
@@ -166,10 +166,10 @@ class Step:
     diffs: tuple[Mapping[str, Any], ...] = ()
     transfer: Transfer | None = None
     harmless: bool = False
-    unseen: bool = False
+    may_write: bool = False
     guessed: bool = False
     ran: bool = False
-    lasting: bool = False
+    irreversible: bool = False
     private: bool = False
     is_private_item: bool = False
     hides_diff: bool = False
@@ -218,7 +218,7 @@ class Step:
         return resource.change
 
     @property
-    def is_work(self) -> bool:
+    def stops_managing(self) -> bool:
         """Whether applying the step changes something, or may do so."""
         return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
 
@@ -242,7 +242,7 @@ class Step:
             return False
         if self.verdict is Verdict.NONE:
             return not self.settled or self.replacement is not None
-        return self.verdict is Verdict.ACTION or self.unseen or not self.harmless
+        return self.verdict is Verdict.ACTION or self.may_write or not self.harmless
 
     @property
     def rests_on_answer(self) -> bool:
@@ -387,7 +387,7 @@ class Plan:
         return (
             bool(self.undecided_plays)
             or self.orphans.has_work
-            or any(step.is_work for host in planned for step in host.steps)
+            or any(step.stops_managing for host in planned for step in host.steps)
             or any(replacement.surely_removes and replacement.removals for _, _, replacement in self.replacements)
         )
 

@@ -91,7 +91,7 @@ class ExpectedItem:
             step,
             assumed=assumptions.is_used,
             follows=self._followed_task(cause) if step.is_expected_idle else "",
-            removes=step.is_uncertain and (step.unseen or not step.harmless) and self._may_remove(step),
+            removes=step.is_uncertain and (step.may_write or not step.harmless) and self._may_remove(step),
             declaration=self._declaration(step),
         )
 

@@ -131,7 +131,7 @@ class ItemDraft:
         if contacts_host(task) and not leaves_nothing(task, args, self.item.context.settings):
             self.effects.mark(self.probe.machine(), UNSEEN)
             if self.step and traits.never_changed(task) and task.check_mode is not True:
-                self.step = replace(self.step, unseen=not traits_of(task.resolved_action).waits)
+                self.step = replace(self.step, may_write=not traits_of(task.resolved_action).waits)
 
     def mark_guessed(self, cause: str) -> None:
         """Tell later tasks that the variables which the item sets are wrong if the task `cause` writes anything."""
@@ -197,7 +197,7 @@ class Effects:
         """Add the paths that the reads of `step` write, such as apt's package lists. Return whether there are any."""
         paths = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
         if paths:
-            marks = (UNSEEN,) if traits.never_changed(self.task) and not step.is_work else ()
+            marks = (UNSEEN,) if traits.never_changed(self.task) and not step.stops_managing else ()
             self.journal.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
         return bool(paths)
 

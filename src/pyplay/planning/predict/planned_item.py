@@ -184,7 +184,7 @@ class PlannedItem:
             draft.effects.add_listed(step, args or draft.known_destinations())
             draft.effects.add_unlisted_files(step, args)
             self._probe.temporary_paths.add_work(self._item.task, args)
-            draft.step = replace(step, lasting=self._is_irreversible(step, args))
+            draft.step = replace(step, irreversible=self._is_irreversible(step, args))
         if draft.step is not None:
             draft.step = with_shown_arguments(draft.step, self._item)
         if self._recorder.ledger_view and self._recorder.ledger_view.signs_steps:

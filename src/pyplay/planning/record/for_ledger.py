@@ -1,7 +1,11 @@
-"""Add to the record of a loop item what only the ledger needs: its display name, its handlers, and what is secret.
+"""Add to the record of a loop item what only the ledger needs.
 
-The ledger outlives the playbook and its variables. It must be able to show `name: Create {{ user }}` as it was
-rendered, and to tell which handlers a change has notified. It must not hold a password in plain text.
+The ledger outlives the playbook and its variables. So it gets:
+
+- the task's rendered name, such as "Create bob" for `Create {{ user }}`, and the handlers that it notifies;
+- whether it has done something that no undo takes back, as a `command` task does;
+- which of its arguments are secret, so that the ledger encrypts them;
+- the text that a `copy` or `template` has sent, so that `drift` can show a diff later.
 
 `str.__str__` turns a string from YAML, which carries its origin, into plain data that can be stored.
 """
@@ -54,7 +58,7 @@ def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call
             **_title_and_notifications(item),
         }
         if fields["secret"] and not fields.get("title") and not holds_secret([task.label], secrets):
-            fields["title"] = str.__str__(task.label)
+            fields["title"] = str.__str__(task.label)  # the address will be hidden, but this name is safe to show
         return fields
     if any(status.state is CallState.BROKEN_OFF for status in item.sent):
         return _title_and_notifications(item)  # it may have made a change, so its handlers stay pending
@@ -62,9 +66,10 @@ def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call
 
 
 def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
-    """Return `lasting` if the item has made a change that its resources do not show, or `unseen` if it may have.
+    """Return the fields of the step that tell an undo what it cannot take back.
 
-    A handler has neither, since an undo either runs it again or names the task that has notified it.
+    They say `irreversible` if the item has made a change that its resources do not show, and `may_write` if it may
+    have. A handler gets neither: an undo runs it again, or else tells the user of the task that has notified it.
     """
     task = item.task
     args = item.arguments
@@ -75,7 +80,7 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
         return {}
     if changed := [each for each in resources if each.changes]:
         has_unknown_effects = any(each.opaque and each.id.kind == "path" for each in changed)
-        return {"unseen": True} if has_unknown_effects else {}
+        return {"may_write": True} if has_unknown_effects else {}
     has_acted = (
         any(call.changed for call in calls)
         or (result.get("changed") and not task.changed_when)
@@ -85,8 +90,8 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
     if not has_acted or leaves_nothing(task, args, item.context.settings):
         return {}
     if task.changed_when and not result.get("changed"):  # as with `changed_when: false`
-        return {"unseen": True}
-    return {"lasting": True}
+        return {"may_write": True}
+    return {"irreversible": True}
 
 
 def _title_and_notifications(item: ItemRun) -> dict[str, Any]:
@@ -138,7 +143,7 @@ def text_to_save(item: ItemRun, call: Call, call_options: Mapping[str, Any]) -> 
     if call.module != "copy" or "src" not in sent_files or "_size" not in call.args or not _allows_diff(item):
         return None
     is_plain_run = inputs.view().is_live
-    if is_plain_run:  # it does not treat the values from secret stores as secrets
+    if is_plain_run:  # a plain run does not mark what a secret store has given, so the text could hold a secret
         return None
     if 0 < item.context.settings.max_diff_size < call.args["_size"]:
         return None

@@ -1,9 +1,9 @@
 """Read an apply's resources once more at its end, and record how it leaves them (see `ledger.readings`).
 
-Say that a task writes `app.conf`, and a later command appends a line. If the ledger knew only what the task wrote,
+Say that a task writes `app.conf`, and a later `shell` task appends a line. If the ledger knew only what the task wrote,
 every drift check would list that line. So the file is read again, and its state at the end is what counts as normal.
 
-Nothing tells the work of that command from somebody's edit at the same time. So the apply lists whatever differs from a
+Nothing tells the work of that task from somebody's edit at the same time. So the apply lists whatever differs from a
 task's own result, once. From then on it is no drift.
 
 `LastReading` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then asks
@@ -65,9 +65,9 @@ class _Contact(NamedTuple):
 
 
 class LastReading:
-    """Collects what one command of `stack` has done, and takes the readings at its end.
+    """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
 
-    `refreshes` is false under `--no-refresh`. The command has then not looked at what it calls unchanged.
+    `refreshes` is false under `--no-refresh`. The apply has then not looked at what it calls unchanged.
     """
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
@@ -75,6 +75,8 @@ class LastReading:
         self._ledger = ledger
         self._stack = stack
         self._refreshes = refreshes
+
+        # Filled by `add`, while the tasks run.
         # By resource and `Claim.claimant`: the tasks that have made it right or found it so, each with the
         # `Resource.listing` that it has reported.
         self._ran: defaultdict[Key, dict[tuple[str, ...], str]] = defaultdict(dict)
@@ -83,17 +85,21 @@ class LastReading:
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
         self._skipped = SkippedTasks(stack)
         self._unchecked: set[tuple[Key, tuple[str, ...]]] = set()  # the skipped tasks in `_ran`
-        self._written_trees: set[Key] = set()
+        self._written_trees: set[Key] = set()  # the archives and checkouts whose files this run has written
         self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
-        self._chosen_contacts: dict[str, _Contact] = {}  # by machine: the one through which it is read
         self._busy: set[str] = set()  # the machines on which a task may still be running
-        self._has_acted = False  # whether the command may have changed anything at all
+        self._has_acted = False  # whether the run may have changed anything at all
         self._secrets = SecretWrites(project, ledger, stack)
-        self._tasks: dict[Key, TreeTasks] = {}
+
+        # Filled while the machines are read.
+        self._chosen_contacts: dict[str, _Contact] = {}  # by machine: the one through which it is read
+        self._tasks: dict[Key, TreeTasks] = {}  # for each directory, what its tasks manage in it
         self._answers: dict[str, object] = {}  # by machine: its `MachineState`, or a failure
+
+        # Filled by `record`.
         self._altered: dict[str, list[str]] = {}  # by machine: the names of what has changed after its task
 
-    # -- what the command has done -------------------------------------------------------------------------------
+    # -- what the run has done -----------------------------------------------------------------------------------
 
     def add(self, result: TaskResult) -> None:
         """Note what a task has done on one host."""
@@ -160,7 +166,7 @@ class LastReading:
         readers = self._readers(lambda machine: guard is None or guard.may_read(machine))
         try:
             self._answers = call_hosts(self._project, self._ledger, readers)
-        except AuthorError as error:  # the command itself is complete
+        except AuthorError as error:  # the run itself is complete
             self._answers = dict.fromkeys(readers, DirectCallFailure(str(error)))
 
     def _readers(self, may_read: Callable[[str], bool]) -> dict[str, StateReader]:
@@ -190,14 +196,14 @@ class LastReading:
                 self._ran[entry.key].setdefault(claim.claimant, "")
 
     def _count_skipped_as_run(self, entry: LedgerEntry) -> None:
-        """Have `entry` read as if its skipped tasks had run, if a command may have changed it."""
+        """Have `entry` read as if its skipped tasks had run, if a task such as `shell` may have changed it."""
         for claim in entry.claims:
             if claim.claimant in self._ran.get(entry.key, ()) or claim.machine != entry.key.scope:
                 continue
             if self._skipped.may_be_affected(claim):
                 self._ran[entry.key][claim.claimant] = ""
                 self._unchecked.add((entry.key, claim.claimant))
-                self._has_acted = True  # whatever the command has reported
+                self._has_acted = True  # even if that task has `changed_when: false`
 
     def _request_for(self, entry: LedgerEntry) -> Request | None:
         """Return what to ask the host about `entry`, or None if its reading stays as it is."""
@@ -214,7 +220,9 @@ class LastReading:
             if not is_affected:
                 return None
         if entry.override and not entry.reading and len(ran) < _count_of_tasks(entry):
-            return None  # what release 0.7 has recorded of the other tasks would be lost
+            # Release 0.7 had no readings, and noted the harmless differences of all tasks in `override`. A reading
+            # after only some of the tasks would replace that, and the differences of the others would become drift.
+            return None
         if ran and claim not in ran:
             claim = ran[-1]
         if contact := self._contacts.get((key.scope, claim.host)):
@@ -228,7 +236,7 @@ class LastReading:
         return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
 
     def _has_changed_file_in(self, entry: LedgerEntry) -> bool:
-        """Whether the command may have changed a file in the manifest of `entry`."""
+        """Whether the run may have changed a file in the manifest of `entry`."""
         if not Reading.of(entry).manifest:
             return False
         if any(key.scope == entry.key.scope for key in self._written_trees):  # only the host knows their files
@@ -241,7 +249,11 @@ class LastReading:
         return [claim for claim in entry.claims if claim.claimant in claimants and not claim.implied]
 
     def _tree_tasks(self, entry: LedgerEntry, ran: Sequence[Claim]) -> TreeTasks:
-        """Return what the tasks that `ran` manage below the directory of `entry`."""
+        """Return what the tasks that `ran` manage below the directory of `entry`.
+
+        An `unarchive` manages the files in its listing, a packed list of their names. A `file` task with `recurse`
+        manages some attributes, such as the owner, of everything below.
+        """
         is_tree = kind_of(entry.key.kind).is_tree
         if not ran or not (is_tree or (entry.attributes or {}).get("type") == "directory"):
             return TreeTasks()
@@ -266,7 +278,7 @@ class LastReading:
                 try:
                     update(self._ledger, partial(self._transaction_for, answer))
                 except AuthorError as error:
-                    answer = DirectCallFailure(str(error))  # noqa: PLW2901  # the command itself is complete
+                    answer = DirectCallFailure(str(error))  # noqa: PLW2901  # the run itself is complete
             if isinstance(answer, DirectCallFailure):
                 notes[f"the last check has failed, so this run may show as drift: {answer.reason}"].append(machine)
             elif names := self._altered.get(machine):
@@ -304,14 +316,17 @@ class LastReading:
         key = entry.key
         ran = self._claims_that_ran(entry)
         own = self._own[key.scope]
-        if key not in answer.observed and key not in answer.unprobed:  # it was not probed, since nothing has changed
+        was_read = key in answer.observed
+        has_read_failed = key in answer.unprobed
+        if not was_read and not has_read_failed:  # no read was tried, since the run has changed nothing
             return replace(entry, reading=AS_RECORDED, override="") if ran else entry
         old = Reading.of(entry)
         expected = expected_state(entry)
         state = expected
-        if key in answer.observed:
+        if was_read:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own)
-        is_unmet = key in answer.unmet or key in answer.unprobed
+        # Unmet: its task would change it again at once, or that is unknown. Drift then does not go by that task's call.
+        is_unmet = key in answer.unmet or has_read_failed
         if not ran:
             is_unmet = old.is_unmet
         elif not self._has_acted and len(ran) < _count_of_tasks(entry):  # the others' calls have not been repeated
@@ -335,7 +350,7 @@ class LastReading:
             if tasks.are_all and not (tasks.listed or tasks.below):  # no task manages the files any more
                 digest = ""
             reading = reading._replace(manifest=digest, is_altered=is_altered)
-        elif key in answer.unprobed:
+        elif has_read_failed:
             reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
         override = Override.text(self._ledger.codec, answer.differences.get(key, ())) if ran else entry.override
         secret = entry.secret

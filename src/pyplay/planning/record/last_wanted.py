@@ -122,4 +122,4 @@ def _orphan_removals(plan: Plan) -> list[Removal]:
     removals = list(plan.orphans.removals) if plan.orphans.prunes else []
     for _, _, replacement in plan.replacements:  # a replacement removes its task's orphans even without --prune
         removals += (each for each in replacement.removals if (each.claim.host, each.claim.order) in unwanted)
-    return [removal for removal in removals if removal.is_work]
+    return [removal for removal in removals if removal.stops_managing]

@@ -154,7 +154,9 @@ class LedgerView:
         """Return the resources and machines that the controller must record for one task's `steps`, or None."""
         new_reports: list[Report] = []
         for step in steps:
-            if self.records and (step.lasting or step.unseen):  # it did, or may have done, what no undo takes back
+            if self.records and (
+                step.irreversible or step.may_write
+            ):  # it did, or may have done, what no undo takes back
                 new_reports.append(action_report(self.stack, host, step))
             if self.records and not self.is_recorded(host, step):
                 step_reports = self.reports_of(host, step)

@@ -2,7 +2,7 @@
 
 A task may edit a file of an archive whose own task does not run, as under `--tags` or in another playbook. The
 archive's reading then takes over that one change. All else in it stays as it was, so that no edit by hand is accepted
-unseen. `new_readings` asks this module which attributes of which files the command itself has changed.
+unseen. `new_readings` asks this module which attributes of which files the run itself has changed.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ class OwnChanges:
         elif kind == "path":
             path = report.key.identity
             self._changed[path].update(name for name in _ALL if before.get(name) != after.get(name))
-            if resource.removes_tree:
+            if resource.removes_directory:
                 self._changed_below[path].update(_ALL)
             elif path + "/" in resource.writes and not resource.listing:  # `recurse`
                 self._changed_below[path].update(_ACCESS.intersection(report.claim.watched))

@@ -113,7 +113,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         files=files,
         hide=None if step.private else hide,
         has_ledger=has_ledger,
-        lacks_undo=step.lasting and traits_of(step.action).is_third_party,
+        lacks_undo=step.irreversible and traits_of(step.action).is_third_party,
     )
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
@@ -149,7 +149,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         **_if_set(standing=step.standing, on_device=step.on_device),
         "resources": list(map(describe, resources)),
         **_if_set(may_remove=may_remove, preview=preview, uncompared=_has_uncompared_files(step)),
-        **_if_set(may_write=step.unseen, irreversible=step.lasting and has_ledger),
+        **_if_set(may_write=step.may_write, irreversible=step.irreversible and has_ledger),
         **_expectation(step, hide),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": diff,
@@ -319,7 +319,7 @@ def _totals(host: HostPlan) -> dict[str, int]:
             changes = [step.change_of(resource) for resource in step.resources if resource.change is not Change.READ]
             changes = changes or [Change.NONE]  # a step without resources counts once
             counts.update(total_of(change, settled=step.settled) for change in changes)
-        elif step.is_work:
+        elif step.stops_managing:
             counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1
     return {name: counts[name] for name in TOTALS}
 

@@ -30,7 +30,7 @@ class Kind(Enum):
 
 
 class Line(NamedTuple):
-    """A line with its indentation. `task` follows it in brackets. An `exact` line is never abridged or folded."""
+    """An indented line of output. `task` is printed after it, in brackets. An `exact` line is never shortened."""
 
     text: str
     kind: Kind = Kind.CHANGE
@@ -64,7 +64,7 @@ def remark(text: str) -> Line:
 def diff_lines(text: str, resources: int = 1, *, is_brief: bool = False) -> Iterator[Line]:
     """Yield the lines of a unified diff. `resources` is the number of titles above it.
 
-    If `is_brief` is true, a file that is new or was empty is shown without its `@@` line.
+    If `is_brief` is true, a file that is new or was empty is shown by its `+` lines alone.
     """
     lines = text.rstrip("\n").split("\n") if text.strip() else []
     file_count = sum(line.startswith("--- before") for line in lines)

@@ -122,7 +122,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         document["label"] = hide(entry.label)
     if removal.evidence:  # for a resource that stays, it may quote the name of the task
         document["evidence"] = _HIDDEN if claim.secret and not removal.changes else hide(removal.evidence)
-    if removal.cause and removal.is_work and not removal.gone:
+    if removal.cause and removal.stops_managing and not removal.gone:
         document["cause"] = hide(removal.cause)
     if removal.remains and removal.disposition is Disposition.FORGET:
         document["remains"] = True

@@ -102,11 +102,11 @@ class StoredHandlers:
         if self._ledger is not None:
             self._ledger.put(host, debt.key, debt.name)
 
-    def settle(self, host: str, debt: Debt, *, is_told: bool = True) -> None:
-        """End a debt. Without `is_told`, the status has never heard of it."""
+    def settle(self, host: str, debt: Debt, *, is_in_status: bool = True) -> None:
+        """End a debt. Without `is_in_status`, the status has never heard of it."""
         if self._ledger is not None:
             self._ledger.put(host, debt.key, None)
-        if is_told:
+        if is_in_status:
             self._log_debt(host, debt, is_open=False)
 
     def tell_debts(self, hosts: Iterable[str]) -> None:

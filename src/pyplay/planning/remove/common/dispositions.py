@@ -107,7 +107,7 @@ def can_be_forced(removal: Removal) -> bool:
 
 def forced(removal: Removal) -> Removal:
     """Return `removal` changed so that it removes its resource, whoever has made it."""
-    if not removal.is_work or not can_be_forced(removal):
+    if not removal.stops_managing or not can_be_forced(removal):
         return removal
     if removal.rule.data and not removal.with_data:
         return removal

@@ -240,7 +240,7 @@ class RemovalHandlers(Observer):
         changed_machines = {removal.machine for removal in done}
         notifying = [*done, *self.put_back, *(each for each in after_handlers if each.machine in changed_machines)]
         for host, debt in new_debts.difference(self._debts_of(notifying, already_loaded)):
-            self._stored.settle(host, debt, is_told=False)
+            self._stored.settle(host, debt, is_in_status=False)
         due = _pending_for(notifying, self._earlier)
         self._stored.save({host: due.get(host, {}) for host in planned})
 

@@ -50,7 +50,7 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     """Return `removal` updated with the `outcome` of trying it in check mode.
 
     `entries` are the entries that remain on the same machine. If the host declines, the resource is kept for one that
-    needs it. Without such a one, it becomes a `FORGET`: it stays on the host without a task.
+    needs it. Otherwise it is left on the host without a task. If the trial has had an error, the removal fails.
     """
     if outcome.status is Status.DONE:
         return replace(
@@ -89,11 +89,12 @@ def _options_against(outcome: RemovalAnswer, removal: Removal) -> tuple[str, ...
 
 
 def without_claims(entry: LedgerEntry, removal: Removal) -> LedgerEntry:
-    """Return `entry` as it is after `removal`. The caller deletes an entry that has no `last_claims`.
+    """Return `entry` as it is after `removal`. The caller deletes an entry that has neither claims nor ended claims.
 
-    Three dispositions leave the host alone. `FORGET` drops the claims because pyplay gives the resource up, and
-    `RELEASE` because another task manages it or it is absent. `KEEP` holds on to them, unless the removal has a new
-    claim to replace them.
+    REMOVE, RESTORE   The claims go, and the entry describes the resource as it was before pyplay.
+    FORGET            The claims go. If the resource is still on its host, they are kept as `ended`, and it is left.
+    RELEASE           The claims go, because another task manages the resource now, or it does not exist.
+    KEEP              The claims stay, unless the removal has a new claim to replace them.
     """
     if removal.disposition is Disposition.KEEP and removal.new_claim is None:
         return entry
@@ -130,7 +131,7 @@ def transaction_of(
     after: dict[Key, LedgerEntry] = {}
     records: list[ChangeRecord] = []
     for removal, outcome in completed:
-        if run and removal.is_work:
+        if run and removal.stops_managing:
             records.append(_record_of(removal, run))
         # Removing a line changes its file's digest. The file's own entry must follow, or that would show as drift.
         if outcome.edited:
@@ -139,16 +140,19 @@ def transaction_of(
             file = after.get(key) or entries.get(key)
             if file is not None and file.attributes is not None and file.attributes.get("content") == old_digest:
                 after[key] = replace(file, attributes={**file.attributes, "content": new_digest})
-        if removal.key in entries or removal.returns:
-            current = after.get(removal.key) or entries.get(removal.key) or LedgerEntry(key=removal.key)
-            entry = update_entry(current, removal)
-            after[removal.key] = replace(entry, run=run) if run and removal.changes else entry
-            if run and not removal.is_work:  # only claims are dropped; an undo of the run brings them back
-                dropped = other_claims(current, entry.claims)
-                if dropped and entry.last_claims:
-                    records.append(record_of_claims(current, dropped, run))
-                elif dropped:
-                    records.append(_record_of(removal, run))
+        # Only a resource that an undo brings back gets a new entry.
+        if removal.key not in entries and not removal.returns:
+            continue
+        current = after.get(removal.key) or entries.get(removal.key) or LedgerEntry(key=removal.key)
+        entry = update_entry(current, removal)
+        after[removal.key] = replace(entry, run=run) if run and removal.changes else entry
+        if run and not removal.stops_managing:
+            # At most some claims are dropped. They are recorded, so that an undo of the run brings them back.
+            dropped = other_claims(current, entry.claims)
+            if dropped and entry.last_claims:
+                records.append(record_of_claims(current, dropped, run))
+            elif dropped:  # the entry goes with them
+                records.append(_record_of(removal, run))
     altered = [entry for key, entry in after.items() if entry != entries.get(key)]
     return Transaction(
         put=[entry for entry in altered if entry.last_claims],
@@ -160,7 +164,7 @@ def transaction_of(
 def _record_of(removal: Removal, run: str) -> ChangeRecord:
     """Return the record that `removal` was made.
 
-    An undo brings back the ledger's entry from it. To bring back the resource, it needs that of `save_changes`, too.
+    From this record, an undo brings back the ledger's entry. For the resource itself, `save_changes` writes a second.
     """
     entry = replace(removal.entry, claims=(removal.claim,), attributes=None, original=None, kept="", run=run)
     return ChangeRecord(change=Change.NONE, entry=entry, previous=removal.entry, is_removal=True)

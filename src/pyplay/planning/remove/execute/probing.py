@@ -147,7 +147,7 @@ def _staying_dependents(
     for removal in removals:
         # It stays if it is needed by a managed resource that must be preserved, as a package is by its service.
         is_needed = any(dependent.id in removal.preserved for dependent in dependents_by_key.get(removal.key, ()))
-        if removal.is_work and not is_needed:
+        if removal.stops_managing and not is_needed:
             leaving.add(removal.key)
     dependents = set(chain.from_iterable(dependents_by_key.values())) - leaving
     return ledger.find(list(dependents)) if dependents else {}

@@ -38,7 +38,8 @@ def with_revocations(
     for entry in users:
         if revocation := _revocation(remover, scope, entry):
             revocations[entry.key] = revocation
-    # The ended claims on such a user are released by the next apply. Until then, they say who granted the groups.
+    # A revocation takes the place of any other removal of its user. So the user's ended claims stay until the next
+    # apply releases them, and still say which task granted the groups.
     return [*revocations.values(), *(removal for removal in removals if removal.key not in revocations)]
 
 
@@ -60,7 +61,7 @@ def _revocation(remover: Remover, scope: ScopeClaims, entry: LedgerEntry) -> Rem
     if len(conclusive) < len(entry.claims):  # any other group may have come from one of the other tasks
         granted &= {group for claim in conclusive for group in watched_groups(claim.watched)}
         granted -= _wanted((claim for claim in entry.claims if claim not in conclusive), granted)
-    if entry.ownership is Ownership.ADOPTED:  # without those that a task has found already in place
+    if entry.ownership is Ownership.ADOPTED:  # only the groups that pyplay has added, not those that the user had
         undo_data = json.loads(remover.ledger.content(entry.kept) or "{}")
         granted &= groups_of(undo_data.get("altered", {}))
     if not granted or any(claim.lifecycle.get("destroy") is False for claim in entry.claims):
