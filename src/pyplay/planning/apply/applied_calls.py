@@ -37,8 +37,8 @@ class AppliedCalls:
         step: The item's step in the plan, once `expect` has been called.
         settled: Whether the state before a change must match the plan. It need not if an earlier task may have
             affected it; then only the known values of the outcome must match.
-        may_be_changed_by_playbook: Whether it need not match because an earlier task may have written something,
-            although the plan took it to write nothing. An example is a command with `changed_when: false`.
+        may_be_changed_by_playbook: Whether that state need not match because of an earlier task that the plan took to
+            write nothing, but that may have. An example is a command with `changed_when: false`.
         is_in_ledger: Whether the ledger already has `step`. None until a call has gone as planned.
     """
 
@@ -55,7 +55,7 @@ class AppliedCalls:
         self.is_in_ledger: bool | None = None
         self._planned_calls: dict[tuple[str, str], Call] = {}  # those not made yet, by `_call_key`
         self._last_planned_call: Call | None = None
-        self._halt: HaltError | None = None
+        self._halt: HaltError | None = None  # the contradiction that a call has found
 
     def expect(self, step: Step) -> None:
         """Compare the coming calls with those of `step`. Each planned call is used at most once."""
@@ -65,6 +65,7 @@ class AppliedCalls:
     async def call(self, _proceed: SendCall, call: RemoteCall) -> Result:
         """Make a call and record it, unless it went as planned and the ledger already has its step."""
         finding = await self._recorder.send(call, self._examine)
+        # `removals` checks for removals that the plan has not listed; see `unlisted_removals`.
         if self._checks.removals:
             self._checks.removals.note(self._recorder, call, finding)
         step = self.step
@@ -102,6 +103,7 @@ class AppliedCalls:
         else:
             await self._refuse_unlisted_removal(call)
             await self._intents.announce_unplanned(call)
+        # With `brief`, the host may just confirm the plan. Its finding then `is_as_approved`.
         brief = approved is not None and self._is_expected_unchanged(approved, call.args)
         compared = approved
         if approved and self.may_be_changed_by_playbook and not brief:

@@ -1,6 +1,7 @@
 """Find the planned step of one task or loop item in an apply, and run the item as far as that step allows.
 
-An item without a step, or with other arguments, is a contradiction, which stops the host. Otherwise, in `_act`:
+An item without a step, or with other arguments, is a contradiction, which stops the host, unless its task is exempt
+(see `unplanned`). If the step replaces resources, `begin_replacement` first deals with the old ones. Then, in `_act`:
 
 - A read, such as `stat`, is repeated. If its result differs from the plan's, both are kept for later checks.
 - A task that failed in the plan is not run. It fails in the same way, unless it would now succeed.
@@ -73,11 +74,13 @@ class AppliedItem:
         self._rules = rules
         self._approvals = checks.approvals
         self._apply_options = checks.options
-        self._exemption = checks.exemption
+        self._exemption = checks.exemption  # once `granted`, the task runs without being compared with the plan
         self._calls = AppliedCalls(recorder, checks)
+
+        # Filled while the item runs.
         self._compared_step: Step | None = None  # the step whose result the item's result is compared with
         self._compared_call: ActionCall | None = None  # the call that has produced the item's result
-        self._transfer: Transfer | None = None
+        self._transfer: Transfer | None = None  # for `synchronize`, what a dry run has found just before the call
         self._attempted = False  # only the first attempt of a task with `until` has a planned step
         self._may_have_acted = rules is not None  # rules remove and trigger things outside the item's own action
         self._device = DeviceCheck(
@@ -146,6 +149,7 @@ class AppliedItem:
             return True  # the plan itself was allowed to run it
         if self._device.has_failed_probe:  # so the real call to the network device was never made
             return True
+        # `writes_here` means that the action creates files on the controller, as `fetch` does.
         if action_traits.writes_here or item.context.names.action_plugin(item.task) is not None:
             return False  # it can act without a call to the host
         if all(status.state is CallState.NOT_STARTED for status in item.sent):
@@ -217,6 +221,7 @@ class AppliedItem:
         step = None
         if contacts_host(call.task) and not is_retry:
             step = self._find_planned_step(call.args)
+        # The item needs no host, is a retry, or may run without a step. Only `--strict` still restricts it.
         if step is None:
             if self._apply_options.strict and contacts_host(call.task) and self._is_on_added_host():
                 await self._refuse_change(call)
@@ -238,6 +243,7 @@ class AppliedItem:
         changes_nothing = step.verdict is Verdict.NONE
         starts_job = step.detached  # with `poll: 0`; the plan cannot supply the job's id
         if self._apply_options.no_refresh and changes_nothing and step.settled and not starts_job:
+            # The plan is certain that there is nothing to do, and `--no-refresh` says not to look again.
             return self._answer_from_plan(step)
         if is_transfer(step.action) and (step.transfer or not step.settled) and not call.check_mode:
             await self._check_transfer(call, step)
@@ -266,6 +272,7 @@ class AppliedItem:
     async def _refuse_change(self, call: ActionCall) -> None:
         """Raise HaltError unless the action only reads, or its check mode shows that it has nothing to change."""
         action = traits_of(call.task.resolved_action)
+        # `waits` is true of actions such as `wait_for`. `is_declared` means that `read_only_tasks` lists the task.
         if call.check_mode or action.waits or traits.is_read(call.task):
             return
         if is_declared(call.task, self._item.context.settings):
@@ -365,8 +372,9 @@ class AppliedItem:
         actual = to_stored(args)
         matching = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
         self._device.steps = matching  # a network device gets only their commands, even if the task is not checked
-        if self._exemption.granted or self._is_on_added_host():  # it follows from what the plan could not know
+        if self._exemption.granted or self._is_on_added_host():  # the plan could not predict this item
             return None
+        # No step fits, but the playbook itself has caused that. Only `--strict` stops the host then.
         if not matching and self._checks.may_differ():
             return None
         if not steps:
@@ -449,6 +457,7 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
     ):
         if not replacement.renames:
             return None
+        # Resources that get new names are replaced without any trigger. Only the triggered part is dropped.
         replacement = replace(replacement, forced=False, reapplied=frozenset())
     removed = None
     if replacement.removes_first and replacement.removals:
@@ -473,5 +482,6 @@ def after_removal(step: Step) -> Step:
 
     The arguments can still be checked. So can the values that change by themselves, such as a package's latest version.
     """
+    # `moving` names the attributes that change by themselves.
     calls = tuple(call for call in step.calls if any(resource.moving for resource in call.resources))
     return replace(step, verdict=Verdict.CHANGE, calls=calls)

@@ -4,8 +4,8 @@ An apply is an ordinary run with `Applier` as its observer. Afterwards, `applyin
 summary and to decide which replaced resources may be removed.
 
 The applier also makes the checks that no worker can: it starts each host's first comparison with the plan, and checks
-the conditions of `meta` tasks. And it knows whether anything may have changed. If so, a saved plan cannot be applied
-again.
+the conditions of `meta` tasks. It tells the workers which tasks may run unchecked (see `unplanned`). And it knows
+whether anything may have changed. If so, a saved plan cannot be applied again.
 
 The plan holds the predicted steps, and each result brings the actual ones. They are matched by address. A planned
 change without an actual one is reported as "not applied", and an actual change without a planned one as "not shown".
@@ -88,6 +88,7 @@ class ReplacementProgress:
         """Note the changes of `result`, the replacements that it has started, and whether its host has failed."""
         self.history.add(result.host, steps_of(result))
         is_excused = result.ignored and not (task.lifecycle or traits_of(task.resolved_action).may_manage)
+        # A `retried` failure only begins its block again, and so counts as none.
         if result.unreachable or (result.failed and not (is_excused or result.retried)):
             self.failed_hosts.add(result.host)
         for step in steps_of(result):
@@ -108,8 +109,8 @@ class Applier(Observer):
         self._store = store
         self._is_strict = options.strict
         self._approvals = Approvals(plan)  # finds the planned steps of a task
-        self._first_check = FirstCheck(plan, no_refresh=options.no_refresh)
-        self.unplanned = UnplannedTasks(plan)
+        self._first_check = FirstCheck(plan, no_refresh=options.no_refresh)  # compares each host before its tasks
+        self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.answers: dict[tuple[str, str], object] = {}
         self.reached_with_triggers: set[Key] = set()  # the resources whose `replace_triggered_by` has been evaluated
@@ -143,8 +144,9 @@ class Applier(Observer):
         traits = traits_of(task.resolved_action)
         address = stable_address(task.address)
         steps = [step for step in self._approvals.host(host).steps if stable_address(step.address) == address]
+        # `writes_here` means that the action creates files on the controller, as `fetch` does.
         if traits.is_third_party or traits.writes_here or task.lifecycle or any(step.replacement for step in steps):
-            return False  # it can act outside its own calls to the host
+            return False  # the task can act outside its own calls to the host
         if (host, task.id) in self._unsent:
             return True
         # If a settled step changes nothing, the host refuses a call that would. But retries are not checked.
@@ -156,6 +158,7 @@ class Applier(Observer):
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
         """Note the tasks that had sent nothing yet, for example because their host was still being connected."""
+        # `begun` counts the loop items that may have reached the host. It is None if the worker has not said.
         self._unsent.update((task.host, task.task_id) for task in stopped if task.begun == 0)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
@@ -200,6 +203,7 @@ class Applier(Observer):
             return None
         is_caused_by_playbook = are_caused_by_playbook(tracker.reads(volatile=False), source_of(task))
         if is_caused_by_playbook and not self._is_strict:
+            # The host goes on, but takes another way through the play than the plan did.
             self.unplanned.stop_checking(host)
             return None
         false_condition = planned.condition if now.holds else now.condition
@@ -232,6 +236,7 @@ class Applier(Observer):
             self._has_acted |= _may_have_acted(task, result)
             self._first_check.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
+        # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.
         if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
             self.contradicted[result.host] = result
         if self.replacing is not None:
@@ -370,6 +375,7 @@ class Applier(Observer):
             if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION):
                 address = stable_address(step.address)
                 done[address] -= 1
+                # Of a step, `stops_managing` means that it changes something, or may.
                 if done[address] < 0 and step.stops_managing:
                     remaining.append(step)
         return remaining
@@ -405,6 +411,7 @@ def _only_reads(task: Task) -> bool:
     """Whether `task` changes nothing on a host. `changed_when: false` alone is no proof of that."""
     traits = traits_of(task.resolved_action)
     if traits.runs_command:
+        # With `check_mode: false` as well, the author has said that the command is safe even under `--check`.
         return task.check_mode is False and task.changed_when == (False,)
     writes_on_controller = traits.reads and traits.writes_here  # as `fetch` does
     return traits.waits or not (traits.may_manage or writes_on_controller)

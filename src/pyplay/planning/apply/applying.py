@@ -140,7 +140,7 @@ def apply_plan(
 
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
         # If the apply has changed nothing, the mark is taken back, and the plan can be used again.
-        is_carried_out = code == 0 and plan.has_work  # the mark then stays, since its removals are still to come
+        is_carried_out = code == 0 and plan.has_work  # the mark then stays: the plan's removals are still to come
         if recording is not None and not applier.may_have_acted and not is_carried_out:
             recording.release_plan()
         if recording is not None and recording.recorder.changed:
@@ -198,12 +198,14 @@ def _hosts_to_retry(applier: Applier, progress: ApplyProgress, guard: LoginGuard
     """Return the hosts whose failed handlers run again after the prune. There are none if anything else has failed."""
     plan = applier.plan
     failed = progress.unfinished
+    # Every unfinished host must have run all its tasks, and have failed only in the handlers after them.
     if code != FAILED or not failed <= progress.failures.after_all_tasks:
         return ()
-    if not failed <= _pruned_hosts(plan):  # then the orphans are not the cause
+    if not failed <= _pruned_hosts(plan):  # a failed host has nothing to prune, so no orphan is the cause
         return ()
     if _replaced_later(plan):  # `create_before_destroy` asks for an apply without any failure
         return ()
+    # A failed host has also missed a planned change of a task, or cannot be expected to answer any more.
     if any(applier.has_missed_changes(host, of_handlers=False) or not guard.may_read(host) for host in failed):
         return ()
     return failed
@@ -259,6 +261,7 @@ def _write_summary(project: Project, console: Console, applier: Applier, code: i
 
 def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     """Yield the summary: what was not applied or not planned, and the counts."""
+    # Whether the counts are the whole truth. They are not if a task was cut off, and so may have done some work.
     is_complete = True
     hosts_by_tasks: dict[str, list[str]] = {}
     for host, planned in applier.plan.hosts.items():
@@ -408,12 +411,12 @@ def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Transaction:
 
 
 class ApplyProgress(PendingNotifications):
-    """Keeps the pending handlers of an apply, and tells the history of them and of its hosts.
+    """Keeps the pending handlers of an apply, and reports them and the progress of the hosts to the history.
 
     The next apply runs the pending handlers, and `pyplay status` shows them and the hosts. A plain run keeps the same
     records in `run.resume.journal`, along with its checkpoint. An apply cannot be resumed, so it needs no checkpoint.
 
-    Make it before the apply can fail, so that an early error counts for its hosts.
+    Create this object before the apply can fail, so that an early error counts for the apply's hosts.
     """
 
     def __init__(
@@ -439,6 +442,7 @@ class ApplyProgress(PendingNotifications):
         self._history = console.history() if console.history else None
         if self._history is not None:
             self._history.intend()
+            # The history counts hosts with later removals as finished only at `removals_ended`.
             self._history.attempts.held.update(_pruned_hosts(plan), _replaced_later(plan))
 
     def begin(self, recording: Recording | None) -> None:
@@ -472,6 +476,7 @@ class ApplyProgress(PendingNotifications):
     def end(self, finished: Collection[str], keeping_handlers: Collection[str] = ()) -> None:
         """Save what the hosts are still owed. Those that are `finished` have run all tasks of the playbook."""
         if self._debts is not None:
+            # A host that is `passed_by` has left a play early, through `end_host` or the like.
             self._debts.end([host for host in finished if host not in self.passed_by])
         self.write([host for host in finished if host not in keeping_handlers])
 

@@ -6,6 +6,9 @@ stops before the first task instead of half-way.
 The resources are read by name, with one call for each way of logging in. A resource that cannot be read by name, such
 as a git checkout, is probed again with its planned call. Whatever cannot be probed yet is left to its task's own check.
 
+The same round compares the commands for network devices and what `synchronize` would send. It also repeats some reads,
+so that a later difference can be put down to the playbook itself (`_confirm_answers`).
+
 A step's machine is `step.scope or host`, since `scope` is empty unless the task runs elsewhere, as on a delegate.
 """
 
@@ -70,6 +73,7 @@ class ComparisonTerms:
 
     Attributes:
         tasks: The tasks that are known before the run, by address.
+        planned_at: The time at which the plan was made.
     """
 
     plan: Plan
@@ -118,6 +122,7 @@ class ComparisonRun:
         """
         for step in self._terms.plan.hosts[self._host].steps:
             machine = step.scope or self._host
+            # Such a step is `guessed`. One with resources is compared through those, and not by its answer.
             if not (step.guessed and step.settled and step.rests_on_answer) or configures_device(step):
                 continue
             is_skipped = self._terms.no_refresh and step.answer is None
@@ -143,7 +148,7 @@ class ComparisonRun:
             machine = step.scope or self._host
             if machine not in self._work.machines or machine in self._unprobed:
                 continue
-            if self._terms.no_refresh and not step.stops_managing:
+            if self._terms.no_refresh and not step.stops_managing:  # the step is planned to change nothing
                 continue
             try:
                 lines = await changed_commands(step, step.calls[0].args, self._context, self._remote_of(step).request)
@@ -160,6 +165,7 @@ class ComparisonRun:
         if host not in self._work.machines or host in self._unprobed:
             return []
         mismatches: list[Mismatch] = []
+        # The resources that the apply itself may have changed by now.
         left_out = {resource for machine, resource in self._work.left_out if machine == host}
         for step in self._terms.plan.hosts[host].steps:
             if not is_repeatable_push(step, left_out) or (self._terms.no_refresh and not step.stops_managing):
@@ -230,6 +236,7 @@ class ComparisonRun:
         """Whether a connection went where the plan's did. It may not, if a task has yet to set `ansible_host`."""
         basis = self._terms.plan.ledger
         planned = basis.machines.get(machine) if basis else None
+        # `MIXED`: the name has led to several machines while the plan was made.
         return not planned or (planned.get("binding") != MIXED and is_reached(planned, machine_identity))
 
     async def _compare(self, login: _Login) -> None:
@@ -250,7 +257,7 @@ class ComparisonRun:
             if resource_id in read_by_name and not observation.resource.endpoint:
                 differences = observation.differences_from(read_by_name[resource_id], strict=strict)
             elif observation.resource.change is Change.READ or observation.call.failed or not observation.step.route:
-                continue  # it is left to its task's own check
+                continue  # the planned call is not repeated here, so the task's own check must do
             else:
                 if id(observation.call) not in probes:
                     probes[id(observation.call)] = await self._probe_again(observation)

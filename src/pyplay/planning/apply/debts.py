@@ -1,4 +1,4 @@
-"""Keep the debts of an apply up to date, so that a failure or a crash leaves them on record. Two kinds arise here.
+"""Keep the debts of an apply up to date, so that a failure or a crash leaves them on record. There are three kinds.
 
 `Owing.CUT_OFF`: a task that no undo takes back, such as a command, was sent to a host and has not answered.
 
@@ -11,9 +11,9 @@
 
 A task counts as loading a change if its condition or loop reads the registered result, and it then does something that
 no undo takes back. The run's record lists the tasks whose changes were loaded. So an undo or a prune knows which of its
-own changes need that, too.
+own changes need a load, too.
 
-The third kind, `Owing.UNIT`, is a service that runs on after a removal has taken its unit file. An apply only ends it.
+`Owing.UNIT`: a service runs on after a removal has taken its unit file. This module only ends such debts.
 """
 
 from __future__ import annotations
@@ -74,6 +74,7 @@ class ApplyDebts:
     def interrupted(self, stopped: Iterable[StoppedTask]) -> None:
         """End the debts of the interrupted tasks that have not begun, or have finished."""
         for each in stopped:
+            # `begun` counts the loop items that may have reached the host. It is None if the worker has not said.
             if each.begun == 0 or each.state == "finished":
                 self._answered(each.host, self._project.loader.tasks[each.task_id], has_run=each.begun != 0)
 

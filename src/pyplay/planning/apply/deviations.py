@@ -14,6 +14,8 @@ A variable that has changed in this way has three values. `viewing(view)` select
 The check evaluates the task's loop, conditions, delegate and arguments twice, without running the task: as they will be
 now, and with the plan's values. Then it compares the two. Lookups return what they did in the plan, and no others run.
 What the plan left undecided is not compared.
+
+A `set_fact` passes the three values on: `DeviationCheck.versions` yields them for the variables that it sets.
 """
 
 from __future__ import annotations
@@ -229,6 +231,7 @@ class DeviationCheck:
         """Return how the item `new` differs from the planned item `old`. None if it does not, or if that is unknown."""
         was_false = old.false_condition
         is_false = new.false_condition
+        # There is nothing to compare if the plan did not know the outcome, or if it would now take a new lookup.
         if self._is_undecided(position) or isinstance(was_false, _NoValue) or is_false is _NoValue.UNRECORDED:
             return None
         if is_false is _NoValue.ERROR:
@@ -246,7 +249,7 @@ class DeviationCheck:
         """Yield a line for the delegate, an include's item and each argument, if the plan has another value."""
         if old.delegate != new.delegate and not any(isinstance(item.delegate, _NoValue) for item in (old, new)):
             yield f"its delegate {both_values(old.delegate, new.delegate, mask) if mask else _DIFFERS}"
-        if not (old.args and new.args):
+        if not (old.args and new.args):  # the item is skipped, or its arguments are not compared here
             return
         if self._traits.is_include_or_meta and self._is_other_item(to_stored(old.variables), to_stored(new.variables)):
             yield f"the item {_DIFFERS}"

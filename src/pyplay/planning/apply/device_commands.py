@@ -96,8 +96,8 @@ class DeviceCheck:
         self._strict = strict
         self._allows_more = allows_more  # `--allow-unplanned-commands`
         self.steps: Sequence[Step] = ()
-        self._device: Device | None = None
-        self._is_compared = False
+        self._device: Device | None = None  # set by `act`; None if the host is no network device
+        self._is_compared = False  # whether a call of the item has been probed again
         self.has_failed_probe = False  # so the call was never made, as after a wrong password
 
     async def act(self, proceed: RunAction, call: ActionCall) -> Result:
@@ -108,8 +108,10 @@ class DeviceCheck:
         self._device = device
         predictions = [_prediction(step.diffs) for step in self.steps if _has_prediction(step)]
         is_read = not predictions and not any(map(_is_shown_as_work, self.steps))
+        # The plan has listed the task as work, but without its commands. Only its `src` can be compared.
         if device is not None and not predictions and not is_read:
             await self._recorder.item.context.evaluator.run(self._check_source, call)
+        # The session can be restricted only to reads, or to the requests that the plan has recorded.
         if device is None or not (is_read or any(REQUESTS in prediction for prediction in predictions)):
             return await proceed(call)
         device.allow_only(
@@ -119,6 +121,7 @@ class DeviceCheck:
             stops=not self._allows_more,
         )
         result = await proceed(call)
+        # `unplanned` has the requests that the module has tried to send beyond the allowed ones.
         if device.review is None or not device.review.unplanned:
             return result
         mask = _masker(self._recorder.probe_request(), is_private=self._recorder.item.outcome.private)
@@ -152,7 +155,8 @@ class DeviceCheck:
 
     async def _compare(self, step: Step, device: Device, call: RemoteCall) -> None:
         """Probe `call` again, and tell `device` what it will send. Raises HaltError if that differs from `step`."""
-        if self._allows_more or device.has_uncommitted:  # a probe cannot tell its edits from those of earlier tasks
+        # While the device has uncommitted edits of earlier tasks, a probe cannot tell its own edits from those.
+        if self._allows_more or device.has_uncommitted:
             return
         request = self._recorder.probe_request()
         now = await _probe(call.name, call.args, self._recorder.item.context, request)

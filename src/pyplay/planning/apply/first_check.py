@@ -58,6 +58,8 @@ class FirstCheck:
             self._waiting[name] = {step.scope or name for step in probed}
         self._waiting_ids: set[str] = set()  # the ids of those machines
         self._touched_ids: set[str] = set()  # the ids of the machines that a batch may have changed
+
+        # What the tasks and the comparisons have shown so far.
         self._effects: defaultdict[str, Forecast] = defaultdict(Forecast)  # by machine id: what the apply has done
         self._handled: set[tuple[str, ResourceId]] = set()  # what tasks have reported, with its machine id or endpoint
         # By host, the lines of each mismatch. The inner dict is an ordered set.
@@ -134,6 +136,7 @@ class FirstCheck:
             for machine, effects in effects_by_machine.items()
             if not (effects and effects.task_with_mark(OPAQUE))
         )
+        # These two ids stand for steps of `synchronize`, which have no resources to leave out (see `transfers`).
         left_out = {(machine, ALL_TRANSFERS) for machine, effects in effects_by_machine.items() if effects}
         if self._has_begun:
             left_out.add((host, BUILT_TRANSFERS))

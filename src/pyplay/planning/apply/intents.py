@@ -2,7 +2,8 @@
 
 If the controller crashes just after a host has created a user, no result tells the ledger of that user. The next run
 finds the open intent, and asks the host what has happened. So an intent must be on disk before its call is sent.
-If a resource matches an intent, that run takes it to be made by pyplay. So a call that is never sent must have none.
+If a resource matches an intent, the next run takes it to be made by pyplay. So a call that is never sent must have no
+intent.
 
 The intents for planned changes are taken from the plan. Any other call is first run in check mode, to learn what it
 will change.
@@ -153,6 +154,7 @@ def _announce(ledger_view: LedgerView, recorder: ItemRecorder, step: Step) -> Aw
     Raises LedgerError.
     """
     host = str.__str__(recorder.item.host)
+    # `taints_if_unfinished` is set if an `after_*` action of the task has `on_failure: taint`.
     step = replace(step, tainted=recorder.taints_if_unfinished)
     ledger = ledger_view.ledger
     machine = step.scope or host

@@ -82,6 +82,7 @@ class UnplannedTasks:
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Split `rounds`, so that each host with unchecked tasks gets its own `UncheckedRound`."""
+        # `attempt` is set for the tasks of a retried block. Adding no variables still makes the hosts tracked.
         if task.attempt is not None and task.attempt.is_repeated:
             self._add_variables([host for work in rounds for host in work.hosts], ())
         if not self._prefixes:
@@ -233,7 +234,7 @@ class PlanExemption:
 
     def __init__(self, variables: Collection[str] = (), *, unplanned: bool = False) -> None:
         self._variables = variables
-        self._own_scope: Scope | None = None
+        self._own_scope: Scope | None = None  # a read in any other scope is taken to go through `hostvars`
         self.granted = unplanned or ANY_VARIABLE in variables
 
     def watching(self, base: Templar) -> Templar:

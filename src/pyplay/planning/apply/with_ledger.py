@@ -3,7 +3,7 @@
 A plan is stale if another run has since recorded a resource that it changes, or wanted one that it removes. That is
 checked after the hosts are locked, so no other apply can come between the check and the changes.
 
-A second apply of one plan would repeat its commands. So the plan is marked as applied before the first task, and the
+A second apply of one plan would repeat its actions. So the plan is marked as applied before the first task, and the
 mark is taken back only if nothing can have changed.
 
 `plan.ledger`, a `Basis`, holds the state of the ledger on which the plan was made.
@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 
 
 class EarlyLocks(ExitStack):
-    """The locks of a command that both plans and applies.
+    """The locks for planning and applying in one go, without a saved plan.
 
     They are taken before planning, so the plan cannot go stale.
     """
@@ -67,7 +67,7 @@ class ApplyRecording(Recording):
     def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, basis: Basis | None) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.locks = locks
-        self._fingerprint = ""
+        self._fingerprint = ""  # that of the saved plan, once `claim_plan` has marked it
         self.last_reading = LastReading(project, ledger, stack, refreshes=not project.request.no_refresh)
         self.unread_trees = UnreadTrees(ledger, stack)
         self.recorder.on_result = self._result_received

@@ -64,7 +64,8 @@ class CloudCall:
     """One call of `module`. `args` may hold one of two pseudo-arguments, which the module never sees.
 
     `IDS` comes with a recorded call that is repeated, as for a removal. It must act on exactly those resources.
-    `CANDIDATES` comes with a task's call. It keeps those of the recorded "ids" that still fit its arguments.
+    `CANDIDATES` comes with a task's call. The call keeps those of the recorded "ids" that still fit its arguments, and
+    does not claim the "taken" ones, which earlier tasks of the run have.
     """
 
     def __init__(self, send: Send, module: str, declaration: Declaration, args: ModuleOptions) -> None:
@@ -75,14 +76,16 @@ class CloudCall:
         self._args = {name: value for name, value in args.items() if name not in (IDS, CANDIDATES)}
         self._exact_ids: list[str] = list(args.get(IDS) or ())
         self._candidates: Mapping[str, Sequence[str]] | None = args.get(CANDIDATES)
-        self._scope = declaration.cloud_scope(self._args)
+        self._scope = declaration.cloud_scope(self._args)  # the endpoint of its resources
         self._present = not has_any_value(self._args, declaration.absent)  # false for `state: absent`
         self._wanted = self._table.wanted(self._args)  # the attributes that the arguments ask for
         # `result` is the path of the ids in the module's result. A bucket has none, since its name is its id.
         self._name_is_id = not self._table.result  # such a module needs no check mode
+
+        # Filled while the call is predicted.
         self._selected: list[str] = []  # the ids that the module is told
         self._before: dict[str, Any] = {}  # the descriptions from before the call, by id
-        self._last_read: Finding | None = None
+        self._last_read: Finding | None = None  # the latest call of the `_info` companion
 
     async def run(self, *, check: bool, approved: Call | None, needs_result: bool) -> Finding:
         """Make the call, or only predict it if `check` is set. It is not made unless it matches `approved`.
@@ -118,6 +121,7 @@ class CloudCall:
         With the credentials of another account, a resource would later seem to be gone. The note exposes that.
         """
         has_written = any(resource.changes and resource.after is not None for resource in finding.resources)
+        # `place` names the modules, and the paths in their results, that tell the account and region.
         if has_written and self._table.place and (account := await self.account_digest()):
             resources = (replace(resource, kept={**resource.kept, PLACE: account}) for resource in finding.resources)
             return replace(finding, resources=tuple(resources))

@@ -3,6 +3,8 @@
 A `DirectCall` is an object whose code runs in a worker and makes the module calls for one host. To reuse the workers
 and connections of an ordinary run, `call_hosts` runs a generated play with one dummy task. Instead of that task, the
 workers run each host's direct call.
+
+By default, a host is reached as in its last run: through the same cluster and zone (`follow_recorded_way`).
 """
 
 from __future__ import annotations
@@ -69,6 +71,7 @@ def call_hosts(
 
     Raises AuthorError as a run does, and KeyboardInterrupt.
     """
+    # A lockout is being undone. New workers could not log in.
     if guard is not None and guard.undoing:
         return _call_locked_out(guard, direct_calls, on_answer)
     by_executor: dict[str, dict[str, DirectCall]] = {}
@@ -104,7 +107,7 @@ def follow_recorded_way(
     """Have `project` reach `machines` through the cluster and zones of their last run.
 
     Behind a zone's NAT, a host's address may be that of another machine here. A zone in the inventory comes first.
-    If `project` is a `copy_of` another, that one warns, so that a command with several copies warns only once.
+    If `project` is a `copy_of` another, the original warns, so that several copies give only one warning.
     """
     clusters = sorted({_executor_for(project, ledger, name) for name in machines} - {"local"})
     if not clusters:
@@ -130,7 +133,7 @@ def _executor_for(project: Project, ledger: Ledger, name: str) -> str:
 
 def _recorded_variables(ledger: Ledger, name: str) -> JsonObject:
     recorded: JsonObject = ledger.document(MACHINE, name).body or {}
-    return recorded.get("words", {})
+    return recorded.get("words", {})  # the stored name of the machine's connection variables
 
 
 def _call_on_one_executor(

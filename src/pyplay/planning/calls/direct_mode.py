@@ -5,6 +5,7 @@ and the worker runs the host's function instead of that task.
 
 The calls repeat what the ledger has recorded, perhaps months ago, and their arguments may be secret. A host's name may
 lead to another machine by now. So `DirectAccess` has the machine identified before anything recorded is sent to it.
+It also runs the lifecycle actions that the ledger has recorded for a removal (`act`).
 """
 
 from __future__ import annotations
@@ -125,7 +126,7 @@ class _DirectGate(Gate):
 
     `host_keys` collects the key that each address has shown first, which is when its machine was identified.
     The time limit is needed because direct calls have no task on which the user could set `timeout`.
-    With `keeps_login`, the Runner is not renewed.
+    With `keeps_login`, the open Runner stays in use, and is not replaced by one from a new login.
     """
 
     def __init__(
@@ -168,12 +169,12 @@ class DirectAccess:
         self._context = context
         self._host = host
         self._machine = machine
-        self._identified: dict[str, Mapping[str, Any]] = {}  # by route
+        self._identified: dict[str, Mapping[str, Any]] = {}  # by route, the identity of the machine that answered
         self._host_keys: dict[str, HostKey | None] = {}  # see `_DirectGate`
         self.keeps_login = False  # set once a new login or sudo may be refused
         self.is_locked_out = False  # whether the machine refuses new logins, so that only the open Runners reach it
         self._login: dict[str, str] = {}  # the connection variables to use unless a route sets them
-        self._refuses_root = False  # see `identify_to_read`
+        self._refuses_root = False  # whether root's login was refused; see `identify_to_read`
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -227,10 +228,11 @@ class DirectAccess:
         try:
             return await self.identify(route)
         except HostUnreachable as error:
+            # Another user is of no help if the host is silent, if that has been tried, or if the route is not root's.
             if isinstance(error, NoAnswer) or self._refuses_root or route.get("ansible_user") != "root":
                 raise
             connection, _become = await self.probing({}).route()
-            if connection.user in (None, "", "root"):
+            if connection.user in (None, "", "root"):  # the inventory has no other user
                 raise
         self._refuses_root = True
         return await self.identify(route)
@@ -293,7 +295,7 @@ class DirectAccess:
             return True
         # The address has changed. That is fine if the ledger knows the old one and the new one as the same machine.
         record = ledger.document(MACHINE, action["delegate"]).body
-        if recorded_anchor not in bindings_of(record):  # those include each address at which it has answered
+        if recorded_anchor not in bindings_of(record):  # they include each address at which the machine has answered
             return False
         # The old address was this machine's. The new one must lead to it too, as its anchors show.
         return is_reached(record, machine_identity_of(await remote.reach(), {}))

@@ -8,6 +8,10 @@ The host compares its state with the plan within the same call that makes the ch
 leaves little time for anything to come between the two.
 
 The host answers with a JSON mapping for each resource (see `ledger.resources.entries`).
+
+Three kinds of call take another way. `find_unchanged` asks about many calls at once, so that most need not be sent. A
+cloud module whose resources have ids goes through `cloud_calls`. A task that is handed over to ansible-core reports no
+resources.
 """
 
 from __future__ import annotations
@@ -124,7 +128,8 @@ class _Unchanged(NamedTuple):
 def _keeps_paths(predicted: Iterable[Mapping[str, Any] | None], resources: Sequence[Resource]) -> bool:
     """Whether the paths of `resources` still lead to the same files once the `predicted` states have come about.
 
-    The host has resolved each path as it is now. That holds if it stays a path through mere directories.
+    The host has resolved each path as it is now. The result stays right if the path leads only through directories,
+    and through no link, both now and then.
     """
     stay_directories = all(state and state.get("type", "directory") == "directory" for state in predicted)
     return stay_directories and all(resource.reads == resource.writes for resource in resources)
@@ -200,7 +205,7 @@ async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None
 
 
 async def _examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any) -> Finding:
-    if isinstance(remote, TaskRemote) and remote.request.core:
+    if isinstance(remote, TaskRemote) and remote.request.core:  # ansible-core executes the task
         return await _examine_handed_over(remote, name, args, terms, **call_options)
     examiner = call_options["examiner"] = _Examiner(args, terms)
     result = await remote.module(name, args, **call_options)

@@ -1,8 +1,8 @@
 """Keep the workers of a run after its end, so that more can be done over their open connections.
 
 An ordinary run closes its workers after the last play. But an apply still has to test a new login (`login_guard`), and
-to read its resources once more (`record.last_reading`). If it has broken the login, the open connections are the only
-way left to undo that.
+to read its resources once more (`record.last_reading`). If the apply has broken the login, the open connections are the
+only way left to undo that.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ class LastingRun:
         self.project = project
         self.workers = workers
         self._pool: Any = _LastingPool(workers.pool)
-        self._context: RunContext
+        self._context: RunContext  # set by `run`
         self._placeholders: dict[int, Task] = {}  # by play
 
     @property

@@ -1,13 +1,13 @@
-"""Notice that a command has locked pyplay out of a machine, while the connection to that is still open.
+"""Notice that a run has locked pyplay out of a machine, while the connection to that machine is still open.
 
 Say that a task breaks `sshd_config`. The open connection still works, but the next run could not log in. So the runs
 that change machines go through a `LoginGuard`:
 
 1. It notes each machine that a task changes (`changed`).
 2. Before the run closes the connection to such a machine, it tries a new login (`check`; see `tasks.login_check`).
-3. If that is refused, it warns or asks the user. If the change is to be undone, the machine goes into `locked_out`, and
-   the workers stay.
-4. The command then calls `begin_undo`, which moves those machines to `undoing`, and undoes the run over the open
+3. If the login is refused, it warns or asks the user. If the change is to be undone, the machine goes into
+   `locked_out`, and the workers stay.
+4. The guard's owner then calls `begin_undo`, which moves those machines to `undoing`, and undoes the run over the open
    connections.
 """
 
@@ -66,12 +66,13 @@ class _Change(NamedTuple):
 
 
 class LoginGuard(ExitStack):
-    """Guards the logins during the `operation` of one command. It closes the workers at the end of its block.
+    """Guards the logins during one `operation`, such as "destroy". It closes the workers when its `with` block ends.
 
     Attributes:
+        choice: What to do about a refused login: `ASK`, `UNDO` or `WARN`. With `IGNORE`, no login is tried.
         can_undo: Whether the ledger has what is needed to take the operation back.
         plan: The plan of an apply, which says which tasks an undo can take back.
-        locked_out: The machines that refuse a new login, and whose changes the command is to take back.
+        locked_out: The machines that refuse a new login, and whose changes are to be taken back.
         undoing: Those machines, once that undo has begun. They are reached only over the connections that are open.
         has_stopped: Whether a lockout has ended the operation, which then fails.
         failed: The machines on which a task has failed. If one of those is gone, it was not shut down on purpose.
@@ -96,13 +97,19 @@ class LoginGuard(ExitStack):
         self.failed: set[str] = set()
         self.lost: set[str] = set()
         self.restarts: dict[tuple[str, str], str] = {}
+
+        # The runs whose workers are still there.
         self._runs: list[LastingRun] = []
         self._ahead: list[LastingRun] = []  # started, but still without plays
-        self._unchecked: dict[str, _Change] = {}  # by machine
+
+        # Filled while tasks and removals change the machines.
+        self._unchecked: dict[str, _Change] = {}  # the changed machines whose login has yet to be tried
         self._with_undo: set[str] = set()  # the machines that have a change which an undo takes back
         self._without_undo: dict[str, str] = {}  # by machine, the latest change for which no undo is known
+
+        # Filled by the checks.
         self._refusing: set[str] = set()  # the machines whose last check has failed
-        self._untested: dict[str, str] = {}  # the reason, by machine
+        self._untested: dict[str, str] = {}  # by machine, why no new login could be tried
 
     def run_playbooks(
         self,
@@ -176,7 +183,8 @@ class LoginGuard(ExitStack):
         from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
 
         by_verdict = self._outcomes({name: change for name, change in self._unchecked.items() if name in machines})
-        for machine in by_verdict[Verdict.WORKS].keys() - self._refusing:  # `check` says that those are mended
+        # A machine that has refused before stays unchecked, so that `check` tells the user that it works again.
+        for machine in by_verdict[Verdict.WORKS].keys() - self._refusing:
             del self._unchecked[machine]
         return by_verdict[Verdict.REFUSED]
 
@@ -277,6 +285,7 @@ class LoginGuard(ExitStack):
         changes = {machine: self._unchecked.pop(machine) for machine in machines}
         while refusing := self._refusals(changes):
             changes = {machine: changes[machine] for machine in refusing}
+            # An undo needs the open connection. The user is offered one only if it would take back some change.
             mendable = [machine for machine in refusing if self.can_undo and refusing[machine].is_connected]
             offered = [machine for machine in mendable if machine in self._with_undo]
             choice = self._ask_user(refusing, offered) if self.choice == ASK else self.choice
@@ -320,6 +329,7 @@ class LoginGuard(ExitStack):
         refusing = by_verdict[Verdict.REFUSED]
         gone = by_verdict[Verdict.GONE]
         self._untested |= {machine: outcome.reason for machine, outcome in by_verdict[Verdict.UNTESTED].items()}
+        # A machine that is gone after a failed task was not shut down on purpose.
         self.has_stopped |= self.choice == UNDO and not self.failed.isdisjoint(gone)
         self.lost = self.lost.difference(working).union(gone)
         if mended := sorted(self._refusing.intersection(working)):
@@ -417,7 +427,7 @@ class _ChangeObserver(ForwardingObserver):
                 self._guard.changed(
                     changed, result.host, name, self._plays[task.play_id], is_sure=has_changed or result.in_doubt
                 )
-                if task.kind is not TaskKind.HANDLER:  # an undo runs that again
+                if task.kind is not TaskKind.HANDLER:  # an undo runs a handler again
                     is_known = (result.host, task.address) in self._guard.planned_undos
                     self._guard.note_undo(changed, name, is_known=is_known)
             if task.kind is TaskKind.TASK and restarts(task.args):

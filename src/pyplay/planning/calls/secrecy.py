@@ -97,7 +97,7 @@ class Secrecy:
     def _text_markers(self, call: Call, content: bytes | str | None) -> list[str]:
         """Return the markers that say what may be shown later of the text which `call` writes to a file.
 
-        Most arguments are encrypted only as a precaution, so that alone does not tell.
+        Most arguments are encrypted only as a precaution, so encryption alone does not tell that the text is secret.
         """
         changes_text = any(resource.changes and _has_text(resource) for resource in call.resources)
         if self._private or not self._shows_diff:
@@ -114,7 +114,7 @@ class Secrecy:
         if not (is_secret or changes_text):
             return []
         markers = [SECRET_TEXT if is_secret else PLAIN_TEXT]
-        # Text without a known secret gets no layout. It may have been read from the file, with the secrets in that.
+        # Text without a known secret gets no layout. It may have been read from the file, with that file's secrets.
         if spans and is_small and (layout := layout_of(text, sorted(spans))):
             markers.append(LAYOUT + layout)
         return markers

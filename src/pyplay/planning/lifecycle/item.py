@@ -161,7 +161,7 @@ class ItemRules:
             # No call has shown an event, but the real run may cause one. The plan must then list its actions.
             self._actions.events = self._predictor.unknown_events(None)
             await self._actions.run("before", {})
-        # Postconditions and actions read the item's result as `self`. Jinja reserves that name, so it has a second one.
+        # Postconditions and actions read the item's result as `self`. Jinja reserves that name, so `SELF` is an alias.
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._item.visible(result))
         if self._rules.action_trigger and self._recorder.ledger_view and self._recorder.resources:
             await self._record_actions(self_vars)
@@ -169,6 +169,7 @@ class ItemRules:
         if not (self._recorder.is_check_mode and result.get("changed")):  # in check mode, the change has not happened
             self._recorder.tainted = self._must_taint()
             await self._check("postcondition", self_vars)
+        # `taints_if_unfinished` is set if one of the actions has `on_failure: taint`.
         self._recorder.tainted = self._recorder.taints_if_unfinished
         await self._actions.run("after", self_vars)
         self._recorder.tainted = False
@@ -232,6 +233,7 @@ class ItemRules:
 
     def _unmet_requirement(self, rule: str) -> str:
         """Return what this run lacks for `rule` to have an effect: "an apply", "a ledger", or ""."""
+        # `force_destroy` and `prevent_destroy: false` forbid nothing, so nothing is lost if they have no effect.
         only_permits = rule == FORCE_DESTROY or (rule == "prevent_destroy" and self._recorder.lifts_protection)
         if only_permits:
             return ""

@@ -164,6 +164,7 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
     """
     if plan.ledger is None:
         return
+    # A `lineage` is the random id of a workspace, which tells apart workspaces of the same name.
     if plan.ledger.workspace != ledger.workspace or plan.ledger.lineage not in ("", ledger.lineage()):
         other = f"workspace {plan.ledger.workspace}, lineage {plan.ledger.lineage}"
         yield f"it was made with another ledger ({other}); checkouts share a ledger through `ledger_url`"

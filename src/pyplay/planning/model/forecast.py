@@ -7,7 +7,7 @@ Say that a probe finds no user `app`. If an earlier task creates that user, the 
 the failure that the apply would have.
 
 A forecast holds all that may happen. Its `expected` holds only what happens if the host stays as it is now. So a `copy`
-whose file looks right, but which follows a command, is in the first and not in the second.
+whose file looks right, but which follows a command, is in the forecast and not in its `expected`.
 """
 
 from __future__ import annotations
@@ -147,13 +147,13 @@ class Forecast:
     def __init__(self) -> None:
         self.first = ""  # the first task that may alter the machine
         self.has_work = False  # whether one of those tasks counts as a change; see `UNSEEN`
-        self.expected_changes = ExpectedChanges()
+        self.expected_changes = ExpectedChanges()  # the changes in `expected`, in order and with their authors
         self._marks: dict[str, str] = {}  # by mark: the first task that has it
         self._kinds: dict[str, str] = {}  # by kind of resource: the last task that changes one
         self._changed: dict[tuple[str, ResourceId], _LastChange] = {}  # by endpoint ("" if it has none) and resource
         self._removed: set[str] = set()  # the paths that were removed, even if they have been created again
         self._removed_lines: set[tuple[str, str]] = set()  # the file and digest of each part that is removed
-        self._written: dict[str, str] = {}  # trees end with a slash
+        self._written: dict[str, str] = {}  # by path: the last task that writes it; trees end with a slash
         self._written_below: dict[str, str] = {}  # by directory: the last task that writes something inside it
 
     @cached_property
@@ -252,6 +252,7 @@ class Forecast:
             return True
         if needed.kind == "group":  # a new user gets a group of the same name
             return self.provides(ResourceId("user", needed.identity))
+        # An earlier task removes it, or it is no path and no task names it.
         if needed.kind != "path" or earlier is not None:
             return False
         return bool(self.writes(needed.identity.rstrip("/") + "/"))  # a write at, above or below it may create it

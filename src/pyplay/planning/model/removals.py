@@ -3,6 +3,8 @@
 Despite the name, the resource may also be restored or kept: its `Disposition` says which.
 
 The package `remove` makes and carries out these values. They are defined here because a plan stores and shows them.
+A removal is built in three stages: `Decision` has what follows from the ledger, `ProbedDecision` adds what the host has
+shown, and `Removal` adds the text. `RemovalAnswer` is the host's response, and `Orphans` holds a plan's removals.
 """
 
 from __future__ import annotations
@@ -173,7 +175,7 @@ class Removal(ProbedDecision):
         evidence: In a prune, why the claims have ended. If the resource is kept, it may say what is missing instead.
         cause: In a prune, the edit that has ended the claims. It is equal for all resources that go for one reason.
         unnotified: The notifications of the resource's tasks that the removal does not send.
-        command: For a resource that a prune keeps, the command with which the user can remove it.
+        command: For a resource that a prune keeps, the command line with which the user can remove it.
         removable_with: The options with which `destroy --only` removes a resource that remains. None if it cannot.
     """
 
@@ -213,8 +215,8 @@ class Orphans:
     `unwanted` has the host and `Claim.order` of each claim that the project does not want. That includes the claims
     which stay only because a newer git checkout has asked for their resources.
 
-    `destroy_command` and `forget_command` begin the commands for the resources that remain. With `defers_handlers`,
-    the handlers only become pending.
+    `destroy_command` and `forget_command` begin the command lines that are suggested for the resources that remain.
+    With `defers_handlers`, the handlers only become pending.
     """
 
     removals: tuple[Removal, ...] = ()

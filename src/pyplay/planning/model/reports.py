@@ -3,6 +3,8 @@
 One step may give many: `apt: {name: nginx}` reports nginx, and each dependency as an implied resource. Each report has
 a claim, which holds all that is needed to check or remove the resource without the playbook: the module, its arguments,
 and its route.
+
+A step that no undo can take back, such as a command, gets a report too, although it has no resource (`action_report`).
 """
 
 from __future__ import annotations

@@ -5,6 +5,8 @@ and each call the resources that the host reported, with their state before and 
 
 `predict` makes the steps, `render` shows them, and `apply` checks the real calls against them. Applies and recorded
 runs describe what they have done as steps, too, so the ledger is written from one kind of data.
+
+A plan that was made with a ledger also has a `Basis`: the state of the ledger on which it rests.
 """
 
 from __future__ import annotations
@@ -93,7 +95,7 @@ class Step:
             now. They are only displayed.
         expected: What the step does if the host stays as it is now. None if that is unknown, or if `verdict` says it.
         assumed: `preview` or `expected` rests on the present value of something that an earlier step may change.
-        follows: For a step that is expected to do nothing, the earlier task because of which that is not certain.
+        follows: For a step that is expected to do nothing, the earlier task that may give it work after all.
         removes: The step is undecided, and may remove something if it runs.
         declaration: The line of the setting `read_only_tasks` that would let a plan run this step.
         recreated: The resources that exist now, but that an earlier step removes, so that this step creates them.
@@ -109,7 +111,7 @@ class Step:
             with `changed_when: false`.
         may_write: The step reports no change, but may make one, as a command with `changed_when: false` does.
         guessed: An earlier step on its machine counts as no change, but the plan has not run it. This step was
-            predicted as if that one wrote nothing. The apply does not rely on that.
+            predicted as if the earlier one wrote nothing. The apply does not rely on that assumption.
         ran: The plan has run the step for real, since it only reads.
         irreversible: No undo takes back what the step changes, as with a command.
         private: The task has `no_log`.
@@ -136,6 +138,7 @@ class Step:
         standing: The step is just as in the last successful apply on its host.
     """
 
+    # Which task and item it is, and where it runs.
     address: str
     key: str = ""
     item: int = 0
@@ -144,18 +147,24 @@ class Step:
     place: str = ""
     action: str = ""
     scope: str = ""
+
+    # Its arguments, and the calls that were made with them.
     arguments: ModuleOptions | None = None
     shown_arguments: ModuleOptions | None = None
     shown_keywords: JsonObject = field(default_factory=dict[str, Any])
     no_log_options: Mapping[str, bool] = field(default_factory=dict[str, bool])
     calls: tuple[Call, ...] = ()
     probes: tuple[Call, ...] = ()
+
+    # What it does if the host stays as it is now. See `predict.expectation`.
     preview: tuple[Resource, ...] = ()
     expected: Expectation | None = None
     assumed: bool = False
     follows: str = ""
     removes: bool = False
     declaration: str = ""
+
+    # What it does, and how certain that is.
     recreated: tuple[ResourceId, ...] = ()
     verdict: Verdict = Verdict.NONE
     settled: bool = True
@@ -170,11 +179,15 @@ class Step:
     guessed: bool = False
     ran: bool = False
     irreversible: bool = False
+
+    # What its task's keywords and kind say.
     private: bool = False
     is_private_item: bool = False
     hides_diff: bool = False
     once: bool = False
     handler: bool = False
+
+    # For the checks of an apply, and for the ledger.
     open_ended: bool = False
     lifecycle: JsonObject = field(default_factory=dict[str, Any])
     replacement: Replacement | None = None
@@ -188,6 +201,8 @@ class Step:
     unexpected_facts: tuple[str, ...] = ()
     notify: tuple[str, ...] = ()
     on_device: bool = False
+
+    # How it compares with the last apply.
     signature: str = ""
     standing: bool = False
 
@@ -369,6 +384,7 @@ class Plan:
     @property
     def is_complete(self) -> bool:
         """Whether planning finished without a failure or an unreachable host."""
+        # A `sealed` removal needs values that are encrypted with another key.
         if self.destroys and any(removal.sealed for removal in self.orphans.removals):
             return False
         return not self.orphans.has_failures and all(host.status is HostStatus.PLANNED for host in self.hosts.values())

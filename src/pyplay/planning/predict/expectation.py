@@ -1,8 +1,8 @@
 """Work out an item's *expectation*: what it does if the host stays as it is now.
 
 After a command, nothing on a host is certain any more, and every later step is unsettled or undecided. The apply must
-allow for that, but it tells a reader nothing. So each such item is evaluated once more, with present values in place of
-the unknown ones. The text of a plan then only counts the steps that are expected to do nothing.
+allow for that, but "may change" tells a reader nothing. So each such item is evaluated once more, with present values
+in place of the unknown ones. The text of a plan then only counts the steps that are expected to do nothing.
 
 Say that a `stat` follows the command, and then a `file` with `when: not result.stat.exists`. The `stat` is unsettled,
 as the command may create or remove the path. So the `file` is undecided. If the path exists now, the `file` is expected
@@ -11,8 +11,8 @@ to be skipped.
 `Reevaluation` finds out for each loop item whether it would run, and previews what it would do. `ExpectedItem` makes
 the step's expectation from that, and the present values that later tasks see.
 
-An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply checks and does the same as
-it would without it, and names the change in its summary.
+An expectation never changes a step's verdict, arguments or calls. If it is wrong, the apply still checks and does the
+same, and names the unexpected change in its summary.
 """
 
 from __future__ import annotations
@@ -83,6 +83,8 @@ class ExpectedItem:
                 shown = with_outdated
         if step.expected is Expectation.RUNS:
             self._add_to_forecast()  # after all previews, which would take the item's own change for an earlier one
+        # A preview is shown only if it tells more than the step's own calls. `revised` has the resources to which the
+        # item will do something else than its probe has reported, because earlier items change them first.
         if step.is_uncertain or assumptions.is_used or self._probe.expected_work.revised:
             step = _with_previews(step, [each.preview for each in shown or ()])
         if shown is None and self._task.args.get("state") == "absent":  # the plan shows no arguments that say so
@@ -270,6 +272,7 @@ class Reevaluation:
             )
             return Preview(answer, changes=False, is_outdated=is_outdated, only_reads=True)
         expected_work = self._probe.expected_work
+        # The probe has found nothing to do, and no expected change of an earlier item is known to alter that.
         if step.verdict is Verdict.NONE and not expected_work.changes:
             if self._may_get_work():
                 return Preview(answer, is_outdated=True)
@@ -279,6 +282,7 @@ class Reevaluation:
         if answer.get("skipped"):  # it has no check mode
             is_command = traits_of(step.action).runs_command
             return Preview(changes=True if is_command else None)
+        # Earlier items change its resources first, so the item will do something else than the probe has reported.
         if expected_work.revised and step.verdict is not Verdict.ACTION and not step.replacement:
             changes = restarts(self._item.arguments or {}) or expected_work.changes
             return Preview(None if answer.get("failed") else answer, changes, expected_work.revised, is_outdated=True)

@@ -98,6 +98,7 @@ class ItemDraft:
         task = self.item.task
         if is_declared(task, self.item.context.settings):
             return True
+        # `changed_when: false` does not hide a removal, except in check mode or of a temporary path.
         if may_destroy(args) and traits.never_changed(task) and not traits.is_read(task):
             return task.check_mode is True or traits.is_temporary(task, args)
         return traits.is_harmless(task, args)
@@ -117,6 +118,7 @@ class ItemDraft:
         """Return the options such as `dest` that can be rendered without the others, or without the loop's items."""
         task = self.item.task
         known: dict[str, Any] = {}
+        # `makes` holds the options that name the paths which the action creates.
         for name in task.args.keys() & (traits_of(task.resolved_action).makes or ()):
             with suppress(AuthorError, BlockingLookup):
                 known[name] = without_blocking(self.item.templar().resolve, task.args[name], repeatable=False)
@@ -191,12 +193,14 @@ class Effects:
             if any(resource.endpoint for resource in changing):  # an object in a cloud may be a new host
                 self.mark(CONTROLLER, PROVISIONS)
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
+            # No resource tells what the step changes, as with a command.
             self.add_possible(args)
 
     def add_refreshed(self, step: Step) -> bool:
         """Add the paths that the reads of `step` write, such as apt's package lists. Return whether there are any."""
         paths = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
         if paths:
+            # Of a step, `stops_managing` means that it counts as a change, or may be one.
             marks = (UNSEEN,) if traits.never_changed(self.task) and not step.stops_managing else ()
             self.journal.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
         return bool(paths)

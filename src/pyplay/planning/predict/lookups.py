@@ -5,7 +5,11 @@ write a file that the function reads. A plugin may read any file.
 
 Say that a task fetches `key.pub` to the controller, and the next one uses `lookup('file', 'key.pub')`. The plan has not
 fetched it, so the lookup fails or returns the old key. That outcome is not stored in the snapshot, so the apply reads
-again. Only a preview may use it. In any other evaluation, `Unknown.refuse` raises an error that marks it as unknown.
+again. Only a preview may use the outcome. In any other evaluation, `Unknown.refuse` raises an error that marks the
+value as unknown.
+
+A function's `call.effects` says what it `reads`, and whether it `acts`, that is, may wait or have side effects. For a
+plugin that may read anything, an audit hook notes the files that it opens (`_noting_likely_reads`).
 """
 
 from __future__ import annotations
@@ -97,9 +101,10 @@ def planned_result(call: Call, compute: Callable[[], Any], files: ControllerFile
         except _Provisional as raised:
             earlier.append(raised)
     outcome = earlier[-1]
-    if outcome.writer is None:
+    if outcome.writer is None:  # no task is known to affect it; the apply verifies the result
         assume_result(call.question, outcome.value)
         return outcome.value
+    # `Flaw.NONE`: an earlier task may write the file, but the plan lists no change that affects it.
     if not has_preview and outcome.error is None and outcome.writer.flaw is Flaw.NONE:
         return outcome.value
     is_for_plugin = CURRENT.get() is NESTED  # a plugin has made this call, and its own result is provisional

@@ -4,7 +4,8 @@ The ordinary scheduler runs them, so includes, loops and handlers behave as they
 probe each task in check mode (`plan_mode`), and the controller collects their predictions (`planner`). With a ledger,
 the plan then gets what only the past can tell: why each resource differs, and which ones no task asks for any more.
 
-`describe` turns the finished plan into its document, from which all output is made.
+`describe` turns the finished plan into its document, from which all output is made. `OtherStacks` warns of files that
+another playbook writes too, and `requested_keys` resolves the option `--replace`.
 """
 
 from __future__ import annotations
@@ -158,6 +159,8 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         trace = Trace(project)  # the evidence on which a recorded resource counts as an orphan
         has_entries = bool(ledger.scopes(stack))
         applied = AppliedSteps(ledger, stack)
+        # Signatures tell which steps are standing. They are of no use if there is no earlier apply to compare with, and
+        # the plan is `only_shown`, that is, neither saved nor applied.
         tracker.ledger_view.signs_steps = not (request.only_shown and applied.is_empty)
         owing = {host for host in owed if owed[host]} | {host for host in debts if debts[host]}
         standing = StandingSteps(applied, owing) if tracker.ledger_view.signs_steps else None

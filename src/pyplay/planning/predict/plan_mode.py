@@ -146,16 +146,18 @@ class _PlannedTask(TaskHooks):
     is_live = False  # items are not reported one by one, since their steps are part of the task's result
 
     def __init__(self, run: TaskRun, ledger_view: LedgerView | None, work: PlanRound, setup: _ItemSetup) -> None:
+        # Whether the task is reached if the host stays as it is now. None if that is unknown.
         self._is_expected = work.uncertainty is None or work.uncertainty.expected
         self._run = run
         self._setup = setup
         self._recorder = TaskRecorder(run, ledger_view)
         self._has_rescue = work.has_rescue  # a `rescue` section would handle its failure
         self.conditions = self._conditions = PlannedConditions(work.uncertainty)
-        self._items_known = True
+        self._items_known = True  # false if the loop cannot be evaluated; one item then stands for all
         self._items: dict[int, PlannedItem] = {}  # by loop position; look-ahead may start one a second time
         # By loop position, the events on which items wait until the earlier items are planned.
         self._positions: dict[int, asyncio.Event] = {}
+        # The variables that are unknown because of a failure that may happen: in a `rescue`, or in a retried block.
         self._failure_vars: dict[str, Any] = {}
         # If a failure would begin a block again, the variables that the block has set so far. Otherwise None.
         self._set_by_retried_block = work.set_in_attempt
@@ -168,7 +170,7 @@ class _PlannedTask(TaskHooks):
             unknown = Unknown(f"the groups after '{cause}'", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
         self._guessed_after = ""  # an `UNSEEN` task, if this one has read a variable that was set after it
-        self._variables = setup.journal.forecast(variables_of(run.host))
+        self._variables = setup.journal.forecast(variables_of(run.host))  # marks the guessed variables
         if self._variables.marks:
             run.base = watched(run.base, self._note_read)
 

@@ -2,7 +2,7 @@
 
 A `copy` is probed, and `probed_step` makes the step from the answer. With `when: result.rc == 0` after a command, it
 depends on an `Unknown`, and is left undecided instead (`undecided_step`). `Unknown.refuse()` does that from anywhere:
-it raises an error, which `_decide` catches.
+it raises an error, which `_decide` catches. In both cases `_complete_step` then adds the expectation and the signature.
 
 The item takes the path of an ordinary run, which three methods intercept, from the outside in: `_decide` wraps the
 whole item with its `when`, `_attempt_once` replaces the `until` loop, and `_act` replaces the action.
@@ -81,7 +81,7 @@ class PlannedItem:
         uncertainty: Why the real run may not reach the item, or None if it is certain to.
         reach: Whether the run is certain or expected to reach it.
         guessed_after: Returns the name of an `UNSEEN` task, if the item has read a variable that is wrong in case that
-            task writes anything. Otherwise it returns "".
+            task writes anything. Otherwise it returns "". Such a task counts as no change, but the plan has not run it.
         has_rescue: Whether a `rescue` section would handle its failure.
         action_run: Runs the actions of lifecycle rules. None if the item needs no lifecycle handling.
         retry: Set if a failure would begin a block again. It is then called with the reason, instead of failing.
@@ -109,7 +109,7 @@ class PlannedItem:
         self._guessed_after = guessed_after
         self._retry = retry
         self.signature: Signature | None = None
-        self._remote: TaskRemote | None = None  # that of its probe
+        self._remote: TaskRemote | None = None  # the connection that the item's probe has used
         self._lifecycle: PlannedLifecycle | None = None
         if action_run is not None:
             self._lifecycle = PlannedLifecycle(probe, self._conditions, action_run, lambda: self._draft.step)
@@ -198,11 +198,13 @@ class PlannedItem:
         """
         step = self._draft.step
         cause = self._guessed_after()
+        # `guessed`: the item has itself read the host after an `UNSEEN` task.
         if step and step.guessed and self._draft.answer is not None:
             cause = cause or self._probe.forecast.task_with_mark(UNSEEN)
         if not cause or result.get("skipped"):
             return
         is_read = step is not None and step.verdict is Verdict.READ
+        # A read with `ignore_errors` only asks a question, and its failure is one of the answers.
         is_test = is_read and lenient_flag(self._item.templar(), self._item.task.ignore_errors, "ignore_errors")
         if result.get("failed") and not is_test:
             Unknown(f"what '{cause}' does; currently: {result.get('msg')}").refuse()
@@ -216,6 +218,7 @@ class PlannedItem:
         is_about_caches = only_refreshes(step.resources) or only_changes_caches(step.calls)
         if step.handler or is_about_caches or leaves_nothing(task, args, context.settings):
             return False
+        # A third-party module may declare what it can undo. Otherwise the step is reversible if it manages a path.
         if action.is_third_party and contacts_host(task):
             with suppress(AuthorError):
                 remote = cast("TaskRemote", context.remote(self._recorder.probe_request()))
@@ -271,6 +274,7 @@ class PlannedItem:
 
     async def _attempt_once(self, _proceed: RunAttempts, attempts: int) -> Result:
         """Probe the item if it is certain to run, and otherwise leave it undecided."""
+        # `ABSENT`: the host cannot be reached now, but the task `creator` may create it or its login user.
         if contacts_host(self._item.task) and (creator := self._probe.forecast.task_with_mark(ABSENT)):
             absent = Uncertainty(f"a host that cannot be used before '{creator}'")
             self._conditions.uncertainty = self._conditions.uncertainty or absent
@@ -344,8 +348,8 @@ class PlannedItem:
         judgement = judge(call.task, args, answer, resources, forecast, read_only=read_only, unsure=probe.unsure)
         answer.pop(LACKS, None)  # names what a failed module has missed on the host; only `judge` needs that
         answer = self._conclude(args, self._recorder.with_owed_change(answer), judgement)
-        # Drop the stored answer, so that the apply runs the task again. A stored answer would not set the variables of
-        # an action plugin.
+        # `call.store` has the variables that an action plugin has set. A stored answer would not set them, so drop it,
+        # and the apply runs the task again.
         if call.store and self._draft.step is not None:
             self._draft.step = replace(self._draft.step, answer=None)
         return answer

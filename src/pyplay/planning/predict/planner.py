@@ -55,14 +55,20 @@ class Planner(Observer):
         self._builder = builder
         self._trace = trace
         self._standing = standing
-        self._uncertainties = Uncertainties()
+
+        # What the tasks so far mean for later ones.
+        self._uncertainties = Uncertainties()  # of the current play
         self._titles: defaultdict[str, dict[str, str]] = defaultdict(dict)  # by host: rendered names of tasks
         self._unknown_inventory = ""  # what is unknown, once an undecided task may have changed the inventory
         self._local_action = ""  # the first task that may create any file on the controller
+
+        # How far the run has got, for `unreached_hosts`.
         self._batch: Batch | None = None  # the latest one
         self._waiting = set[str]()  # the hosts of the latest play whose batch has not begun
         self._ended_plays = 0
-        self._set_in_attempts: defaultdict[str, set[tuple[str, str]]] = defaultdict(set)  # by host: address, variable
+
+        # By host, the variables that tasks in retried blocks have set, as (task address, variable).
+        self._set_in_attempts: defaultdict[str, set[tuple[str, str]]] = defaultdict(set)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Record the hosts of a play. After an undecided `add_host` or `group_by`, the play may match more hosts."""
@@ -127,6 +133,7 @@ class Planner(Observer):
         if meta == "flush_handlers":
             iterator.flush((host,))
         elif not uncertainty.contingent and (not meta or meta.startswith("end_")):
+            # The task is `end_host` or the like, or is no `meta` task at all. Later tasks may then not be reached.
             ends_all_hosts = meta in ("end_play", "end_batch")
             self._uncertainties.add_rest(None if ends_all_hosts else host, uncertainty)
         verdict = Verdict.CONTINGENT if uncertainty.contingent else Verdict.UNDECIDED
@@ -165,9 +172,11 @@ class Planner(Observer):
             self._trace.add_result(task, result)
         self._note_title(task, result)
         self._add_to_plan(task, result)
-        if task.attempt is not None:
+        if task.attempt is not None:  # the task is in a retried block
             self._set_in_attempts[host].update((task.address, name) for name in names_set_by(result))
-        if result.retried:  # as by an undefined name, which no later attempt would fix
+        # A failure would begin the block again. A plan does not retry: the cause is one that no later attempt would
+        # fix, such as an undefined name.
+        if result.retried:
             iterator.give_up((host,))
         # The task may fail in the apply, so the plan must show its `rescue` section, too.
         if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, steps_of(result)))):
@@ -175,6 +184,7 @@ class Planner(Observer):
         uncertainty = _uncertainty_of(result)
         if uncertainty is not None and result.includes:
             self._uncertainties.add_include(host, state, replace(uncertainty, expected=_expects_include(result)))
+        # `regroups` is true of `add_host` and `group_by`.
         if uncertainty is not None and traits_of(task.resolved_action).regroups:
             self._unknown_inventory = f"the hosts and groups that '{task.label}' adds"
 
@@ -291,9 +301,10 @@ class Uncertainties:
         # uncertainties about the rest of the play, by host; the key None means all hosts
         self._rest: dict[str | None, Uncertainty] = {}
         self._includes: defaultdict[str, list[tuple[Position, Uncertainty]]] = defaultdict(list)  # outermost first
+        # By host, the notified handlers. None means that the handler is certain to run.
         self._handlers: defaultdict[str, dict[Task, Uncertainty | None]] = defaultdict(dict)
         self._extended: dict[Block, Block] = {}  # for each block, its copy from `_with_rescue`
-        self._rescues: set[Block] = set()
+        self._rescues: set[Block] = set()  # the `rescue` sections that those copies have appended
 
     def at(self, host: str, state: HostState) -> Uncertainty | None:
         """Return why `host` may not reach the task at `state`, or None if the host is certain to reach it."""

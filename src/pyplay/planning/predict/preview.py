@@ -198,11 +198,13 @@ class Previewer:
         # The probe of a certain step has told the forecast of its change already.
         if self._step.is_uncertain:
             expected_work = self._probe.in_turn(resources)
+            # Earlier items change these resources first, so the item will do something else than was just reported.
             if expected_work.revised:
                 is_known = expected_work.changes or not is_partial
                 return Preview(
                     changes=expected_work.changes if is_known else None, resources=expected_work.resources, diffs=diffs
                 )
+        # "Nothing to do" may be wrong, so the preview leaves open whether the item changes something.
         if not changes and (is_partial or self._is_outdated(reported)):
             return Preview(resources=resources)
         return Preview(add_standard_keys(answer), changes, resources, diffs)

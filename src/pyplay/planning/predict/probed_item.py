@@ -8,6 +8,10 @@ A query of the forecast returns the name of the responsible task, or "". Variabl
 `forecast.first` is the first task that may change anything, and the mark `OPAQUE` means that one may have changed
 everything, as a command may. Where no prediction is possible, `Unknown.refuse()` raises an error that leaves the item
 undecided until the apply. The methods called `defer_…` do that.
+
+Two kinds of item need more than module calls: `synchronize`, which gets a dry run of rsync (`probe_transfer`), and a
+task on a network device (`_run_on_device`). `TemporaryPaths` tracks the links that tasks leave in temporary
+directories.
 """
 
 from __future__ import annotations
@@ -136,6 +140,7 @@ class ItemProbe:
     def action_options(self, templar: Templar, asked: ActionOptions) -> ActionOptions:
         """Force check mode, except for a read-only task that no change precedes."""
         task = self._item.task
+        # `always_checks`: the real run uses check mode, too. `background` is set for a task with `async`.
         always_checks, _, background = self.recorder.note_options(templar, asked)
         may_run = is_marked_read_only(task, templar, self._item.context.settings) or self._is_needed_read()
         really_runs = may_run and background is None and not self.forecast.has_work
@@ -161,6 +166,7 @@ class ItemProbe:
     def _resources_from_ledger(self, args: ModuleOptions, call_options: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources as the last run has recorded them, if `--no-refresh` allows skipping the call."""
         ledger_view = self.recorder.ledger_view
+        # `trusts` is true under `--no-refresh`.
         if ledger_view is None or not ledger_view.trusts or uses_result(self._item.task):
             return ()
         always_acts = args.get("state") in ("restarted", "reloaded", "touch")
@@ -227,12 +233,13 @@ class ItemProbe:
         """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError."""
         task = call.task
         args = call.args
-        # These two contact no host in check mode, so connect here. Otherwise a host that is down would be taken for one
-        # that they will create.
+        # `raw` and `script` contact no host in check mode, so connect here. Otherwise later tasks would take a host
+        # that is down for one that this task will create.
         if traits_of(task.resolved_action).name in ("raw", "script") and not self.files.has_changes:
             await cast("TaskRemote", call.remote).reach()
         if not traits.always_runs(task, args):
             return traits_of(task.resolved_action).waits  # a plan never waits
+        # From here on, the task runs in every apply, as a command without `creates` does.
         if unknown_in(args) is not None:
             return True
         if self.is_read_only_run or not traits.is_bare_command(task, args):
@@ -357,6 +364,7 @@ class ItemProbe:
         """Return a context that fills `source_paths`, if the item's action takes files from the controller."""
         task = self._item.task
         action = traits_of(task.resolved_action)
+        # `local_file` holds the options that may name a file on the controller. `sends_files` is true of `copy`.
         has_source = action.local_file or action.sends_files or task.kind is TaskKind.INCLUDE_TASKS
         return inputs.watching_paths(self.source_paths.add if has_source else None)
 
@@ -481,6 +489,7 @@ class TemporaryPaths:
 
     def add_work(self, task: Task, args: ModuleOptions) -> None:
         """Note where `task`, which counts as a change, may leave links."""
+        # The options that name the only paths which the action creates. None means that it may create any path.
         path_options = traits_of(task.resolved_action).makes
         for option, value in args.items():
             if (

@@ -104,6 +104,7 @@ def _may_be_standing(item: ItemRun, step: Step) -> bool:
         is_expected_to_run = step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS
         return traits.always_runs(task, args) or not is_expected_to_run  # otherwise the file in `creates` is missing
     has_found_work = action.is_third_party and any(call.changed for call in step.calls)
+    # `fence` is true of actions that run alone, such as `reboot`.
     return not (has_found_work or action.fence)
 
 
@@ -191,7 +192,7 @@ class _NamedVariables:
         self._scope = item.templar().scope
         self.values: dict[tuple[str, str], Any] = {}  # by the variable and the text that names it
         self.names = set[str]()
-        self.unknown_names = set[str]()
+        self.unknown_names = set[str]()  # those of `names` whose values only the apply will know
 
     def add_conditions(self, conditions: Iterable[Any], without: object = None) -> None:
         """Add the variables of expressions that are written without `{{ }}`, except the one named `without`."""
@@ -212,6 +213,7 @@ class _NamedVariables:
     def _add_text(self, text: str, *, bare: bool, without: object = None) -> None:
         text = str.__str__(text)
         reads = _analyzed(self._item.base.environment.jinja, text, bare=bare)
+        # The value of such a text does not follow from the variables that it names.
         if reads.opaque or reads.files or reads.random or not INDIRECT_ACCESS.isdisjoint(reads.names):
             raise _UnreadableError
         for name in reads.names:

@@ -55,7 +55,7 @@ class ShownArguments:
         self._traits = traits_of(step.action)
         self._table = builtin_table(self._traits.name)  # its `names` map each alias to the option's main name
         self._given = step.arguments or step.shown_arguments or {}
-        self._subject = self._subject_option()
+        self._subject = self._subject_option()  # the name of the argument that the title shows
 
     def _subject_option(self) -> str:
         """Return the name of the argument that best says what the task acts on, or "" if there is none."""
@@ -91,13 +91,14 @@ class ShownArguments:
         """Return the arguments that nothing else shows. Unless `with_text`, omit those that may be a file's text."""
         step = self._step
         traits = self._traits
+        # `regroups` is true of `add_host` and `group_by`, and `statement` of includes and the like.
         may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
         is_idle = step.verdict is Verdict.NONE and (step.settled or step.is_expected_idle)
         if not may_change or is_idle or step.verdict in (Verdict.READ, Verdict.FAILURE):
             return {}
         if traits.is_third_party and step.diffs:  # it has said what it does, as with the commands of a device
             return {}
-        # Such a step has one title for each resource. Any other has one with its module and `subject()`.
+        # A step with one of these verdicts has a title for each resource. Others have one with module and `subject()`.
         is_titled_by_resources = step.verdict in (Verdict.CHANGE, Verdict.NONE)
         listed = step.preview
         if not listed and is_titled_by_resources:
@@ -159,6 +160,7 @@ class ShownArguments:
             is_value_shown = values and shown_values.issuperset(map(str, values))
             if is_value_shown or self._table.names.get(name) in shown_attributes:
                 shown.add(name)
+        # An argument with an unknown value counts as shown only if the resources were previewed with present values.
         return {name for name in shown if self._step.assumed or is_known(self._given[name])}
 
     def _may_be_text(self, name: str) -> bool:
@@ -187,6 +189,7 @@ class ShownArguments:
         if self._traits.is_third_party:
             return self._without_likely_secrets(name, value, self._given)
         is_secret = option.get("no_log") if option else may_be_secret(name)
+        # `confidential` options often hold a password, although they lack `no_log`.
         if is_secret or self._table.names.get(name) in self._traits.confidential:
             return dict.fromkeys(value, MASK) if is_map(value) else MASK
         return without_credentials(value)

@@ -48,7 +48,7 @@ def document_of(
     """Return the document of `plan`. Hosts with the same steps are listed together as one group.
 
     `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. `files` decides what
-    it may show. If `brief` is true, the steps that are certain to change nothing are counted but not listed.
+    a diff may show. If `brief` is true, the steps that are certain to change nothing are counted but not listed.
     """
     groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files), files, brief=brief)
     return {
@@ -164,6 +164,7 @@ def _shows_all_text(step: Step, diff: str) -> bool:
         if resource.id.kind == "path" and resource.changes and has_content:
             written_files += 1
     files_in_diff = diff.count("\n+++ after")
+    # `moving_source`: the content comes from a URL or a git branch, for example.
     return files_in_diff >= max(written_files, 1) and not traits_of(step.action).moving_source
 
 
@@ -174,7 +175,7 @@ def _role(step: Step) -> str:
 
 
 def _has_uncompared_files(step: Step) -> bool:
-    """Whether `step` may write files whose state the plan has not recorded, as it does for most undecided steps."""
+    """Whether `step` may write files whose state the plan has not recorded. Most undecided steps have such a record."""
     traits = traits_of(step.action)
     is_unexamined = step.verdict is Verdict.UNDECIDED and not (step.harmless or step.probes or step.calls)
     return is_unexamined and (traits.whole_file or traits.edits_file)
@@ -255,6 +256,7 @@ def _resource(
         "implied": resource.implied,
         "attributes": [],
     }
+    # `kept` is the undo data. Its key "loss" says what no undo brings back.
     loses_content = has_ledger and resource.kept.get("content") is False  # the old content cannot be saved for undo
     exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
@@ -319,7 +321,7 @@ def _totals(host: HostPlan) -> dict[str, int]:
             changes = [step.change_of(resource) for resource in step.resources if resource.change is not Change.READ]
             changes = changes or [Change.NONE]  # a step without resources counts once
             counts.update(total_of(change, settled=step.settled) for change in changes)
-        elif step.stops_managing:
+        elif step.stops_managing:  # an action or an undecided step, unless it is harmless
             counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1
     return {name: counts[name] for name in TOTALS}
 

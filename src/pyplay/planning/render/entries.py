@@ -11,6 +11,13 @@ and joins what a reader does not need. It goes by these keys of a step:
 - `harmless`: it counts as no change, even if it runs, like an undecided `stat`.
 - `quiet`: it is expected to change nothing, although that is not certain, like a correct file after a command.
 - `standing`: it is just as in the last apply.
+
+`docs/reference/plan-format.md` describes the document's keys. Other modules of `render` add these on the way:
+
+- `rechecked`: how many of the resources that are left out are uncertain because of the step (`quiet_steps`).
+- `is_said_to_run`: the line above its group says already that it is expected to run (`conditions`).
+- `tasks`, `edits`: for edits that share a paragraph, their tasks, and the arguments of those without a diff
+  (`file_edits`).
 """
 
 from __future__ import annotations
@@ -75,7 +82,7 @@ class Paragraphs:
     def of_group(self, group: JsonObject) -> Iterator[Line]:
         """Yield the paragraphs of `group`. If its hosts were not planned to the end, show what stopped them."""
         steps: list[JsonObject] = list(group["steps"])
-        # Only the last failure can have stopped the host. It has gone on after the others, so they were tolerated.
+        # Only the last failure can have stopped the host. The host went on after the others, so they were tolerated.
         failures = [position for position, step in enumerate(steps) if step["verdict"] == "failure"]
         is_planned = group["status"] == "planned"
         fatal = failures.pop() if failures and not is_planned else None
@@ -141,6 +148,7 @@ class Paragraphs:
         details = [line for line in below if not line.text.startswith(f"{INDENT}depends on ")]
         is_repeated = bool(details) and self._details.get(head) == details
         self._details[head] = details
+        # An `exact` line, such as one about a removal, is never shortened or left out.
         if not is_repeated or any(line.exact for line in paragraph):
             return paragraph
         return [head._replace(text=f"{head.text}, as above"), *(line for line in below if line not in details)]
@@ -269,6 +277,7 @@ class Paragraphs:
             yield detail("if it ran now, it would change nothing")
         own, pulled_in = self._without_dependencies(changing)
         for resource in own:
+            # A removal gets its line below instead, which says what is lost.
             if not (resource["change"] == "remove" and "may_remove" in step):
                 sign, _, _ = SIGNS[resource["change"]]
                 name, lines = described(resource, step, is_brief=self._is_brief)

@@ -67,6 +67,7 @@ def _edited_path(step: JsonObject) -> str:
         return ""
     resources = _changing(step)
     edits = [resource for resource in resources if resource["kind"] in _EDITS]
+    # An edit that no undo takes back, or that puts back drift, keeps a paragraph of its own.
     if len(edits) != 1 or edits[0].get("irreversible") or edits[0]["cause"] in ("drift", "both"):
         return ""
     path, has_selector, _ = edits[0]["id"].partition("#")
@@ -109,6 +110,7 @@ class _EditedFile:
     def __init__(self, path: str, first: JsonObject) -> None:
         self._path = path
         self._steps: list[JsonObject] = []
+        # The patches of all those steps together. See `_Patch`.
         self._old: dict[int, str] = {}
         self._deleted = set[int]()
         self._added: defaultdict[int, list[list[str]]] = defaultdict(list)  # the new lines of each edit

@@ -158,6 +158,7 @@ class _HandlerInserter:
 
     def __init__(self, handlers: Handlers) -> None:
         self._handlers = handlers
+        # For each pending handler: the tasks that notify it, each with the name that it uses.
         self._notifiers: defaultdict[Task, list[tuple[Task, str]]] = defaultdict(list)
         self.notifications: list[Dependency] = []
 

@@ -1,7 +1,9 @@
 """Print the removals of `--prune`, `destroy` and `undo` as text. The input comes from `removals_document`.
 
 The user approves from this text. So each removal, such as `- path /etc/motd`, also gives its reason, and a kept
-resource gets the command that removes it, if there is one.
+resource gets the command line that removes it, if there is one.
+
+`cause_lines` and `owed_lines` give the lines that come before a plan's summary.
 """
 
 from __future__ import annotations
@@ -180,7 +182,7 @@ def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
     details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))
     yield from (detail(text) for text in details if text)
-    if "loss" in removal and not removal.get("with_contents"):  # the reason of a directory with data says it
+    if "loss" in removal and not removal.get("with_contents"):  # for a directory with data, `reason` names the loss
         yield Line(f"{INDENT}cannot be undone: {removal['loss']}", colour="warn", exact=True)
     if "may_lock_out" in removal:
         yield Line(f"{INDENT}your login or its sudo may need it", colour="warn")

@@ -10,7 +10,8 @@ Without -v, long new files are cut short, and so are lines in which many hosts e
 there are many new files, as in a first installation, their lines are only counted. A line in which a few hosts differ
 from most, as web07 does here, is always shown.
 
-A `Row` holds the lines that hosts have at one position of a paragraph (see `merging`). Above, the two ports are one.
+A `Row` holds the lines that hosts have at one position of a paragraph (see `merging`). Above, the two new ports
+are one row.
 """
 
 from __future__ import annotations

@@ -1,7 +1,9 @@
 """Take the snapshot of a plan, and replay it during the apply.
 
 Besides what the plan has read, the snapshot gets the files that the apply may need for steps that could not be
-predicted. This module chooses those, and `extra_files` adds them.
+predicted. This module chooses those files, and `extra_files` adds them.
+
+`replaying` also changes to the directory in which the plan was made, and decides where the apply looks for the ledger.
 """
 
 # ruff: noqa: PTH112, PTH118  # paths stay as users wrote them
@@ -111,6 +113,7 @@ def _password_files(project: Project) -> Iterator[str]:
 def replaying(snapshot: Snapshot, plan: Plan, playbooks: Sequence[str]) -> Generator[Replay]:
     """Within the block, reads on the controller return the content of `snapshot`. Raises AuthorError."""
     _check_local_directories(snapshot, plan)
+    # Whether the apply may write files on the controller.
     writes_here = (
         bool(plan.undecided_plays)
         or CONTROLLER in plan.hosts

@@ -1,6 +1,6 @@
 """The base class of `Recorder` and `Replay`, which intercept the controller's reads during a plan and an apply.
 
-A read that has a record in the snapshot is answered from that. There are three kinds of read:
+A read that has a record in the snapshot is answered from the record. There are three kinds of read:
 
     a path, as with `os.stat`           `query_path` and `content`
     an environment variable             `environ`
@@ -11,7 +11,7 @@ If the result `varies`, as a random number does, it is recorded under the curren
 
 All that must be the same on both sides is here: the key of each read, and what is never recorded. The subclasses differ
 in what they do when a record is missing. A plan reads and stores the value, and an apply decides whether it may read
-it.
+the real one.
 """
 
 # ruff: noqa: PTH118, PTH120  # paths stay as users wrote them
@@ -192,7 +192,7 @@ class SnapshotView(inputs.InputView, ABC):
             with during(NESTED):
                 value = ask()
             self._answered(key, value)
-            if key not in self.records:
+            if key not in self.records:  # `_answered` has not stored it
                 return value
         # Decode the record even if it was just made, so that two threads that ask at once both get the first answer.
         return decode(self.records[key], self._vault)
