@@ -35,7 +35,7 @@ from pyplay.planning.record.protection import check_removals, check_tasks
 from pyplay.planning.remove.common.aliases import keep_shared
 from pyplay.planning.remove.common.order import in_order
 from pyplay.planning.remove.common.staying import PlannedResources, decide
-from pyplay.planning.remove.execute.outcomes import apply_probe, batch_of
+from pyplay.planning.remove.execute.outcomes import apply_probe, transaction_of
 from pyplay.planning.remove.execute.removal_calls import RemovalCall
 from pyplay.planning.remove.execute.undo_module import arguments_for
 from pyplay.planning.remove.orphans.coverage import PlanCoverage
@@ -144,7 +144,7 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
     in_order(removals, [("a", "b"), ("b", "a")])
     list(check_removals(removals, entries, "prune"))
     outcome = RemovalAnswer(Status.LEFT, needed_by=("/other",))
-    batch_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals], "2")
+    transaction_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals], "2")
     plan = Plan(hosts=plan.hosts, orphans=Orphans(removals=tuple(removals)))
     document_of(plan, str, str, SecretFiles(SecretTexts()))
     add_orphans(cast("Any", SimpleNamespace(graph=Graph(), orphans=orphans_of(plan)["h"])))

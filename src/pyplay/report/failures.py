@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 _NON_ZERO = "The command exited with a non-zero return code. Its status was"  # playbooks test these words
 EXITED_WITH = "The command exited with status"
 NO_LONGER_MATCHES = "The host no longer matches the plan, so this task and the remaining ones are not applied."
-SEE_BELOW = "The apply stops here. The reason is below the recap."
+SEE_BELOW = "The host stops here. The reason follows at the end of the apply."
 _MAX_MESSAGE_LINES = 12
 """How many lines of a failure message are shown. The rest are replaced by "(N more lines)"."""
 

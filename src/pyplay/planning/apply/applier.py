@@ -375,8 +375,7 @@ class Applier(Observer):
             if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION):
                 address = stable_address(step.address)
                 done[address] -= 1
-                # Of a step, `stops_managing` means that it changes something, or may.
-                if done[address] < 0 and step.stops_managing:
+                if done[address] < 0 and step.counts_as_work:
                     remaining.append(step)
         return remaining
 

@@ -148,7 +148,7 @@ class ComparisonRun:
             machine = step.scope or self._host
             if machine not in self._work.machines or machine in self._unprobed:
                 continue
-            if self._terms.no_refresh and not step.stops_managing:  # the step is planned to change nothing
+            if self._terms.no_refresh and not step.counts_as_work:  # the step is planned to change nothing
                 continue
             try:
                 lines = await changed_commands(step, step.calls[0].args, self._context, self._remote_of(step).request)
@@ -168,7 +168,7 @@ class ComparisonRun:
         # The resources that the apply itself may have changed by now.
         left_out = {resource for machine, resource in self._work.left_out if machine == host}
         for step in self._terms.plan.hosts[host].steps:
-            if not is_repeatable_push(step, left_out) or (self._terms.no_refresh and not step.stops_managing):
+            if not is_repeatable_push(step, left_out) or (self._terms.no_refresh and not step.counts_as_work):
                 continue
             with suppress(ActionFailed, *_CANNOT_PROBE):  # it is left to its task's own check
                 if lines := await changed_push(step, self._context, self._remote_of(step)):

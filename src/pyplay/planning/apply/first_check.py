@@ -101,7 +101,7 @@ class FirstCheck:
         ids: set[str] = set()
         for host in hosts:
             ids.update(
-                self._machine_id(step.scope or host) for step in self._plan.hosts[host].steps if step.stops_managing
+                self._machine_id(step.scope or host) for step in self._plan.hosts[host].steps if step.counts_as_work
             )
         return ids
 

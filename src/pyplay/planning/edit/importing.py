@@ -85,7 +85,7 @@ def skipped_note(plan: Plan) -> str:
     """Return a sentence about the hosts and tasks that `plan` could not predict, or "" if there are none."""
     planned = dict(planned_hosts(plan))
     undecided = sum(
-        step.verdict is Verdict.UNDECIDED and step.stops_managing for host in planned.values() for step in host.steps
+        step.verdict is Verdict.UNDECIDED and step.counts_as_work for host in planned.values() for step in host.steps
     )
     counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "undecided task": undecided}
     listed = ", ".join(pluralize(count, noun) for noun, count in counts.items() if count)

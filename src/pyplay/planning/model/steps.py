@@ -233,7 +233,7 @@ class Step:
         return resource.change
 
     @property
-    def stops_managing(self) -> bool:
+    def counts_as_work(self) -> bool:
         """Whether applying the step changes something, or may do so."""
         return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
 
@@ -403,7 +403,7 @@ class Plan:
         return (
             bool(self.undecided_plays)
             or self.orphans.has_work
-            or any(step.stops_managing for host in planned for step in host.steps)
+            or any(step.counts_as_work for host in planned for step in host.steps)
             or any(replacement.surely_removes and replacement.removals for _, _, replacement in self.replacements)
         )
 

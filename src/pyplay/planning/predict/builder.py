@@ -126,7 +126,7 @@ class PlanBuilder:
                 for subject in _subjects_of(step):
                     target = _Target(locations.get(machine, machine), step.address, subject)
                     users[target].add((host, step.scope))
-                    if step.stops_managing and step.calls:
+                    if step.counts_as_work and step.calls:
                         changed.add(target)
 
         contested: set[tuple[str, str, str]] = set()

@@ -200,8 +200,7 @@ class Effects:
         """Add the paths that the reads of `step` write, such as apt's package lists. Return whether there are any."""
         paths = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
         if paths:
-            # Of a step, `stops_managing` means that it counts as a change, or may be one.
-            marks = (UNSEEN,) if traits.never_changed(self.task) and not step.stops_managing else ()
+            marks = (UNSEEN,) if traits.never_changed(self.task) and not step.counts_as_work else ()
             self.journal.add(self.machine, Effect(task=step.name, paths=paths, marks=marks))
         return bool(paths)
 

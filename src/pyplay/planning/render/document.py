@@ -321,7 +321,7 @@ def _totals(host: HostPlan) -> dict[str, int]:
             changes = [step.change_of(resource) for resource in step.resources if resource.change is not Change.READ]
             changes = changes or [Change.NONE]  # a step without resources counts once
             counts.update(total_of(change, settled=step.settled) for change in changes)
-        elif step.stops_managing:  # an action or an undecided step, unless it is harmless
+        elif step.counts_as_work:  # an action or an undecided step, unless it is harmless
             counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1
     return {name: counts[name] for name in TOTALS}
 

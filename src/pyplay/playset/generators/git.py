@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
 _MAX_BYTES = 32 << 20
-_UNREADABLE_HINT = "commit its files; or add its path with `exclude: true`, which removes its application"
+_UNREADABLE_HINT = "commit its files, or delete it; leaving it out with `exclude: true` removes its application"
 
 
 def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:

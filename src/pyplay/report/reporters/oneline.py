@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.report.dump import dump
+from pyplay.report.failures import without_contradiction
 from pyplay.report.reporters.minimal import MinimalReporter, is_command
 from pyplay.report.shown import censor, clean
 
@@ -17,7 +18,7 @@ class OneLineReporter(MinimalReporter):
 
     def entry(self, result: TaskResult, state: str, action: str) -> str:
         """Return the text after the host name."""
-        shown = result.result
+        shown = without_contradiction(result.result)
         if result.skipped:
             return state
         if is_command(result, action):
