@@ -3,6 +3,9 @@
 The first change decides the ownership. If a task finds `/etc/motd` with the mode that it asks for, the file is
 observed. If it has to change the mode, the file is adopted, and the old mode is saved for a removal to restore. If it
 has to create the file, the file is owned.
+
+Drift is kept out of the saved state and the undo data, so that no removal brings it back. The module also picks the
+claims that an undo needs, and has `ClaimIndex` for entries with very many claims.
 """
 
 from __future__ import annotations
@@ -64,7 +67,8 @@ def own_attributes(attributes: Attributes | None) -> dict[str, Any] | None:
 def apply_report(entry: LedgerEntry | None, report: Report, run: str, order: int) -> LedgerEntry:
     """Return `entry` updated with `report`. The result equals `entry` if the report contains nothing new.
 
-    `order` becomes the `Claim.order` of a new claim. The claims of other tasks may be stand-ins (see `ClaimIndex`).
+    `order` becomes the `Claim.order` of a new claim. In place of the claims of other tasks, `entry` may have only a
+    summary of them (see `ClaimIndex.condense`).
     """
     resource = report.resource
     entry = entry or LedgerEntry(key=report.key, attributes=own_attributes(resource.before))
@@ -102,6 +106,7 @@ def _claimed_again(entry: LedgerEntry, found: Attributes | None) -> LedgerEntry:
 def _secret_names(entry: LedgerEntry, resource: Resource) -> tuple[str, ...]:
     """Return the new value of `entry.secret`. A name stays in it even if `resource` no longer has it as secret."""
     names = (*_still_secret(entry), *resource.secret)
+    # A layout is a marker that says where the secrets are in the file's text.
     layouts = [name for name in names if name.startswith(LAYOUT)]
     secret = set(names).difference(layouts)
     if layouts and SECRET_TEXT in names:  # a file that has had a secret keeps its newest layout
@@ -193,6 +198,7 @@ def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: Js
 def _updated_attributes(entry: LedgerEntry, report: Report) -> Mapping[str, Any] | None:
     resource = report.resource
     after = own_attributes(resource.after)
+    # Nothing recorded is merged in if the resource is gone, is new, or was made anew.
     if after is None or entry.attributes is None or resource.change not in (Change.NONE, Change.UPDATE):
         return after
     if after.get("type") != entry.attributes.get("type"):
@@ -305,9 +311,9 @@ class ClaimIndex:
         return tuple(self._claims.values())
 
     def condense(self, entry: LedgerEntry, claimant: tuple[str, ...] = ()) -> LedgerEntry:
-        """Return `entry` with only the claim of `claimant`, and stand-ins for all others.
+        """Return `entry` with only the claim of `claimant`, and a summary of all others.
 
-        The stand-ins are made-up claims. They say all that `apply_report` asks about the others: which attributes any
+        The summary is a made-up claim. It says all that `apply_report` asks about the others: which attributes any
         claim manages, and whether all claims are from one run.
         """
         watched = tuple(name for name in names_to_watch(entry.attributes or {}) if self._watched[name])

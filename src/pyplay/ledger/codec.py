@@ -135,7 +135,7 @@ class RowCodec:
         if layout := entry.layout:  # its digest would let someone check guesses
             body["secret"] = [name for name in entry.secret if not name.startswith(LAYOUT)]
             body["layout"] = self._encrypt(layout)
-        if entry.reading:  # a command may have put a secret into any attribute
+        if entry.reading:  # a task such as `shell` may have put a secret into any attribute
             body["reading"] = entry.reading if entry.reading == AS_RECORDED else self._encrypt(entry.reading)
         body["ownership"] = entry.ownership
         body["attributes"] = self._encrypt_values(entry.attributes, entry.secret)

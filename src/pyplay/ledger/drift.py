@@ -2,6 +2,8 @@
 
 Only an attribute that some task manages can drift. `file: {path: /etc/motd, mode: "0644"}` manages the file's type and
 mode, so a `chmod` by hand is drift, and an edit of the text is not. `Claim.watched` lists those attributes.
+
+`cause_of` tells a plan whether it changes a resource because of drift, or because the playbook has changed.
 """
 
 from __future__ import annotations
@@ -181,6 +183,7 @@ def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: b
     if not entry.is_readable:
         return ""
     reading = Reading.of(entry)
+    # The last apply has ended with differences from the task's result, or with the task still wanting a change.
     changes_in_every_run = entry.override or reading.is_altered or reading.is_unmet
     if changes_in_every_run and not entry.accepted:
         return "" if same_arguments else "wanted"
@@ -196,7 +199,7 @@ def cause_of(entry: LedgerEntry | None, resource: Resource, *, same_arguments: b
         return ""  # a later step of the last apply has left it so
     if len({claim.present for claim in entry.claims}) > 1:
         return ""  # one task removes it and another adds it, in every run
-    if entry.accepted or resource.moving:
+    if entry.accepted or resource.moving:  # `moving`: the wanted value changes by itself, as with `state: latest`
         return "wanted"
     # If no attribute shows the change, and the same arguments now cause one, the host must have changed.
     has_nothing_to_compare = len(entry.claims) == 1 and before.keys().isdisjoint(entry.claims[0].watched)

@@ -1,6 +1,6 @@
 """Intents: a write-ahead record of the changes that an apply is about to make.
 
-They stay if a call gets no answer or the apply crashes. The next command then reads the hosts, and `resolve` records
+They stay if a call gets no answer or the apply crashes. Later, pyplay reads the hosts, and `resolve` records
 the changes that did happen, and drops the rest.
 
 An intent is stored as a `ChangeRecord`, whose entry is what the change would lead to. That entry's one claim names the

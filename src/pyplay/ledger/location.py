@@ -1,4 +1,4 @@
-"""Find a project's ledger, its key and the name of a stack, from whichever directory a command is run.
+"""Find a project's ledger, its key and the name of a stack, from whichever directory pyplay is run.
 
 `pyplay apply site.yml` in the project and `pyplay apply ../site.yml` in a subdirectory must use the same ledger and
 the same stack. Otherwise the second would know nothing of what the first has made. So a stack is named by its
@@ -38,7 +38,7 @@ _other_checkout: ContextVar[tuple[Path, Path] | None] = ContextVar("other_checko
 
 
 class Named(Protocol):
-    """The files that a command names, which tell what project it is about."""
+    """The files on pyplay's command line, which tell what project it is about."""
 
     @property
     def playbooks(self) -> Sequence[str]:
@@ -99,15 +99,16 @@ def path_in_project(path: str) -> str:
 
 
 def _project_of(named: Named) -> Path:
-    """Return a directory of the project that a command is about.
+    """Return a directory of the project that the command line is about.
 
-    An `ansible.cfg` in the working directory is in effect, and so makes that the project. Otherwise the playbook tells
-    it, or failing that the inventory.
+    An `ansible.cfg` in the working directory is in effect, and so makes that the project. Otherwise the playbook's
+    directory counts, or failing that the inventory's.
     """
     cwd = _here()
     files = [path for path in map(_here, named.playbooks or named.inventory) if exists(path)]
     if not files or exists(cwd / "ansible.cfg"):
         return cwd
+    # An inventory does not lead away from a working directory that is in a project, or has a ledger in or above it.
     if not named.playbooks and (_with_ledger(cwd) or is_project_root(project_root(cwd))):
         return cwd
     return files[0].parent
@@ -166,7 +167,7 @@ def _own_project(named: Named, root: Path) -> Path:
 
 
 def is_other_project(settings: Settings, named: Named, project: str, directory: str | None) -> bool:
-    """Whether a run with this `origin_of_run` was made by another project than the command's."""
+    """Whether a run with this `origin_of_run` was made by another project than the present one."""
     root = root_of(settings, named)
     if settings.ledger_url:
         return project != project_name(root)

@@ -1,4 +1,4 @@
-"""Named locks in the ledger, which keep two commands from changing the same machine at once.
+"""Named locks in the ledger, which keep two pyplay processes from changing the same machine at once.
 
 A lock is a lease, which a background thread keeps renewing. If the holder has died on this machine, its locks are
 taken over at once. If it ran on another machine, its locks expire when the lease ends.
@@ -44,7 +44,7 @@ class Locks:
     """The locks of one operation. They are renewed until the `with` block ends.
 
     `take` waits up to `timeout` seconds. When it starts to wait, it calls `on_wait` with a message about the current
-    holder. The attribute `lost` becomes true if the locks expire or another command removes them.
+    holder. The attribute `lost` becomes true if the locks expire or another process removes them.
     """
 
     def __init__(
@@ -70,8 +70,9 @@ class Locks:
         )
         self.lost = False
         self._held: set[str] = set()
-        self._awake_at = 0.0  # by the wall clock, which also counts the time that a laptop sleeps
-        self._was_suspended = False
+        # When the renewing thread last ran, by the wall clock, which also counts the time that a laptop sleeps.
+        self._awake_at = 0.0
+        self._was_suspended = False  # since the locks were last taken again
         self._mutex = threading.Lock()
         self._ended = threading.Event()
         self._renewer = threading.Thread(target=self._renew, daemon=True)
@@ -100,7 +101,7 @@ class Locks:
     def retake_if_suspended(self) -> bool:
         """If the process was suspended since the last call, take all its locks again and return True.
 
-        Raises LockedError if another command has taken one of them meanwhile.
+        Raises LockedError if another process has taken one of them meanwhile.
         """
         if not self._held or not self._note_suspension():
             return False

@@ -4,7 +4,7 @@ The rule: what a machine has reported is used only on that machine. If web1 is r
 the saved contents of the old one's files, nor lose files that pyplay made only on the old one.
 
 A name proves nothing. Neither do the machine id and the host key that a machine states itself, since it can forge
-them: they can only make pyplay trust it less. Proof comes from an *anchor*, such as the address that was dialled.
+them: they can only make pyplay trust it less. Proof comes from an anchor, such as the address that was dialled.
 
 The functions here compare two mappings:
 
@@ -13,8 +13,10 @@ The functions here compare two mappings:
 
 Both have the connection variables that lead to the machine, such as `ansible_host`, under the stored key "words".
 
-Each claim stores the *binding* of its report. `admitted` checks that before a report is written, and `may_use` before
+Each claim stores the binding of its report. `admitted` checks it before a report is written, and `may_use` before
 something recorded is sent or carried out. When a name starts to refer to another machine, its entries are set aside.
+
+`review` words the warnings about replaced, renamed and unproven machines. `aliases` finds the names of one machine.
 """
 
 from __future__ import annotations
@@ -75,14 +77,15 @@ def is_reached(known: Machine, seen: Machine) -> bool:
     An older record has no anchors, so its address or its quoted host key must match. After `ledger rebind`, a record's
     anchors are empty, and any remote connection matches.
     """
-    if "anchors" not in seen:
+    if "anchors" not in seen:  # it is from an older plan file or ledger, and has nothing to compare
         return True
     if "anchors" in known:
-        if not known["anchors"]:
+        if not known["anchors"]:  # after `ledger rebind`
             return LOCAL not in seen["anchors"]
         return not set(known["anchors"]).isdisjoint(seen["anchors"])
+    # The record is from an older ledger.
     variables = known.get("words", {})
-    if "ansible_host" not in variables or "address" not in seen:  # only a machine identity has that key
+    if "ansible_host" not in variables or "address" not in seen:  # only an identity has "address"
         return True
     is_same_key = bool(seen["proved_key"]) and known.get("host_key") == seen["proved_key"]
     address = route_anchor(variables["ansible_host"], str(variables.get("ansible_port", 22)))
@@ -104,8 +107,9 @@ def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
     """
     if not known or not seen:
         return False
-    if is_reached(known, seen):
+    if is_reached(known, seen):  # the same connection: only a different id makes it another machine
         return _states_other_id(known, seen)
+    # Another connection. With the recorded id, it may be the same machine, unless one of the connections is local.
     return not _states_same_id(known, seen) or LOCAL in (*known.get("anchors", ()), *seen["anchors"])
 
 
@@ -156,7 +160,7 @@ def may_use(known: Machine | None, seen: Machine, key: Key, claim: Claim) -> boo
     binding = claim.binding
     if not binding and claim.route.get("ansible_connection") == "local":  # a claim from an older ledger
         binding = LOCAL
-    if key.scope != claim.machine and binding == seen["binding"]:
+    if key.scope != claim.machine and binding == seen["binding"]:  # the resource is at an endpoint
         return True
     return is_proven(known, seen) and (binding == seen["binding"] or belongs_to(known, claim))
 
@@ -193,7 +197,7 @@ def updated(known: Machine | None, seen: Machine) -> dict[str, Any]:
     record = known or {}
     anchors = seen["anchors"]
     earlier = record.get("anchors")
-    if earlier and not seen["checked"]:
+    if earlier and not seen["checked"]:  # "checked": SSH has checked the host key
         shows_no_key = len(anchors) == 1
         anchors = earlier if shows_no_key else [anchor for anchor in anchors if anchor in earlier]
     self_reported = {name: seen[name] or record.get(name, "") for name in _SELF_REPORTED}

@@ -57,7 +57,7 @@ Only a plan can resolve the rule to these. Other runs report None, which keeps t
 """
 
 ACTION = "action"
-"""The kind under which a run's changes list a task that no undo can take back, such as a command. It gets no entry.
+"""The kind under which a run's changes list a task that no undo can take back, such as `shell`. It gets no entry.
 
 Its identity is the module, its `needs` are the paths that it names, and its attributes say whether it has `reported` a
 change, and whether it `restarts` something.
@@ -351,8 +351,8 @@ class Holder:
     Attributes:
         who: The user and machine, as `user@machine`.
         space: Identifies the pid namespace in which `pid` is valid.
-        operation: The command that the process runs, and its stack if it has one: `undo site.yml`, `ledger mv`.
-        since: When the command began, in UTC.
+        operation: The pyplay subcommand, and its stack if it has one: `undo site.yml`, `ledger mv`.
+        since: When the operation began, in UTC.
     """
 
     id: str
@@ -364,7 +364,7 @@ class Holder:
 
     @property
     def stack(self) -> str:
-        """The stack for which the process holds its locks, or "" if its command is not about one stack.
+        """The stack for which the process holds its locks, or "" if its operation is not about one stack.
 
         It is derived from `operation`, and not stored. Older releases may share the ledger: their locks lack such a
         field, and they would fail to read a lock that has one.

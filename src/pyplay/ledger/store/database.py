@@ -125,6 +125,8 @@ class Database(ABC):
                             deadline = time.monotonic() + PATIENCE
                             continue
                         is_reconnecting = self._connection is None
+                        # Give up if the connection has never dropped, if the new one works and so the error is another
+                        # one, or if the time is up.
                         if deadline is None or not is_reconnecting or time.monotonic() > deadline:
                             raise
                         time.sleep(0.2)

@@ -2,6 +2,8 @@
 
 Each entry or document is a row with its JSON and a version. A write must name the version that it has read, and fails
 if another process has been faster. So writers need no lock, and just try again (see `documents.update`).
+
+The locks that keep two applies off one machine are another matter. Their rows are written here, for `ledger.locks`.
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements

@@ -43,7 +43,7 @@ _GROUPING_COLUMNS = {"entries": "scope", "documents": "kind", "changes": "run"}
 def trim(ledger: Ledger, stack: str, keep: int) -> None:
     """Drop the change records of all but the newest `keep` runs of `stack`. If `keep` is 0, drop nothing.
 
-    While another command holds locks for the stack, nothing is trimmed: an undo may be about to restore an old entry,
+    While another process holds locks for the stack, nothing is trimmed: an undo may be about to restore an old entry,
     and with it the references to old blobs. Raises LedgerError.
     """
     if keep <= 0:
@@ -61,7 +61,7 @@ def trim(ledger: Ledger, stack: str, keep: int) -> None:
             return
         if ledger.serial() == searched_serial and runs == searched_runs:
             unused = unused_at_first
-        else:  # another command has come in between
+        else:  # another process has come in between
             unused = search.unused_blobs({run.name for run in runs})
         rows = [(ledger.workspace, run.name) for run in runs]
         ledger.database.execute_many("DELETE FROM pyplay_changes WHERE workspace = ? AND run = ?", rows)

@@ -1,7 +1,7 @@
 """Read the current state of the resources that the ledger records, without a playbook and without changing them.
 
-This takes the reading at the end of an apply, detects drift, and finds out what an interrupted apply did. It runs in a
-worker (see `direct_calls`).
+This takes the reading at the end of an apply, detects drift, and finds out what an interrupted apply did. For drift, it
+can also fetch the diffs of edited files. It runs in a worker (see `direct_calls`).
 
 Most resources, such as files, packages and the files of trees, can be read by name, many in one call. For the others,
 the recorded module call is repeated in check mode (see `prober`). A resource that cannot be read either way gets a
@@ -89,7 +89,7 @@ class StateReader:
 
     If `of_intents` is set, it reads the resources of the open intents instead. An open intent is a change that was
     announced but not confirmed. If `hosts` is given, only the resources on those hosts or claimed by them are read.
-    With `max_diff_size`, which is that setting, edited files are read, too.
+    With `max_diff_size`, the value of the setting of that name, the diffs of edited files are fetched, too.
 
     An apply has `requests` in place of scopes (see `planning.record.last_reading`). Without `probes`, no call is
     repeated, and only what can be read by name is read.
@@ -115,7 +115,7 @@ class StateReader:
             # A data resource exists only in the ledger, so an unconfirmed change did not happen.
             if claim.module == DATA:
                 answer.observed[entry.key] = None
-            elif claim.implied and not self.of_intents:
+            elif claim.implied and not self.of_intents:  # see `_requirements_claim`
                 answer.unprobed[entry.key] = ONLY_A_PLAN
             elif entry.is_named and not claim.unreadable:  # neither is encrypted with another key
                 by_route[dumps(claim.route)][entry.key] = claim
@@ -126,10 +126,12 @@ class StateReader:
             try:
                 await self._read_route(connect, claims, entries, answer)
             except BecomeError as error:
+                # A missing user only leaves these resources unread. So does any failure to become a user at the end of
+                # an apply.
                 if not error.no_such_user and self.requests is None:
                     raise
                 answer.unprobed |= dict.fromkeys(claims, NotProbed(str(error)))
-        if self.max_diff_size is not None and not answer.is_replaced:
+        if self.max_diff_size is not None and not answer.is_replaced:  # no diffs from what may be another machine
             await self._add_diffs(connect, entries, answer)
         return answer
 
@@ -150,6 +152,8 @@ class StateReader:
         for key in asked:
             entry = entries[key]
             claim = claims[key]
+            # A reading is compared with what has just been read, so only what that does not show needs a call. Without
+            # a reading, the replayer checks the entry by its recorded call.
             if entry.reading or is_for_apply:
                 await self._probe_unread_options(entry, claim, prober, answer)
                 if prober.has_probed_tree(claim):  # no attribute shows which of its files the call would change
@@ -186,7 +190,7 @@ class StateReader:
         recorded = self.ledger.entries(self.machine).values()  # a line of the file may belong to another stack
         private = {name.file for each in recorded if NO_DIFF in each.secret for name in (each.key.id, *each.needs)}
         limit = self.max_diff_size or MAX_BYTES
-        room = MAX_BYTES
+        room = MAX_BYTES  # what is left for all diffs of this machine
         for key in sorted(edited):
             entry = entries[key]
             claim = deciding_claim(entry, None)

@@ -6,9 +6,9 @@ are then summarized as a `Step`, which `task_recorder` returns with the task's r
 The recorder decides nothing: a plan or an apply passes in the function that makes each call, and so adds its
 predictions or checks.
 
-It hooks into the item's run through `ItemParts`, which are middleware around the item and its calls. With look-ahead,
-the same item may be started twice. In this file, `str.__str__` turns a string from YAML, which carries its origin, into
-plain data that can be stored.
+The recorder hooks into the item's run through `ItemParts`, which are middleware around the item and its calls. With
+look-ahead, the same item may be started twice. In this file, `str.__str__` turns a string from YAML, which carries its
+origin, into plain data that can be stored.
 """
 
 from __future__ import annotations
@@ -98,6 +98,7 @@ class ItemRecorder:
         calls: The calls that have been recorded.
         claimant: Knows the item's key, machine and route, under which the ledger records its resources.
         detached: Whether the item leaves a job running, with `poll: 0`.
+        is_check_mode: Whether the item's action runs in check mode.
         job: Validates the resources of the async job that the last call started.
         only_shown: Whether the step is for a plan that will not be saved or applied, and so never reaches the ledger.
         rules: The evaluated lifecycle rules. Like `tainted` and `replacement`, they become a field of the step.
@@ -159,7 +160,7 @@ class ItemRecorder:
         result = self.item.outcome.result
         if result.get("failed") or result.get("unreachable"):
             return Verdict.FAILURE
-        if self.item.arguments is None or not contacts_host(self.item.task):
+        if self.item.arguments is None or not contacts_host(self.item.task):  # a skipped item has no arguments
             return None
         if any(resource.changes for resource in self.resources):
             return Verdict.CHANGE
@@ -171,6 +172,7 @@ class ItemRecorder:
         """Whether the item has changed nothing, but must say `changed` because of a debt (see `debts`)."""
         item = self.item
         view = self.ledger_view
+        # `view.loads` has the items with such a debt. Only a task with `register` can tell others that it has changed.
         if view is None or not view.loads or not item.task.register or any(each.changes for each in self.resources):
             return False
         return view.owes_change(item.host, item.task.address, self.claimant.key())
@@ -294,6 +296,7 @@ class ItemRecorder:
         connection, become = await call.remote.route()
         self.claimant.take_route(connection, become)
         self._environment = call.remote.environment
+        # `records` is true if the run writes to the ledger, and false in a plan.
         if self.ledger_view.records and may_destroy(call.args) and not self.is_check_mode:
             request = self.probe_request()
             protections = self.ledger_view.protections
@@ -314,7 +317,7 @@ class ItemRecorder:
 
     def record(self, call: RemoteCall, finding: Finding) -> None:
         """Append a finished call to `calls`. Raises RunnerError if the host has reported too much."""
-        if finding.resources and not finding.is_as_approved:
+        if finding.resources and not finding.is_as_approved:  # if as approved, the plan has them already
             # Each host has a quota, so that its resources cannot use up the controller's memory.
             self.item.context.quota_of(self.item.host).keep(cost_of_keeping(finding.resources))
         recorded = _call_of(call, finding)
@@ -361,7 +364,7 @@ class ItemRecorder:
     def _for_ledger(self, call: Call, finding: Finding, call_options: Mapping[str, Any]) -> Call:
         """With a ledger, return `call` with its secrets marked, and bound to the machine that has answered it.
 
-        If the run writes to the ledger and the call was made in check mode, its resources are dropped instead.
+        If the run writes to the ledger and the call was made in check mode, the call's resources are dropped instead.
         """
         ledger_view = self.ledger_view
         if ledger_view is None:

@@ -6,6 +6,8 @@ and written together, at the latest before the next task is sent. Each write has
 1. The identities of the machines that have answered. The ledger accepts a report only if it knows its binding.
 2. The reports.
 3. In an apply, the deletion of the intents whose outcome is now recorded. `intent_closing` decides which those are.
+
+A plan writes nothing. It uses only the base class, `MachineTracker`, which notes the machines that answer.
 """
 
 from __future__ import annotations
@@ -56,8 +58,8 @@ class MachineTracker:
     """Collects the machines that a run contacts, without writing to the ledger. Planning uses this class directly.
 
     `ledger_view` is for the workers' mode. `machines` holds the first machine identity under each name.
-    Its binding is `MIXED` if another machine has answered under that name, too. `log` gets what the controller
-    itself reads during the run, and `renewals` gets every result.
+    That identity's binding is `MIXED` if another machine has answered under the name, too. `log` gets what the
+    controller itself reads during the run. `renewals` gets every result, and writes the run's read records.
     """
 
     def __init__(self, ledger_view: LedgerView, log: ReadLog | None = None) -> None:
@@ -106,7 +108,7 @@ class LedgerRecorder(MachineTracker):
         is_partial: Whether an apply has an option such as `--tags`.
         on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
         on_result: Called with each result.
-        before_closing: Called before intents are deleted. Until then, they stand for their tasks' pending handlers.
+        before_closing: Called before intents are deleted. Until then, the intents stand for pending handlers.
         items_from: Gets a host, a task's id and a loop position. Returns the address and key of the items from there.
         awaited: The claims for the changes that async jobs with `poll: 0` are expected to make, by resource key.
     """
@@ -128,14 +130,18 @@ class LedgerRecorder(MachineTracker):
         self._run = run
         self._warn = warn
         self._locks = locks
+
+        # What waits for the next write.
         self._pending_reports: list[Report] = []
-        self._pending_texts: dict[str, bytes] = {}
+        self._pending_texts: dict[str, bytes] = {}  # what tasks have sent to files, by digest
         self._identities: set[tuple[str, ...]] = set()  # the name and `identity_key` of each that was ever queued
         # The identities that are not written yet: the first one under each name, and any further ones.
         self._first_identities: dict[str, Mapping[str, Any]] = {}
         self._later_identities: list[dict[str, Mapping[str, Any]]] = []
         self._closer: IntentCloser | None = None  # for the next write; only an apply has intents
         self._last_write = time.monotonic()
+
+        # Collected over the whole run.
         # By host and file: the digest of the content that a task has overwritten, and that task's name.
         self._overwritten: defaultdict[str, dict[Key, tuple[Any, str]]] = defaultdict(dict)
         self.earlier_machines: Mapping[str, Any] | None = None
@@ -144,10 +150,14 @@ class LedgerRecorder(MachineTracker):
         self.reported: set[Key] = set()
         self.is_partial = False
         self.has_all_results = True  # false if a task got no result, whose work may then be missing from the ledger
+
+        # Hooks, which the caller may set.
         self.on_waking: Callable[[], None] = lambda: None
         self.on_result: Callable[[TaskResult], None] = lambda _result: None
         self.before_closing: Callable[[], None] = lambda: None
         self.items_from: Callable[[str, int, int], Iterable[tuple[str, str]]] = lambda _host, _task, _position: ()
+
+        # Filled when a task with `poll: 0` ends.
         self.awaited: dict[Key, Claim] = {}
 
     @property
@@ -186,7 +196,7 @@ class LedgerRecorder(MachineTracker):
         for report in notes.reports:
             self._queue_report(report)
         self._pending_texts.update(notes.texts)
-        if notes.intent_scopes:
+        if notes.intent_scopes:  # the task has written intents
             self._note_ended(result, notes)
         if result.notify and not result.failed and notes.intent_scopes:
             return  # the scheduler has yet to notify the handlers, and until then only the intents record them
@@ -200,12 +210,12 @@ class LedgerRecorder(MachineTracker):
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
         """Note which items never started. Hosts that have not answered count as disconnected. Raises LedgerError."""
         self.has_all_results = False
-        if self._locks is None:
+        if self._locks is None:  # it is no apply, and so has no intents
             return
         for task in stopped:
             if task.state == "may still be running":
                 self._intents.disconnected.add(task.host)
-            if task.begun is not None:
+            if task.begun is not None:  # how many of its items may have reached the host
                 self._note_unstarted(task.host, task.task_id, task.begun)
         self._intents.scopes.update(document.name for document in self._ledger.documents(INTENT))
 

@@ -62,14 +62,18 @@ class LedgerView:
         self.trusts = trusts
         self.run = run
         self.sources = sources
+
+        # Set from outside, if the run needs them.
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
         self.signs_steps = False  # in a plan, whether steps need their signatures (see `predict.signatures`)
         self.loads: Mapping[str, set[str]] = {}  # by host, the items that must say `changed` (see `debts.load_debt`)
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
+
+        # What this worker has learned.
         self.machines = SeenMachines(ledger, records=records)  # who has answered this worker
         self._claims = KnownClaims(ledger, stack, self.machines)
         self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address
-        self._saved_texts: set[str] = set()  # the digests of those that this worker has passed on
+        self._saved_texts: set[str] = set()  # the digests of the file texts that this worker has passed on
 
     # -- what a worker looks up ----------------------------------------------------------------------------------
 

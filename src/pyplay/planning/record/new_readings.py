@@ -1,7 +1,7 @@
 """Make an entry's new reading from its old one and from what its host has answered. Nothing here reads or writes.
 
 Only a task that has run has made sure of its resource. So a reading takes from the host what those tasks manage, and
-what the command has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
+what the run has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
 `skipped_tasks` has the one exception.
 
 Say that one task manages the content of `app.conf`, and another its mode. If only the first has run, the new reading

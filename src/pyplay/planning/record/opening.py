@@ -1,8 +1,10 @@
-"""Open the ledger for a command, and check that it is the right one.
+"""Open the ledger for a pyplay subcommand, and check that it is the right one.
 
-All commands must agree on the database, the workspace in it, and the stack. So they derive these here, from the
+All subcommands must agree on the database, the workspace in it, and the stack. So they derive these here, from the
 settings and options. The checks catch what would mix up records without an error: a mistyped workspace, another
 project's `site.yml` in a shared ledger, or another encryption key.
+
+The ledger is opened as it looks after the renames under `moved`. `locks_of` makes the locks for an operation.
 """
 
 from __future__ import annotations
@@ -138,7 +140,7 @@ def check_stack(project: Project, ledger: Ledger, stack: str, owner: str) -> Non
 def locks_of(project: Project, ledger: Ledger, operation: str) -> Locks:
     """Return the lock manager for `operation`. It waits for a busy lock for up to `--lock-timeout` seconds.
 
-    If `operation` names a stack, `Holder.stack` must know its command.
+    If `operation` names a stack, `Holder.stack` must know the words before that name.
     """
     timeout = project.request.lock_timeout or 0
     return Locks(

@@ -1,4 +1,4 @@
-"""The changes of files that a command has reported on one machine.
+"""The changes of files that a run has reported on one machine.
 
 A task may edit a file of an archive whose own task does not run, as under `--tags` or in another playbook. The
 archive's reading then takes over that one change. All else in it stays as it was, so that no edit by hand is accepted
@@ -25,7 +25,7 @@ _ACCESS = frozenset({"owner", "group", "mode"})
 
 
 class OwnChanges:
-    """What the command has changed on one machine. It is false if that is nothing.
+    """What the run has changed on one machine. It is false if that is nothing.
 
     Attributes:
         contents: By path, the digest that a file had when a task last reported it.

@@ -2,7 +2,8 @@
 
 Say that an apply changes `nginx.conf`, and fails before "Restart nginx". The next apply finds the file right and
 notifies nothing, so nginx would keep its old configuration. With this record, it runs the handler, whoever starts it.
-`run.resume.pending_handlers` decides when; this module stores them.
+`run.resume.pending_handlers` decides when; this module stores them. The same documents hold each host's debts, and
+follow the renames of stacks and hosts.
 """
 
 from __future__ import annotations
@@ -150,7 +151,7 @@ class LedgerHandlers:
             if stored_key != key:
                 continue
             changes[stored_name] = None
-            # If `host` only may be the one that was notified, the handler stays pending for that one.
+            # If it is not certain that `host` is the one that was notified, the handler stays pending for that one.
             _, _, owed_to = stored_name.partition("\n")
             if still_owed_to := identities.after_run(host, owed_to):
                 changes[f"{key}\n{still_owed_to}"] = self._bodies[host][stored_name]
@@ -184,7 +185,7 @@ def in_ledger(project: Project, ledger: Ledger, stack: str) -> LedgerHandlers:
 
 
 def stored_handlers(project: Project, console: Console | None, ledger: Ledger | None, stack: str) -> StoredHandlers:
-    """Return the pending handlers of `stack`, for a command that keeps them in the ledger if it has one."""
+    """Return the pending handlers of `stack`, which are kept in `ledger` if there is one."""
     history = console.history() if console and console.history else None
     store = None if ledger is None else in_ledger(project, ledger, stack)
     return StoredHandlers(project, playbooks_of_command(project, stack), store, history, writes_ledger=True)
@@ -193,7 +194,7 @@ def stored_handlers(project: Project, console: Console | None, ledger: Ledger | 
 def all_owed(
     project: Project, ledger: Ledger | None = None, stack: str = ""
 ) -> tuple[dict[str, dict[str, str]], dict[str, tuple[Debt, ...]]]:
-    """Return by host the handlers and the debts that earlier commands have left for the project's playbooks."""
+    """Return by host the handlers and the debts that earlier runs have left for the project's playbooks."""
     record = stored_handlers(project, None, ledger, stack)
     added = () if ledger is None else in_ledger(project, ledger, stack).hosts()  # such as those of `add_host`
     hosts = list(map(str, (*project.inventory.hosts, "localhost", *added)))

@@ -5,8 +5,8 @@ claim has the record of the last run that asked for the resource. Such a run is 
 changes nothing.
 
 A record holds all that decided anything for the claim's host, and not only what the claim's task read. That is enough,
-because a prune uses a record only to find the inputs that are missing now. It follows those through `set_fact`, items
-and includes in its own plan (see `remove.orphans.tasks_with_doubts`).
+because a prune uses a record only to find the inputs that are missing now. The prune follows those through
+`set_fact`, items and includes in its own plan (see `remove.orphans.tasks_with_doubts`).
 
 Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
 a claim by `Claim.order`, a number that holds no secret and survives moves. There are four kinds of document:
@@ -161,13 +161,15 @@ class Renewals:
         self._distinct: dict[TaskReads, TaskReads] = {}  # so that hosts share equal values
         self._reads: defaultdict[str, set[TaskReads]] = defaultdict(set)  # by host, or under _ALL_HOSTS
         self._asked_for: defaultdict[str, set[int]] = defaultdict(set)  # by scope, hashes of key and claimant
-        # By scope, the claims that keep their records. Those that the run has pruned stay among them, for its undo.
+        # By scope, the `Claim.order` of the claims that keep their older records. That includes the claims which this
+        # run has pruned, since an undo may bring them back.
         self._not_asked_for: defaultdict[str, set[int]] = defaultdict(set)
 
     def add(self, task: Task, result: TaskResult) -> None:
         """Collect the reads and claims of `result`."""
         reads = reads_of(result)
         notes = notes_of(result)
+        # What such a task reads may decide for any host. One that `regroups`, such as `add_host`, changes the groups.
         affects_others = task.run_once or task.delegate_facts or traits_of(task.resolved_action).regroups
         host = _ALL_HOSTS if affects_others else result.host
         self._reads[host].add(self._distinct.setdefault(reads, reads))
@@ -305,7 +307,7 @@ def _has_unasked_groups(entry: LedgerEntry) -> bool:
 
     A prune may take those back, and needs the record of the run that did ask for them.
     """
-    if entry.key.kind != "user" or "groups" in entry.secret or not entry.run:
+    if entry.key.kind != "user" or "groups" in entry.secret or not entry.run:  # without `run`, nothing was ever changed
         return False
     watched = {name for claim in entry.claims for name in claim.watched}
     granted = groups_of(entry.attributes or {}) - groups_of(entry.original or {})

@@ -1,7 +1,8 @@
-"""Decide, from the readings at the end of a command, which files may hold a secret that no task has rendered.
+"""Decide, from the readings at the end of a run, which files may hold a secret that no task has rendered.
 
-Say that a task writes `app.conf`, and a command with `no_log` then appends a token. The file's digest at the end is not
-the one that the task has reported. Its entry therefore gets the marker `SECRET_TEXT`, so that no diff shows the line.
+Say that a task writes `app.conf`, and a `shell` task with `no_log` then appends a token. The file's digest at the end
+is not the one that the first task has reported. The file's entry therefore gets the marker `SECRET_TEXT`, so that no
+diff shows the line.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class SecretWrites:
-    """Collects what one command of `stack` shows about secrets."""
+    """Collects what one run of `stack` shows about secrets."""
 
     def __init__(self, project: Project, ledger: Ledger, stack: str) -> None:
         self._project = project
@@ -40,7 +41,7 @@ class SecretWrites:
 
     @property
     def are_in_use(self) -> bool:
-        """Whether the command has had a secret, or a task with `no_log`."""
+        """Whether the run has had a secret, or a task with `no_log`."""
         return self._has_private_task or bool(self._project.secrets)
 
     def markers_of(self, entry: LedgerEntry, observed: Attributes | None, own: OwnChanges) -> tuple[str, ...]:

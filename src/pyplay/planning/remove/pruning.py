@@ -70,6 +70,7 @@ def prune(
             name_suspects(remover, orphans.removals, tasks.failed, recording.run)
         return tasks.code
     orphans = _without_outdated(orphans, recording)
+    # No host is to change. Without `--prune`, only the releases are recorded, which just drop claims.
     if not orphans.has_work and not orphans.has_failures:
         remover.record(
             removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
@@ -122,6 +123,7 @@ def _prune_with_retry(
 def _reversible(removals: Sequence[Removal]) -> list[Removal]:
     """Return those of `removals` that change a host, and that an undo takes back whole."""
     changing = [removal for removal in removals if removal.changes]
+    # No undo brings back a `loss` or a directory's `contents`, or takes back the actions `before` and `after`.
     irreversible = {each.key for each in changing if each.loss or each.contents or each.before or each.after}
     graph = Graph(changing)
     for removal in changing:
@@ -131,8 +133,9 @@ def _reversible(removals: Sequence[Removal]) -> list[Removal]:
 
 
 def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collection[str], run: str) -> None:
-    """Name the orphans of the `failed` hosts, and the command that removes them. They may have caused the failure."""
-    # A user who only leaves a group is not named, since the command would remove the account.
+    """Name the orphans of the `failed` hosts, which may have caused the failure, and say how to remove them."""
+    # A user who only leaves a group is not named, since the suggested `pyplay destroy --only` would remove the
+    # account.
     named = (each for each in removals if each.changes and not each.is_implied and not each.revoked)
     suspects: list[LedgerEntry] = []
     for scope, group in by_scope(each for each in named if each.claim.host in failed).items():

@@ -1,4 +1,4 @@
-"""Decide what happens to a resource whose claims end, whichever command ends them.
+"""Decide what happens to a resource whose claims end, in a prune, a destroy or an undo.
 
 Suppose that a directory and a file in it are orphans:
 

@@ -177,12 +177,13 @@ class Graph:
                 names = removal.key.identity, removal.key.identity.removesuffix(".service")
                 needs += [unit_files[name] for name in names if name in unit_files]
             for other, needed in self._in_same_scope(removal, needs):
-                if needed.returns:
+                if needed.returns:  # what it needs comes back first
                     self._add(other, number, Edge.NEEDS)
                 elif other < number and _has_overwritten(needed, removal):
                     self._add(other, number, Edge.COVERS)
-                elif not (removal.returns or starts_service(removal)):
+                elif not (removal.returns or starts_service(removal)):  # it goes before what it needs
                     self._add(number, other, Edge.NEEDS)
+        # A removal whose call runs as some user comes before the removal of that user.
         for number, removal in enumerate(self._removals):
             for other, user in self._in_same_scope(removal, users_of(removal.claim.route)):
                 stage = _stage_of(removal)
@@ -239,6 +240,7 @@ class Graph:
             self._add(number, packages_go, Edge.SERVER)
             self._add(number, gone_from(index), Edge.SERVER)
             self._add(gone_from(index + 1), gone_from(index), Edge.SERVER)
+        # A database waits for the services to start if it comes back, or was applied before one of them.
         last_started = max((removal.claim.order for removal in self._removals if starts_service(removal)), default=-1)
         for order, number in databases:
             if self._removals[number].returns or order <= last_started:

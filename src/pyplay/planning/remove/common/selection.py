@@ -7,9 +7,9 @@ If a prune has a doubt about `/etc/motd`, it keeps the file. So the user needs a
 `removal_command` writes that line for the prune to print. When the user runs it, `Selection` restricts the destroy to
 that file.
 
-A resource that a prune or destroy gives up on, such as an edited file, is *left*. Its claims move from
-`LedgerEntry.claims` to `LedgerEntry.ended`, and later commands pass it over. `reopened` moves them back if the user
-names the resource, or allows its data to go.
+A resource that a prune or destroy gives up on, such as an edited file, is left. Its claims move from
+`LedgerEntry.claims` to `LedgerEntry.ended`, and later prunes and destroys pass it over. `reopened` moves the claims
+back if the user names the resource, or allows its data to go.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ class Selection:
         return any(key in self._names for key in came_with)
 
     def without_new_claims(self, removals: Iterable[Removal]) -> list[Removal]:
-        """Return `removals`, changed so that no later command removes a named resource unasked.
+        """Return `removals`, changed so that no later prune removes a named resource unasked.
 
         Say that `--only` names a directory, which has to stay because a managed file is in it. Normally the directory
         would get a new claim that ties it to the file, and would go when the file goes. Here it keeps its old claim.

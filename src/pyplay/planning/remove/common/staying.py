@@ -6,6 +6,9 @@ goes when that does.
 
 An implied resource, such as a package's dependency, stays for as long as a resource that it came with stays.
 `Claim.along` lists those.
+
+A line that other tasks still manage is preserved when its neighbours go, and so is a service when a package or unit
+file goes.
 """
 
 from __future__ import annotations
@@ -138,7 +141,7 @@ class _ScopeDecider:
         self.staying: dict[ResourceId, str] = {}
         for name, claims in self._remaining_claims.items():
             for claim in claims:
-                if claim.present:
+                if claim.present:  # its task wants the resource to exist
                     self.staying[name] = claim.stack
         self.staying |= dict.fromkeys(wanted.resources, _PLANNED_STACK)
         # The rest is what `protect_managed` preserves: the parts that stay in each file, and the services.
@@ -251,7 +254,7 @@ class _ScopeDecider:
         file = _file_of(removal.key.id)
         if file in self._wanted.whole:
             return replace(removal, disposition=Disposition.FORGET, reason="another task writes the whole file")
-        if self._relied_on.get(file, "") > removal.entry.run:
+        if self._relied_on.get(file, "") > removal.entry.run:  # the names of runs sort by time
             return left_in_place(removal, "a newer task edits this file, and may rely on these lines")
         return replace(removal, preserved=self._parts.get(file, NOTHING_PRESERVED))
 

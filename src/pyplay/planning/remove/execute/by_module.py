@@ -74,6 +74,7 @@ class ModuleUndo:
         altered = undo_data.get("altered", applied)
         self._is_absent = removal.returns and removal.entry.attributes is None  # so an undo has to make it again
         # What the host must still show. Any other value is somebody's later change, which is not reverted.
+        # `rule.same` names the attributes that tell the resource from a later one of the same name.
         self._expected = {name: applied[name] for name in rule.same if name in applied}
         # The files of the project that the recorded call has sent to the host: the path of each, by its blob's name.
         self._sent: dict[str, str | None] = dict(arguments.get(SENT_FILES, {}))
@@ -161,7 +162,7 @@ class ModuleUndo:
         call is not made. `save` gets the change before it is made.
         """
         note = f"cannot be undone: its {', '.join(self._unrestorable)}" if self._unrestorable else ""
-        if not self._undo_options:
+        if not self._undo_options:  # there is nothing to revert, or no option that could
             return RemovalAnswer(Status.LEFT if note else Status.GONE, note)
         for blob, path in self._sent.items():
             if reason := _why_not_sendable(blob, path):
@@ -171,6 +172,7 @@ class ModuleUndo:
 
         probe = await self._call(remote, self._args)
         outcome = self._reason_to_skip(probe, leaving)
+        # With `if_unchanged`, the resource is reverted only if its original call would change nothing now.
         if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
             outcome = await self._reason_if_changed(remote)
         if outcome is not None:
@@ -187,7 +189,7 @@ class ModuleUndo:
         # The host makes the real call only if it still does what the probe has shown.
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
         finding = await self._call(remote, self._args, approved)
-        if finding.contradicted:
+        if finding.contradicted:  # the host has refused the call
             return _CHANGED
         if finding.result.get("failed"):
             return failure(finding.result)
@@ -238,14 +240,16 @@ class ModuleUndo:
         """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""
         removal = self._removal
         target = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
+        # The ledger has the resource as existing, but the host does not have it.
         if target is not None and target.before is None and removal.entry.attributes is not None:
             return _cannot_return_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
+        # The module fails, or has skipped the trial. An undo may succeed once something else is back.
         if probe.result.get("failed") or probe.result.get("skipped"):
             failed = replace(failure(probe.result), obstacle=Obstacle.REFUSED)
             if removal.returns or (removal.former and removal.rule.roll_back):
                 return _cannot_return_yet(failed.quote)
             return failed
-        if not probe.result.get("changed"):
+        if not probe.result.get("changed"):  # the call would do nothing
             if target is not None and "side_by_side" in (target.before or ()):
                 return RemovalAnswer(Status.LEFT, "several versions of it are installed side by side")
             return RemovalAnswer(Status.GONE)
@@ -254,6 +258,7 @@ class ModuleUndo:
             return RemovalAnswer(Status.LEFT, "its module would change another resource, too")
         observed = target.before or {}
         former = removal.former or {}
+        # An undo is to bring the resource back, but the host has one of that name which the call would alter.
         if self._is_absent and observed and removal.rule.same:
             return RemovalAnswer(Status.LEFT, "it has been created again since, and differs")
         if removal.force:

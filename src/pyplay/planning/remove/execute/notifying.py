@@ -10,8 +10,9 @@ run once more without their tasks.
 
 If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may mend that.
 
-Removals also leave debts. Say that a command with `when: rules is changed` loads a firewall's rules. Once the file of
-rules is reverted, the host is owed that command, so the next apply reports the task that writes it as changed.
+Removals also leave debts. Say that a `command` task with `when: rules is changed` loads a firewall's rules. Once the
+file of rules is reverted, the host is owed that load, so the next apply reports the file's task as changed. Another
+debt is a service that keeps running without its unit file, and has yet to be stopped.
 """
 
 from __future__ import annotations
@@ -179,15 +180,17 @@ class RemovalHandlers(Observer):
         self._history = remover.console.history() if remover.console.history else None
         self._project = remover.project
         self._playbooks = playbooks
-        self._is_deferring = not playbooks
+        self._is_deferring = not playbooks  # whether the handlers are left pending
         self._mode = partial(plain_mode, recording.recorder.ledger_view if recording else None)
         self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
-        self._undone: Collection[Claim] = ()
+        self._undone: Collection[Claim] = ()  # set by `take_over`: the claims whose changes an undo takes back
+
         # A handler is given up, and no longer pending, if it fails because it needs something that was removed.
         self._is_giving_up = False  # whether the next result is that of such a handler
         self._failures: list[bool] = []  # for each failure in the latest flush, whether its handler was given up
+
         self.loaded = loaded_tasks(remover.ledger, stack)
-        self._unloaded = set[str]()  # the tasks that had a change still to be loaded before the removals
+        self._unloaded = set[str]()  # set by `around`: the tasks whose load was owed even before the removals
         self._earlier: ByHost = {}  # the handlers that were already pending, and run together with the new ones
         self.put_back: Sequence[Removal] = ()
 
@@ -212,7 +215,7 @@ class RemovalHandlers(Observer):
     def around(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None = None) -> int:
         """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError.
 
-        Handlers that were to stay pending still run on a host that then refuses the login, since no later command could
+        Handlers that were to stay pending still run on a host that then refuses the login, since no later apply could
         run them. `find_playbooks` returns the playbooks that have them.
         """
         remover = self._remover
@@ -275,7 +278,7 @@ class RemovalHandlers(Observer):
         return self._run_handlers(done, {host: due[host] for host in refusing})
 
     def _log_in_ahead(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None) -> None:
-        """Open the handlers' connections. Until its restart, sshd may refuse logins for a file that is gone."""
+        """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
         guard = self._remover.guard
         known_hosts = self._project.inventory.hosts
         claims = [
@@ -283,6 +286,7 @@ class RemovalHandlers(Observer):
             for removal in removals
             if removal.handlers and removal.machine == removal.claim.host and removal.claim.host in known_hosts
         ]
+        # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
         if not (claims and guard and guard.opens_connections):
             return
         if self._is_deferring and find_playbooks:  # the handlers may have to run after all, so load their plays
@@ -355,7 +359,7 @@ class RemovalHandlers(Observer):
             for claim in removal.claims:
                 if self.loaded and task_key(claim.address) in self.loaded and claim.claimant not in already_loaded:
                     yield claim.host, load_debt(claim.address, claim.item, claim.shown_name)
-            if removal.runs_on and not removal.entry.is_hidden:
+            if removal.runs_on and not removal.entry.is_hidden:  # it leaves a service running
                 unit = posixpath.basename(removal.key.identity)
                 yield removal.claim.host, Debt(Owing.UNIT, f"{removal.machine} {unit}", unit)
 
@@ -390,6 +394,7 @@ class RemovalHandlers(Observer):
         if not due or not self._playbooks:
             return ()
         guard = self._remover.guard
+        # Handlers that are to stay pending run only where the guard finds that a new login fails.
         if not guard or not self._is_deferring:
             return due.keys()
         refusing = guard.refusing(due)
@@ -491,6 +496,7 @@ class RemovalHandlers(Observer):
         is_handler = iterator.state(result.host).in_handlers
         is_given_up = self._is_giving_up
         self._is_giving_up = False
+        # The plays may also run tasks that set variables. Those are reported only if they fail.
         if not is_handler and (result.ignored or not (result.failed or result.unreachable)):
             return
         if result.failed or result.unreachable:
@@ -498,7 +504,7 @@ class RemovalHandlers(Observer):
             detail = "" if result.private else f": {self._project.secrets.mask(reason)[:MAX_REASON_LENGTH]}"
             failure = f"The {'handler' if is_handler else 'task'} {name} failed on {result.host}{detail}"
             self._remover.print_line(failure)
-            if not result.ignored and not iterator.state(result.host).guarded:
+            if not result.ignored and not iterator.state(result.host).guarded:  # `guarded`: a `rescue` handles it
                 self._failures.append(is_given_up)
                 if self._history is not None and (self._recording or not is_given_up):
                     self._history.reverted(result.host, name, task.action, (), failure)
@@ -522,8 +528,8 @@ def _no_task(_task: Task) -> bool:
 def _may_be_named(removal: Removal) -> bool:
     """Whether a handler whose error contains the name of the resource of `removal` has failed for lack of it.
 
-    A package's dependency may have a common word as its name, such as `file`. So it counts only if the package's name
-    begins with it, as `nginx-light` does with `nginx`.
+    A package's dependency may have a common word as its name, such as `file`. So it counts only if the name of the
+    package begins with that of the dependency, as `nginx-light` does with `nginx`.
     """
     stem = removal.key.identity.partition(":")[0] + "-"
     is_named = not removal.is_implied or any(each.identity.startswith(stem) for each in removal.claim.along)
@@ -539,6 +545,7 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
             continue
         yield removal.claim.host, removal.key.identity.partition(":")[0]
         unit = posixpath.basename(removal.key.identity)
+        # A unit file also stands for its service, if that is left running (`runs_on`) or is stopped by a removal.
         if removal.runs_on or (is_unit_file(removal.key) and (removal.key.scope, "service", unit) in stopped):
             yield removal.claim.host, unit
 

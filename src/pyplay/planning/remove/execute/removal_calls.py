@@ -7,6 +7,9 @@ This code runs in a worker, and calls modules without a playbook (see `direct_ca
 
 If the removal of a file fails, its directory stays, but unrelated removals go on. A resource that an undo fails to
 bring back is tried again when others have come back.
+
+`RemovalCall` also runs the lifecycle actions before and after each removal. `remove_replaced` uses it in the middle of
+an apply, to remove the old resources of a replacement.
 """
 
 from __future__ import annotations
@@ -75,8 +78,8 @@ _OTHER_MACHINE = (
 class RemovalCall:
     """Carries out `removals`. If `check` is set, it only predicts their outcomes, with their `diff` if wanted.
 
-    A removal is sent only to the machine that has reported its resource. With a `run`, it is first recorded as a
-    change of that run. With `stops`, the first failure ends them all.
+    A removal is sent only to the machine that has reported its resource. With a `run`, each removal is first
+    recorded as a change of that run. With `stops`, no removal is tried after the first failure.
     """
 
     def __init__(
@@ -95,13 +98,15 @@ class RemovalCall:
         self._check = check
         self._diff = diff
         self._stops = stops
-        self._graph: Graph | None = None  # it is needed only after a failure
-        self._leaving = {removal.key.id for removal in removals}
+        self._graph: Graph | None = None  # None until a removal fails; it then says which others have to wait
+        self._leaving = {removal.key.id for removal in removals}  # a module's call may affect no other resource
         self._returning = {  # the resources that do not exist now, and are brought back
             removal.key.id for removal in removals if removal.returns and removal.entry.attributes is None
         }
+
+        # Filled while the removals are made.
         self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
-        self._is_retrying = False
+        self._is_retrying = False  # whether all removals have had their first attempt
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
         self._state: Any = None
@@ -145,7 +150,7 @@ class RemovalCall:
             if self._graph and (cause := self._graph.waits_for(rest[0])):
                 outcomes.append(RemovalAnswer(Status.FAILED, waiting_for(cause)))
                 continue
-            # After a failure, each removal may have to wait for it. So they are sent one at a time.
+            # Once a removal has failed, any later one may have to wait. So the rest are sent one at a time.
             for removals, items in self._calls(rest[:1] if self._graph else rest):
                 try:
                     answers = await self._remove_with_actions(connect, removals, items)
@@ -155,6 +160,8 @@ class RemovalCall:
                     answers = [failure({"msg": error})] * len(removals)
                 outcomes += answers
                 answered = zip(removals, answers, strict=False)
+                # A failure holds up nothing in check mode. Nor does a resource that has not come back, which is retried
+                # later.
                 failed = [each for each, answer in answered if not (self._check or answer.is_complete or each.returns)]
                 if (failed and self._stops) or any(answer.halts for answer in answers):
                     return outcomes
@@ -191,6 +198,7 @@ class RemovalCall:
         if halts:
             return [RemovalAnswer(Status.FAILED, "it is not removed", complaints=complaints, halts=True)]
 
+        # Only the undo module has `items`. For a run, it is first asked for what an undo will need.
         if items and self._run:
             answers = await self._save_and_remove(connect(route), route, removals, items)
         elif items:
@@ -279,6 +287,7 @@ class RemovalCall:
             if outcome.status is not Status.DONE:
                 return outcome
         outcome = await call.run(remote, self._leaving, partial(self._save, removal), check=self._check)
+        # `IDS` holds the ids that a cloud has given to the resources of the recorded call.
         if outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None:
             # A cloud resource also seems to be gone if the call has looked in the wrong account or region.
             looked_in = await place_of(remote, removal.claim.module, arguments)
@@ -296,6 +305,7 @@ class RemovalCall:
     async def _restore_apt_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
         """If `removal` has put back a package's version, put back its `apt-mark`, too. Return the outcome of both."""
         is_put_back = removal.key.kind == "package" and removal.former and outcome.is_complete and not self._check
+        # "automatic" says whether apt had marked the package as a mere dependency.
         if not is_put_back or "automatic" not in undo_data_of(self._ledger, removal):
             return outcome
         [marked] = await self._remove_by_undo_module(remote, [self._item(removal)])

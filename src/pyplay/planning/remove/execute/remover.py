@@ -1,7 +1,7 @@
 """The controller's side of removals, which prune, destroy, undo and replacements share.
 
-A command first has its removals tried on the hosts in check mode (see `probing`), so that the user approves what will
-really happen. `Remover.carry_out` then makes them, and records them in the ledger and the history.
+The removals are first tried on the hosts in check mode (see `probing`), so that the user approves what will really
+happen. `Remover.carry_out` then makes them, and records them in the ledger and the history.
 
 No playbook runs for this, since the tasks may be deleted. The module calls come from the ledger, and workers make them
 in `removal_calls`. They are grouped by the machine on which the module runs. For a database, that is the host that
@@ -64,9 +64,9 @@ def _verb_for(removal: Removal, outcome: RemovalAnswer) -> str:
 
 
 class Remover:
-    """Carries out the removals of one command.
+    """Carries out the removals of one apply, destroy or undo.
 
-    A command that changes hosts must pass its `guard`, which checks afterwards that the login still works.
+    A caller that changes hosts must pass its `guard`, which checks afterwards that the login still works.
     `update_entry` returns a ledger entry as it is after its removal.
 
     Attributes:
@@ -92,9 +92,12 @@ class Remover:
         self.unknown_hosts: set[str] = set()
         self._counts: Counter[str] = Counter()  # by verb
         self._run = project.run_id  # the removals are recorded as changes of this run; "" in an undo
-        self._is_undo = False
+        self._is_undo = False  # set by `as_run`
+
+        # Filled while the removals are carried out.
         self._stopped: set[str] = set()  # the machines on which a removal has failed
         self.done: list[Removal] = []
+        # The resources whose removals are recorded, whether or not a host has changed.
         self._completed: set[Key] = set()
         self.code = 0
         self.waiting_hosts: list[str] = []
@@ -126,7 +129,7 @@ class Remover:
         return bool(self.project.options.limit) and not hosts <= self._selected_hosts
 
     def covers(self, claim: Claim) -> bool:
-        """Whether this command applies to the host of `claim`.
+        """Whether this apply, destroy or undo is about the host of `claim`.
 
         A host that is not in the inventory is skipped, because it may belong to another inventory that shares the
         ledger.
@@ -256,6 +259,7 @@ class Remover:
         self._run = "" if undoes else project.run_id
         # A prune is part of an apply, which already has the run's id and its record in the history.
         name = "" if operation == "prune" else project.run_id
+        # An undo counts as partial from its start. The `amend` below drops that mark if it has finished.
         link = {"partly_undoes": undoes} if undoes else {"records_as": self._run}
         run = new_run(stack, operation, name, **origin_of_run(project.settings, project.request), **link)
         self.ledger.write(Transaction(put=[run]))
@@ -334,7 +338,7 @@ class Remover:
         changed = (removal for removal in done if outcomes[removal.key].status is Status.DONE)
         self._history.add_changes(changed)
         for outcome in answers:
-            if outcome.halts:
+            if outcome.halts:  # an error among its `complaints` has stopped the host
                 self.code = max(self.code, FAILED)
             for complaint in outcome.complaints:
                 self.print_line(f"On {machine}, {complaint}")
@@ -354,7 +358,7 @@ class Remover:
             self._report_failure(removal, outcomes.get(removal.key, RemovalAnswer(Status.FAILED, "it was not reached")))
 
     def report_left(self, removals: Iterable[Removal]) -> None:
-        """Tell the status that an undo leaves the changes of `removals`. It gets the first one of each host."""
+        """Tell the status that an undo leaves the changes of `removals`. Only the first of each host is named."""
         first_by_host = {removal.claim.host: removal for removal in reversed([*removals])}
         for removal in first_by_host.values():
             self._history.add_left(removal)

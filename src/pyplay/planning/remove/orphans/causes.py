@@ -87,6 +87,7 @@ class Causes:
             return _not_asked_for(claim)
         if reason is Reason.HOST_HAS_LEFT:
             return "the host has left the play"
+        # The task is still there, but no longer asks for the resource.
         if reason is not Reason.TASK_IS_GONE:
             return self._of_variable(entry, claim, scope) or _not_asked_for(claim)
         if self._has_new_address(claim, scope):

@@ -54,7 +54,9 @@ class ScopeClaims:
         self._claimed_by_others: dict[tuple[Key, str, str], bool] = {}  # by resource, stack and host
         self._hosts = tuple(hosts)
         steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
+        # Whose calls run on this machine.
         self._local_steps = [step for host, step in steps if (step.scope or host) == scope]
+        # Each resource of this scope that the plan manages, with its host and step.
         self._managed = [
             (host, step, resource)
             for host, step in steps
@@ -62,6 +64,7 @@ class ScopeClaims:
             for resource in call.resources
             if (resource.endpoint or step.scope or host) == scope and resource.change is not Change.READ
         ]
+        # The claims that an apply of the plan would make.
         self._planned_claims = {(resource.id, host, step.address, step.key) for host, step, resource in self._managed}
         self._managed_ids = {resource.id for _, _, resource in self._managed}
         self._with_protect_rule = {
@@ -113,7 +116,7 @@ class ScopeClaims:
         return wanted
 
     def _used_resources(self) -> dict[ResourceId, str]:
-        """Return what tasks rely on without managing it, such as a command's `chdir`, each with a task's name."""
+        """Return what tasks rely on without managing it, such as a `chdir` directory, each with a task's name."""
         replacing = self._coverage.replacing
         uses = Uses(self._entries)
         used = self._used_by_skipped_tasks(uses)
@@ -157,7 +160,8 @@ class ScopeClaims:
         is_in_plan = (name, claim.host, claim.address, claim.item) in self._planned_claims
         if is_in_plan or claim.stack != coverage.stack:
             return None
-        # It cannot be decrypted, a background job may still be changing it, or its host is not part of this plan.
+        # The record cannot be decrypted, a background job may still be changing the resource, or the claim's host is
+        # not part of this plan.
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return None
         has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and name not in self._with_protect_rule
@@ -165,6 +169,7 @@ class ScopeClaims:
             return None  # the resource stays anyway, and dropping this claim would silently lift its protection
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:  # an implied claim, as explained above
             return Ruling(has_ended=True, reason="")
+        # Any other implied claim lasts while the plan has its task.
         if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
             return None
         ruling = judge(self._evidence(entry, claim))
@@ -180,7 +185,8 @@ class ScopeClaims:
             return coverage.evidence(entry, claim, doubt)
         # A task may still manage the same bucket or database, through another URL of its server.
         evidence = coverage.evidence(entry, claim, doubt or coverage.other_address(entry, claim))
-        # With a read record, `possible_owners` follows a task into its renamed play. Without, it would look deleted.
+        # With a read record, `possible_owners` follows a task into its renamed play. Without one, the task would
+        # look deleted.
         if not evidence.has_record and coverage.is_in_renamed_play(claim):
             return evidence._replace(task_exists=True)
         return evidence
@@ -213,8 +219,8 @@ class ScopeClaims:
 class Uses:
     """Works out which recorded paths a step relies on.
 
-    Say that the task which made `/srv/app` is deleted, but a command still has `chdir: /srv/app`. No task manages the
-    directory any more, yet pruning it would break the next run. So a prune keeps what is found here.
+    Say that the task which made `/srv/app` is deleted, but a `command` task still has `chdir: /srv/app`. No task
+    manages the directory any more, yet pruning it would break the next run. So a prune keeps what is found here.
 
     `entries` are the ledger's entries for one machine. The paths in `chdir` and `creates` are read from the step's
     arguments, because the plan may not have run the step in check mode. Anything in a path that only the host could

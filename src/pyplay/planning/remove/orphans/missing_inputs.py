@@ -11,6 +11,9 @@ source that is still there and says something else is the user's decision. So is
 
 Nobody sees which inputs an inventory script lacks. So a variable that it no longer returns counts as missing, and so
 does a group that it returns without hosts.
+
+Two more kinds of read get a doubt: that of a file which may be the host's state, such as one that a task writes, and
+that of a variable whose name may be mistyped (see `Misspellings`).
 """
 
 from __future__ import annotations
@@ -141,7 +144,7 @@ class InputComparison:
         if now.source.startswith(read_log.EXTRA_VARS):
             extra_file = now.source.removeprefix(read_log.EXTRA_VARS)
             if (read_log.OPTION, extra_file) not in earlier_sources:
-                return ""  # the user has given the value with this command, directly or in a new file
+                return ""  # the user has given the value with `-e` now, directly or in a new file
         for source in sorted(sources - {"", now.source}):
             if doubt := self._absence(source, now, commit):
                 return doubt
@@ -161,7 +164,7 @@ class InputComparison:
         }
         if (now.kind, source) in phrases:
             return phrases[now.kind, source].format(now.name)
-        # A group's variable is noted twice, with its group and with its file. Only the latter can tell of the script.
+        # A group's variable is noted twice, with its group and with its file. Only the file can be a script.
         tells_file = now.kind == read_log.VARIABLE and not now.source.startswith(read_log.OF_GROUP)
         if tells_file and source in self._scripts:
             return f"`{now.name}` no longer comes from the inventory script {source}"
@@ -295,11 +298,11 @@ class Misspellings:
     def _mistyped_in(self, source: str, name: str, known: set[str]) -> Iterator[tuple[Read, str]]:
         """Yield the doubts about `name` if `source`, which used to define it, has a similar name that nothing reads."""
         by_source = self._reads[name]
-        if by_source.keys() == {source}:
+        if by_source.keys() == {source}:  # it still comes from there, and from nowhere else
             return
         file = source.removeprefix(f"{read_log.EXTRA_VARS}@")
         defined = self._names_in(file)
-        if name not in defined:  # any other source is a fallback, unless the user has passed it with this command
+        if name not in defined:  # any other source is a fallback, unless the user has passed the variable with `-e`
             misled = [read for read in by_source.values() if read.source not in (source, read_log.EXTRA_VARS)]
         else:  # an inventory may have the right name for one host, and a typo for another
             misled = [by_source[_UNDEFINED]] if _UNDEFINED in by_source else []

@@ -57,7 +57,7 @@ class PossibleOwners:
     def __init__(self, coverage: PlanCoverage, entries: Collection[LedgerEntry]) -> None:
         self._coverage = coverage
         self._entries = entries
-        self._owners: dict[tuple[object, ...], _Index] = {}
+        self._owners: dict[tuple[object, ...], _Index] = {}  # a cache for `_owners_for`
 
     def doubt(self, entry: LedgerEntry, claim: Claim) -> str:
         """Return why some task may still want the resource of `claim`, or "" if none may."""
@@ -194,8 +194,10 @@ class PossibleOwners:
             include = task.skipped_include if old_address in coverage.loaded.addresses else ""
             if coverage.existed(task.step.address, record) or (include and coverage.existed(include, record)):
                 return False
+        # The addresses differ at most in a suffix such as `#2`.
         if _DUPLICATE_SUFFIX.sub("", new_address) == _DUPLICATE_SUFFIX.sub("", old_address):
             return True
+        # A task that had claims of its own by the time of `claim` has existed beside the claim's task.
         had_claims = self._first_runs.get((claim.host, new_address), FUTURE_RUN) <= claim.run
         return not had_claims and not task.step.handler
 

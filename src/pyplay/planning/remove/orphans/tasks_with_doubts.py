@@ -7,7 +7,7 @@ A doubt spreads through variables:
     - copy: {dest: "/etc/{{ item }}.conf", content: ""}
       loop: "{{ wanted }}"                               # has one too, because `wanted` comes from that task
 
-It spreads through groups and includes in the same way.
+A doubt spreads through groups and includes in the same way.
 
 `possible_owners` matches the steps of these tasks with the ledger's resources. A skipped task has no step, so one is
 made from its text: for `dest: "/etc/{{ item }}.conf"`, a step whose `dest` ends in `.conf`.
@@ -56,7 +56,8 @@ class TaskWithDoubt(NamedTuple):
         may_choose_other_file: Whether it is an include that has run, but might have chosen another file or role, as
             `include_tasks: "{{ flavour }}.yml"` might. It `is_unread`, because that other file is unknown.
         skipped_include: The address of the include that would load it, if the plan has not entered that.
-        certain_loop: Its reads, if its loop has the right items, and the doubt is only about their resources' names.
+        certain_loop: The task's reads, if its loop has the right items, and only the names of their resources have
+            a doubt. Otherwise None.
     """
 
     step: Step
@@ -106,11 +107,16 @@ class TasksWithDoubts:
         self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
         doubts.all_variables = doubts.all_variables or self.missing_tasks
         self._includes = IncludeReader(project)
+
+        # Caches, filled on demand by `of` and `from_task_text`.
         self._by_host: dict[str, list[TaskWithDoubt]] = {}
         self._by_candidate: dict[_Candidate, list[TaskWithDoubt]] = {}
+
+        # Filled by `_follow_run`, below.
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._doubt_by_evaluation: dict[Evaluation, str] = {}
         self._name_doubts: dict[Evaluation, str] = {}  # doubts only about the names of a loop's resources
+
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
         # The trace has a meta task only if that has ended a host, a role or a play.
         self._has_ended_early = any(task.kind is TaskKind.META for task in self._evaluated)
@@ -170,6 +176,7 @@ class TasksWithDoubts:
         if doubt:
             self._spread(evaluation, doubt)
             return
+        # The task has all its loop items. But what names their resources, such as `dest`, may still have a doubt.
         self._name_doubts[evaluation] = doubt_about(evaluation.reads.item_names)
         # `when: port is undefined` may be true only because `-e port=…` was forgotten. Running that include leaves no
         # task out, but what its tasks set may be a fallback.
@@ -235,6 +242,7 @@ class TasksWithDoubts:
         # Jinja stops at the first false operand of `version and not installed.stat.exists`.
         # The ledger has what that condition read during the apply.
         recorded = (read for condition, read in self._recorded_conditions if condition in reads.false_conditions)
+        # `deciding` has the reads that may leave a resource out, and `options` those that may go into its name.
         return doubt_about(reads.deciding.union(recorded)) or self._doubts.about_sources(reads.options)
 
     def of(self, host: str) -> list[TaskWithDoubt]:
@@ -258,6 +266,7 @@ class TasksWithDoubts:
             task, doubt, has_run = candidate
             if not doubt:
                 continue
+            # The tasks that this include has loaded are known. But it might have chosen another file.
             if has_run and task.loop is None and task.kind in INCLUDES:
                 yield TaskWithDoubt(_step_from_text(task), doubt, is_unread=True, may_choose_other_file=True)
                 continue
@@ -291,7 +300,7 @@ class TasksWithDoubts:
             if task in self._loaded.handlers:
                 yield _Candidate(task, _ONLY_IF_NOTIFIED)
             elif task.address in evaluations or task.kind is TaskKind.META:
-                continue
+                continue  # it was dealt with above, or manages nothing
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
                 yield _Candidate(task, self._doubt_of_run_once(task))
             elif not is_in_play:

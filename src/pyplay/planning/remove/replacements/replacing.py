@@ -6,6 +6,9 @@ changed, or its last change failed. A plan without replacements does not import 
 Workers only note that a step asks for a replacement. What may go depends on all steps of the host, so the controller
 decides that afterwards, with the rules in `forced` and `renamed`. The removals are then tried in check mode, and
 `apply_probe_results` withdraws a replacement whose old resource has to stay.
+
+`apply_probe_results` also refuses to replace a protected resource. `spread` passes `create_before_destroy` on to the
+tasks that a task depends on.
 """
 
 from __future__ import annotations
@@ -120,7 +123,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     entries = lru_cache(8)(remover.ledger.entries)
     inputs = ReplacementInputs(
         stack=basis.stack,
-        entries=lambda scope: {} if scope in basis.void else entries(scope),  # they may describe another machine
+        entries=lambda scope: {} if scope in basis.void else entries(scope),  # void: maybe another machine's
         orphans=by_scope(orphans),
         rules=remover.rule,
         asks=tasks.asks,
@@ -153,6 +156,7 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
                 runs_actions=not step.lifecycle.get(CREATE_FIRST),
             )
             # A file in a replaced directory has no removal of its own. It relies on that of the directory.
+            # `renames`: the old resources have other identities. `removes_first`: they go just before the step.
             inside_another = not replacement.renames and replacement.removes_first and not replacement.removals
             if inside_another and not removed_ids.issuperset(replacement.resources):
                 replacement = downgrade_to_reapply(replacement, "it is removed only together with its parent")
@@ -178,9 +182,11 @@ def _confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal]
     removals = [probed[removal.key] for removal in replacement.removals]
     if runs_actions:
         removals = with_actions(removals)
+    # The old resources that stay on the host: they are not removed, and are not `gone` already.
     blocked = [removal for removal in removals if not removal.changes and not removal.gone]
-    if not replacement.renames and replacement.removes_first and blocked:
+    if not replacement.renames and replacement.removes_first and blocked:  # a forced replacement
         return downgrade_to_reapply(replacement, _explain_kept(blocked[0]))
+    # An old resource that is only forgotten does not stop the replacement. One that is kept, or has failed, does.
     if stuck := [removal for removal in blocked if removal.disposition is not Disposition.FORGET]:
         notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(stuck[0])}")
         resources = frozenset[ResourceId]() if replacement.renames else replacement.resources
@@ -207,6 +213,7 @@ def _check_replacement(
             replace(claim, lifecycle={**claim.lifecycle, **rules.get(claim.claimant, {})})
             for claim in removal.entry.claims
         )
+        # A resource that `destroy: false` leaves on the host needs no protection.
         if removal.changes or not any(claim.lifecycle.get("destroy") is False for claim in claims):
             planned_rules = {removal.key: [step.lifecycle]} if step.lifecycle.get(PREVENT_DESTROY) else {}
             protections = Protections({removal.key: replace(removal.entry, claims=claims)}, planned_rules, "")

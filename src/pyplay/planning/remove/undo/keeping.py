@@ -39,10 +39,10 @@ class RunFacts:
     """What the rules know about the run that is undone.
 
     Attributes:
-        stacks: For each resource that it has changed, the stack that has done so.
+        stacks: For each resource that the run has changed, the stack that has done so.
         pruned: The resources whose last change was made by a prune or destroy, and not by a task.
-        named_by_actions: What it has created, each with a later action, such as a command, that names it.
-        before_command: What it has changed before a command that has reported a change.
+        named_by_actions: The changed resources that a later action, such as `shell`, names. Each has that action.
+        before_command: What the run has changed before a task such as `command` or `shell` has reported a change.
         overwritten: The files and lines that a tree, such as an archive, has overwritten before a task set them again.
             Each has that tree.
         lost_paths: After the probe, by scope, the files and links whose former state does not come back.
@@ -130,7 +130,7 @@ def cannot_be_made_again(removal: Removal, undo: Undo) -> str | None:
     """The run has removed the resource, and a new one would not be the same: a database would be empty."""
     was_removed = removal.returns and removal.entry.attributes is None
     is_saved = removal.rule.restore is True or removal.rule.roll_back  # as a file is, or the version of a package
-    if not was_removed or is_saved or removal.sealed:
+    if not was_removed or is_saved or removal.sealed:  # a `sealed` one is kept already, for lack of its key
         return None
     if lost := lost_as_a_whole(removal, undo.run.arguments_of(removal)):
         return f"cannot be undone: {lost}"
@@ -142,7 +142,7 @@ def cannot_be_made_again(removal: Removal, undo: Undo) -> str | None:
 
 
 def named_by_action(removal: Removal, undo: Undo) -> str | None:
-    """A command such as `register /etc/app.key` is not undone, so the key that the run has made for it stays."""
+    """A task such as `command: register /etc/app.key` is not undone, so the key that the run has made stays."""
     action = undo.run.named_by_actions.get(removal.key)
     if action and removal.disposition is Disposition.REMOVE:
         return f"the task '{action.claims[0].shown_name}' is not undone, and may need it"
@@ -219,7 +219,7 @@ def last_copy(removal: Removal, undo: Undo) -> str | None:
     is_copy = arguments.get("remote_src") or arguments.get("state") == "hard"
     source = posixpath.normpath(str(arguments.get("src")))
     is_lost = any(is_within(source, path) or is_within(path, source) for path in lost)
-    # A command may have overwritten any original of which the run has saved nothing.
+    # A task such as `shell` may have overwritten any original of which the run has saved nothing.
     may_be_lost = precedes_command and Key(key.scope, "path", source) not in run.stacks
     if is_copy and (is_lost or may_be_lost):
         return "it may be the last copy of its source"

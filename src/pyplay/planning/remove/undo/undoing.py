@@ -1,10 +1,11 @@
 """Work out the removals that undo the changes of one run.
 
 The ledger has each change of a run, with the state before it. What the run created is removed, and what it changed,
-removed or pruned is restored. If it has only found a resource as wanted, its claim on that is dropped, since the
+removed or pruned is restored. If the run has only found a resource as wanted, its claim is dropped, since the
 resource may have come with one of the changes.
 
-The rules in `keeping` say which changes stay. The run's actions, such as commands, cannot be undone, and are listed.
+The rules in `keeping` say which changes stay. The run's actions, such as `command` tasks, cannot be undone, and
+are listed. `RunUndo.entry_after_undo` says what each ledger entry becomes afterwards.
 
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
@@ -70,7 +71,7 @@ class RunUndo:
         self._former = FormerClaims(run)
         records = list(changes)
         for record in records:
-            if record.is_of_claims:
+            if record.is_of_claims:  # the run has altered or ended claims, but has not changed the resource
                 self._former.add(record)
         changes = (record for record in records if not record.is_of_claims)
         changes = with_states_before_recurse(ledger, changes)
@@ -107,7 +108,7 @@ class RunUndo:
     def _add_action(self, action: LedgerEntry, earlier: Mapping[Key, Sequence[ChangeRecord]]) -> None:
         """Note `action`, and which of the `earlier` changes it may need: those at or below a path that it names.
 
-        A command that reports no change may be a mere test of a file. So of the paths that it names, only the
+        A `command` task that reports no change may be a mere test of a file. So of the paths that it names, only the
         directories that this run has made count.
         """
         removal = _removal_for_action(action)
@@ -118,7 +119,7 @@ class RunUndo:
         is_command = traits_of(removal.claim.action).runs_command
         if is_command and is_reported:
             self._facts.before_command.update(earlier)
-        named = set(action.needs)
+        named = set(action.needs)  # the paths that its task names
         if not named or not (is_reported or is_command):
             return
         if not is_reported:
@@ -145,7 +146,7 @@ class RunUndo:
         return list(self._actions[scope].values())
 
     def claims_before_commands(self) -> list[Claim]:
-        """Return the claims of the changes that a command has followed."""
+        """Return the claims of the changes that a task such as `command` or `shell` has followed."""
         return [_claim_of(change) for key in self._facts.before_command for change in self.scopes[key.scope][key]]
 
     def decide(self, scope: str, entries: Mapping[Key, LedgerEntry], rules: Rules, *, with_data: bool) -> list[Removal]:
@@ -189,9 +190,9 @@ class RunUndo:
         if not last.is_removal:
             return current is not None and current.run >= self._run
         # The run has pruned or destroyed the resource.
-        if current is None or not current.claims:
+        if current is None or not current.claims:  # no task has claimed it since, and no undo has restored its claims
             return True
-        if not changes_among(records):
+        if not changes_among(records):  # only claims were dropped, and it has claims again
             return False
         is_confirmed = last.change is Change.NONE  # otherwise only the host knows whether the removal was made
         is_back = is_confirmed and previous is not None and _version_of(current) == _version_of(previous)
@@ -213,7 +214,7 @@ class RunUndo:
             current = replace(records[-1].previous or records[-1].entry, run=self._run, kept="")
         current = current or records[-1].entry
         changes = changes_among(records)
-        if not changes:
+        if not changes:  # the run has only dropped claims, which come back without a call to the host
             return Removal(
                 entry=current, claims=current.claims, disposition=Disposition.RELEASE, gone=True, returns=True
             )
@@ -228,7 +229,7 @@ class RunUndo:
         undo_data_digests = tuple(record.kept for record in records if record.kept)
         returns = not was_created and (last.is_removal or entry.attributes is None)
         removal = replace(removal, kept=undo_data_digests, returns=returns, remains=False)
-        if not removal.sealed:
+        if not removal.sealed:  # `sealed`: what would revert it is encrypted with another key
             removal = self._with_saved_data(removal)
         if was_created and entry.attributes is None:  # the run has removed it again
             return replace(removal, disposition=Disposition.RELEASE)
@@ -259,7 +260,7 @@ class RunUndo:
             removal = replace(removal, rule=replace(rule, restore=(*rule.restore, *kind.saved)))
         if "file" in undo_data and not removal.has_destroy_false:  # the edits of a third-party module
             removal = replace(removal, rule=UndoRule(remove=True, restore=True))
-        elif not removal.returns:
+        elif not removal.returns:  # what `own_disposition` has decided stands
             return removal
         disposition = Disposition.REMOVE if former is None else Disposition.RESTORE
         return replace(removal, disposition=disposition, former=former, reason="")
@@ -278,7 +279,7 @@ class RunUndo:
     def _as_shown(self, removal: Removal) -> Removal:
         """Return `removal` with what its change has destroyed for good."""
         removal = replace(removal, loss="", remains=False)  # no undo can be undone
-        if removal.returns and removal.gone:
+        if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so the resource is back already
             return replace(removal, disposition=Disposition.RELEASE)
         had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
         is_restored = removal.returns or (had_state and (removal.changes or removal.gone))
@@ -312,7 +313,7 @@ class RunUndo:
             claims = (*others, *restored)
         secret = entry.secret or previous.secret
         before = replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=secret)
-        if previous.ended:
+        if previous.ended:  # the resource was left before the run, and so is left again
             return replace(before, claims=())
         if first.previous and not claims:  # 0.3.0 did not record the claim of a task that was renamed
             return replace(before, claims=entry.claims)
