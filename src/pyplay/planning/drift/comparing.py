@@ -109,6 +109,7 @@ def _reason_without_reading(ledger: Ledger, entry: LedgerEntry, answer: MachineS
     new_differences = _new_differences(ledger, entry, answer)
     # An older release did not record which differences were accepted. Without an `override`, all of them are.
     is_accepted = entry.accepted and not (new_differences and entry.override)
+    # No attribute has drifted, and the calls would change nothing, or only what the user has accepted.
     if not has_names and (entry.key not in answer.unmet or is_accepted):
         return ""
     if files := _names_below(entry, (difference.file for difference in new_differences)):

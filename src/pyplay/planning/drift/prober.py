@@ -54,7 +54,7 @@ class Prober:
     def __init__(self, ledger: Ledger, connect: DirectAccess) -> None:
         self._ledger = ledger
         self._connect = connect
-        self._differences: dict[tuple[str, str], list[Difference]] = {}
+        self._differences: dict[tuple[str, str], list[Difference]] = {}  # keyed like `_probes`
         self._probes: dict[tuple[str, str], Probe | NotProbed] = {}  # by module and digest of the arguments
 
     async def probe(self, claim: Claim) -> Probe | NotProbed:
@@ -109,6 +109,7 @@ class Prober:
                 return MODIFIED
             paths = [Key(claim.machine, "path", str(args[name]).rstrip("/")) for name in args.keys() & {"src", "dest"}]
             is_removed = any(entry.attributes is None for entry in self._ledger.find(paths).values())
+            # The ledger has the call's `src` or `dest` as absent, or the host lacks the `src`.
             if is_removed or finding.result.get(LACKS) == ["path", args.get("src")]:
                 return ONLY_A_PLAN  # an earlier task may bring what the call needs
             return NotProbed(f"{claim.module} fails when its call is repeated; a plan may show why")

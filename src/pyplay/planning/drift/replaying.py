@@ -1,6 +1,8 @@
 """Check an entry that has no reading, by repeating its calls in check mode.
 
 Such an entry is from a release before 0.8, from a plain run or from an interrupted apply. The next apply reads it.
+
+For an entry with a reading, `Replayer.ignore_unmanaged` only drops the differences that its task would leave alone.
 """
 
 from __future__ import annotations
@@ -111,6 +113,7 @@ class Replayer:
         answer.differences[key] = differences
         override = Override(entry.override, self._ledger.codec)
         is_as_left = all(map(override.has, differences)) and override.is_intact(differences)
+        # `override` has the differences that are no drift. Either the host has just those, or they have changed.
         if is_as_left and differences:
             answer.observed[key] = entry.attributes
             answer.unmet.pop(key, None)

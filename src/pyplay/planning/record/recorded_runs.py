@@ -2,6 +2,8 @@
 
 Each run gets a document that says who ran what, and when. `pyplay undo` finds a run's changes by its name. `Recording`
 writes that document, and sets up the `LedgerRecorder` that writes the resources in between.
+
+`join_stack` checks and records which project a stack belongs to, and which key the workspace has.
 """
 
 from __future__ import annotations
@@ -139,7 +141,7 @@ def join_stack(project: Project, ledger: Ledger, stack: str, owner: str, *, is_p
     """Record that the project `owner` uses `stack`.
 
     Raises LedgerError if the stack is another project's, or if the ledger has another key. A plain run is
-    only warned of that, because playbooks must work without the ledger.
+    only warned of the key, because playbooks must work without the ledger.
     """
     check_stack(project, ledger, stack, owner)
     problem = key_problem(ledger)

@@ -2,6 +2,9 @@
 
 With `--prune`, their removals are probed: tried on the hosts in check mode. A plan that has not seen the whole
 playbook, as with `--tags`, has no orphans.
+
+The removals of a plan's replacements are added and probed here, too. `check_options` refuses options that `--prune`
+cannot work with.
 """
 
 from __future__ import annotations
@@ -125,6 +128,7 @@ def _check_prevent_destroy(ledger: Ledger, removals: Sequence[Removal]) -> None:
 def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
     """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt."""
     project = remover.project
+    # Only a plan of the whole playbook can find orphans.
     if not (restricting_option(project) or plan.undecided_plays) and plan.is_complete:
         return search_ledger(remover, plan, basis, trace)
     if not project.request.prune:

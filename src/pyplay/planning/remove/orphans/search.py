@@ -3,7 +3,7 @@
 `in_scope` judges which claims have ended, and this module turns that into removals and notes.
 
 The plan may lack a resource and yet be unable to show that its claim has ended: its task may have been skipped only
-because a variable is missing. Such a resource is kept, and the user gets the doubt and the command that removes it.
+because a variable is missing. Such a resource is kept, and the user gets the doubt and a command line that removes it.
 """
 
 from __future__ import annotations
@@ -121,10 +121,10 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
 
 
 def _with_commands(remover: Remover, staying: Sequence[Removal]) -> Iterator[Removal]:
-    """Yield those of `staying` that pyplay has changed, with commands that work from top to bottom.
+    """Yield those of `staying` that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
 
-    An observed resource gets no command of its own. But it keeps what it needs, as `~/.profile` keeps its owner's
-    account. So the first command that it would block names it, too. That drops its claim, and leaves it on the host.
+    An observed resource gets no line of its own. But it keeps what it needs, as `~/.profile` keeps its owner's
+    account. So the first line that it would block names it, too. That drops its claim, and leaves it on the host.
     """
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
@@ -160,7 +160,7 @@ def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> It
 
 
 def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
-    """Return, for each scope, the hosts whose tasks act on it, by managing a resource or running a command there."""
+    """Return, for each scope, the hosts whose tasks act on it, by managing a resource or running a module there."""
     hosts = {scope: dict.fromkeys(names) for scope, names in hosts_by_scope(plan).items()}
     for name, host in planned_hosts(plan):
         for scope in {name, *(step.scope or name for step in host.steps)}:

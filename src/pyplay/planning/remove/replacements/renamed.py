@@ -49,9 +49,11 @@ class RenamedResources:
         """Return the replacement for step `number` in `scope`, or None if its resource's identity is unchanged."""
         step = self._steps[number]
         create_first = bool(step.lifecycle.get(CREATE_FIRST))
+        # Only a task with an `id` or lifecycle rules replaces anything.
         if not (create_first or self._inputs.asks(step.address)):
             return None
         new, old = self._new_and_old(number, scope)
+        # There must be an old resource and, unless the task has `create_before_destroy`, a new one that is created.
         if not old or not (create_first or any(resource.change is Change.CREATE for resource in new)):
             return None
         orphans = {orphan.key.id: orphan for orphan in self._inputs.orphans.get(scope, ())}

@@ -3,6 +3,8 @@
 A task that unpacks an archive, clones a repository or sets `recurse` saves nothing about the single files. Say that it
 unpacks a new release over `app.conf`, and that a `lineinfile` then sets the port again. The ledger has the line that
 `lineinfile` has found, but that is only the release's default, and not what the host had before the run.
+
+`without_false_returns` keeps an undo from reporting a pruned archive as back while some of its files are not.
 """
 
 from __future__ import annotations
