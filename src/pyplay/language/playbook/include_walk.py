@@ -11,7 +11,7 @@ from itertools import product
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.text import Trusted, origin_of
+from pyplay.base.source.text import Computed, origin_of
 from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.builtin import ROLE_LOAD_OPTIONS
 from pyplay.language.playbook.model import TaskKind
@@ -74,7 +74,7 @@ class IncludeWalk(Visitor):
         texts = self.texts(written, task)
         if texts is None:
             return None
-        return [Trusted(text, origin_of(written)) for text in texts]
+        return [Computed(text, origin_of(written)) for text in texts]
 
     def with_included(self, task: Task) -> list[Task]:
         """Return `task`, followed by all that the walk has loaded for it, at any depth."""
