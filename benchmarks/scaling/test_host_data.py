@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from pyplay.planning.remove.replacements.extent import outermost
 from report_shapes import SHAPES, process
 from timing import is_linear
 
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.resources.model import ResourceId
+from pyplay.planning.remove.replacements.contents import outermost
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.old_text import OldText, Writer
 from pyplay.transport.shipping.result import CallResult, parse_result
