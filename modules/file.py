@@ -431,7 +431,11 @@ def _set_link_attributes(task):
         set_times(task, task.path)
     elif os.path.exists(task.path):
         target = os.path.realpath(task.path)
-        task.set_attributes(target)
+        if task.set_attributes(target) and "follow" not in task.module.raw_args:
+            task.module.warn(
+                "owner, group and mode apply to the link's target '%s': "
+                "set follow=false to leave it alone, or follow=true to confirm this" % target
+            )
         set_times(task, target)
     elif task.wanted.owner or task.wanted.group or task.wanted.mode:
         task.module.warn("the link %s is broken: no attributes were set" % task.path)

@@ -43,6 +43,12 @@ OPTIONS = {
 
 
 _FLAGS = re.compile(r"(?:\(\?[aiLmsux]+\))*")
+_CARRIAGE_RETURN = re.compile(r"\r|\\(?:r|x0[dD]|015|u000[dD])")
+# It names no file, so that a loop over files shows it once.
+_NO_SECTION = (
+    "nothing is replaced in a file that has no match for before or after; "
+    "in those patterns, ^ and $ match only at the ends of the file, unless the pattern starts with (?m)"
+)
 
 
 def split_flags(pattern):
@@ -68,31 +74,48 @@ def find_section(text, after, before):
     return match.span("part") if match else None
 
 
-def why_no_section(path, args):
-    """Return the warning for a `before` or `after` that matches nothing."""
-    names = [name for name in ("after", "before") if args[name] is not None]
-    text = "%s has no match for %s, so nothing is replaced" % (path, " followed by ".join(names))
-    if any(args[name].startswith("^") or args[name].endswith("$") for name in names):
-        text += ": there, ^ and $ match only at the ends of the file, unless the pattern starts with (?m)"
-    return text
-
-
 def with_line_feeds(text):
     """Return `text` with LF for each line ending."""
     return text.replace("\r\n", "\n").replace("\r", "\n") if "\r" in text else text
 
 
-def with_replacements(stored, replacements):
-    """Return `stored` with `replacements`, each a start, an end and a text. What lies between keeps its line endings.
+def names_carriage_return(text: str) -> bool:
+    """Whether a pattern or replacement contains a CR, or an escape for one."""
+    return bool(_CARRIAGE_RETURN.search(text.replace("\\\\", "")))
 
-    The positions count in the text that `with_line_feeds` gives.
+
+def with_line_endings(stored: str, span: tuple, args: dict, edited: str) -> str:
+    """Return the new content of a file that has other line endings than LF.
+
+    `span` is the section in the text that `with_line_feeds` gives, and `edited` is that text after the replacements.
     """
+    old = with_line_feeds(stored)
     pairs = [match.start() - number for number, match in enumerate(re.finditer("\r\n", stored))]
-    newline = "\r\n" if pairs and len(pairs) == stored.count("\n") else "\n"
+
+    def position(index: int) -> int:
+        return index + bisect.bisect_left(pairs, index)
+
+    start, end = span
+    if names_carriage_return(args["regexp"]):
+        # The pattern may match the CRs, too, but only the line endings may differ. `.` also matches a CR, for example.
+        section = re.sub(args["regexp"], args["replace"], stored[position(start) : position(end)], flags=re.MULTILINE)
+        exact = stored[: position(start)] + section + stored[position(end) :]
+        if exact != stored and with_line_feeds(exact) == with_line_feeds(edited):
+            return exact
+    if edited == old:
+        return stored
+
+    is_crlf = len(pairs) == stored.count("\n") > 0
+    is_literal = names_carriage_return(args["replace"])
     parts, done = [], 0
-    for start, end, text in replacements:
-        parts += [stored[done : start + bisect.bisect_left(pairs, start)], text.replace("\n", newline)]
-        done = end + bisect.bisect_left(pairs, end)
+    for match in re.finditer(args["regexp"], old[start:end], flags=re.MULTILINE):
+        text = match.expand(args["replace"])
+        if is_crlf and (not is_literal or "\n" in match.group()):  # a group may have brought the LF along
+            text = re.sub("(?<!\r)\n", "\r\n", text)
+        parts += [stored[done : position(start + match.start())], text]
+        done = position(start + match.end())
+        if text.endswith("\r") and stored.startswith("\r\n", done):
+            done += 1  # the replacement supplies the CR of this line ending
     return "".join(parts) + stored[done:]
 
 
@@ -118,7 +141,7 @@ def run(module):
     try:
         span = find_section(text, args["after"], args["before"])
         if span is None:
-            module.warn(why_no_section(path, args))
+            module.warn(_NO_SECTION)
             return {
                 "changed": False,
                 "rc": 0,
@@ -128,13 +151,10 @@ def run(module):
     except (re.error, IndexError) as error:
         module.fail("a pattern is not a regular expression: %s" % error)
     text = text[: span[0]] + part + text[span[1] :]
-    is_changed = text != old
-    if is_changed and old != stored:
-        matches = re.finditer(args["regexp"], old[span[0] : span[1]], flags=re.MULTILINE)
-        found = [(span[0] + each.start(), span[0] + each.end(), each.expand(args["replace"])) for each in matches]
-        text = with_replacements(stored, found)
+    if old != stored:
+        text = with_line_endings(stored, span, args, text)
     try:
-        after = text.encode(args["encoding"], "surrogateescape") if is_changed else before
+        after = before if text == stored else text.encode(args["encoding"], "surrogateescape")
     except UnicodeError as error:
         module.fail("cannot write %s as %s: %s" % (path, args["encoding"], error))
     msg = "%d replacements made" % count if count and after != before else ""

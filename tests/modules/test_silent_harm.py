@@ -38,6 +38,17 @@ EDITS = {
     "swapped markers": ("blockinfile", {"block": "b"}, f"{END}mine\n{BEGIN}", f"{END}mine\n{BEGIN}{BEGIN}b\n{END}"),
     "CRLF": ("replace", {"regexp": "^b$", "replace": r"c\nd"}, "a\r\nb\r\ne\r\n", "a\r\nc\r\nd\r\ne\r\n"),
     "mixed endings": ("replace", {"regexp": r"b\n", "after": "a"}, "b\r\na\nb\r\nc\r\nb\n", "b\r\na\nc\r\n"),
+    "to CRLF": ("replace", {"regexp": r"\r?\n", "replace": r"\r\n"}, "a\nb\r\n", "a\r\nb\r\n"),
+    "to CRLF, with no CR in the pattern": ("replace", {"regexp": r"\n", "replace": r"\r\n"}, "a\nb\r\n", "a\r\nb\r\n"),
+    "to CRLF, around a group": ("replace", {"regexp": r"(\n)", "replace": r"\r\1"}, "a\n", "a\r\n"),
+    "a CR at the end of a line": ("replace", {"regexp": "^a=.*$", "replace": r"a=2\r"}, "a=1\r\nb\r\n", "a=2\r\nb\r\n"),
+    "a dot before an optional CR": ("replace", {"regexp": r"^(.+)\r?$", "replace": r"\1\r"}, "a\nb\r\n", "a\r\nb\r\n"),
+    "to LF": ("replace", {"regexp": r"\r\n", "replace": r"\n"}, "a\r\nb\r\n", "a\nb\n"),
+    "to LF, in a section": ("replace", {"regexp": "[ \r]+$", "after": r"a\n"}, "a\r\nb \r\nc\r\n", "a\r\nb\nc\n"),
+    "a pattern that avoids the CR": ("replace", {"regexp": r"^a=[^\r\n]*$", "replace": "b"}, "a=1\r\nc\r\n", "b\r\nc\r\n"),
+    "a backslash before an r": ("replace", {"regexp": r"C:\\root.*", "replace": "x"}, "C:\\root\r\nc\r\n", "x\r\nc\r\n"),
+    "both endings are spelled out": ("replace", {"regexp": "^a$", "replace": r"b\r\nc\nd"}, "a\r\ne\r\n", "b\r\nc\nd\r\ne\r\n"),
+    "a group keeps its CRLF": ("replace", {"regexp": r"(a\n)b", "replace": r"\1c\r\nd"}, "a\r\nb\r\n", "a\r\nc\r\nd\r\n"),
     "a new repository": ("yum_repository", REPOSITORY, OTHER, f"{OTHER}\n{SECTION}"),
     "a changed repository": ("yum_repository", REPOSITORY, f"[a]\nname=old\n\n{OTHER}", f"{OTHER}\n{SECTION}"),
     "a removed repository": ("yum_repository", {"name": "a", "state": "absent"}, SECTION + OTHER, OTHER),
@@ -90,6 +101,21 @@ def test_82720_replace_warns_of_an_anchor_without_a_match(
     (tmp_path / "t").write_text("a\nb\n")
     said = warnings(module("replace", path=tmp_path / "t", regexp="x", **anchors))
     assert (warning in said, bool(said)) == (True, bool(warning))
+
+
+def test_replace_warns_once_for_a_loop_over_files(pyplay) -> None:
+    task = "{replace: {path: '{{ item }}', after: section, regexp: a}, loop: [one, two]}"
+    pyplay.write({"site.yml": f"[{{hosts: localhost, gather_facts: false, tasks: [{task}]}}]", "one": "", "two": ""})
+    assert pyplay("site.yml", "-v").err.count("no match for") == 1
+
+
+@pytest.mark.parametrize(("follow", "mode", "warns"), [({}, "777", True), ({"follow": True}, "777", False), ({"follow": False}, "600", False)])
+def test_86013_a_link_warns_if_it_changes_its_target(module, tmp_path, follow, mode, warns) -> None:
+    sh(tmp_path, "touch private; chmod 600 private")
+    given = {"src": tmp_path / "private", "dest": tmp_path / "link", "state": "link", "mode": "0777", **follow}
+    assert ("follow=false" in warnings(module("file", **given))) == warns
+    assert sh(tmp_path, "stat -c %a private") == mode
+    assert not warnings(module("file", **given))
 
 
 @pytest.mark.parametrize("pattern", ["shop is (ready)", "(?s)shop.*(ready)"])
