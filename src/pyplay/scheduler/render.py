@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.base.source.text import Trusted, origin_of
@@ -20,7 +21,7 @@ from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, truth
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
     from pyplay.base.source.shapes import Variables
     from pyplay.language.inventory.model import Inventory
@@ -144,7 +145,7 @@ class Renderer:
 
         The item of a block that `may_hide` it is never returned.
         """
-        item = None if task.may_hide else item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
+        item = None if task.may_hide else item_of(item_vars)
         raw = task.loop_control.label if task.loop_control is not None else None
         if raw is None:
             return item
@@ -202,11 +203,27 @@ class Renderer:
             return ()
 
 
+def without_effects(evaluate: Callable[..., Any], *args: Any, default: Any = None) -> Any:
+    """Return `evaluate(*args)`, or `default` if that fails, or needs a lookup or plugin that may have an effect."""
+    token = AHEAD.set(True)
+    try:
+        return evaluate(*args)
+    except (AuthorError, NotAhead):
+        return default
+    finally:
+        AHEAD.reset(token)
+
+
 def _default_name(task: Task) -> str:
     """Return the name of an unnamed task: its action, plus the unrendered role name for include_role."""
     if task.kind is TaskKind.INCLUDE_ROLE:
         return f"{task.action} : {task.args.get('name', task.args.get('role', ''))}"
     return task.action
+
+
+def item_of(item_vars: Variables) -> Any:
+    """Return the loop item among the variables that a loop has set."""
+    return item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
 
 
 def flattened(value: Any) -> list[Any]:

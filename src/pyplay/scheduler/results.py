@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.text import origin_of
-from pyplay.language.playbook.keywords import TASK_FIELDS
 from pyplay.language.playbook.model import Repeat
+from pyplay.scheduler.failed_task import describe
 from pyplay.scheduler.hidden_values import marked_as_secret
 from pyplay.scheduler.outcome import author_failure, worker_failure
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
@@ -161,7 +161,8 @@ class Results:
             failure = without_internal_keys(result.result)
             if task.repeat is not None and result.private:
                 failure = marked_as_secret(failure)
-            values = {"ansible_failed_task": _describe_task(task, result), "ansible_failed_result": failure}
+            described = describe(task, result, self._batch.renderer)
+            values = {"ansible_failed_task": described, "ansible_failed_result": failure}
             self._context.recorder.write_all(hosts, "set_facts", values)
         else:
             self._context.stats.failed(host)
@@ -305,22 +306,3 @@ def notify_origin(task: Task, name: str) -> Origin:
     spellings = (name, *(written for written in task.notify if written == name))
     origins = filter(None, map(origin_of, spellings))
     return next(origins, task.origin)
-
-
-def _describe_task(task: Task, result: TaskResult) -> dict[str, Any]:
-    """Return the value of `ansible_failed_task`: the task's keywords as written, and its rendered name."""
-    return {row.name: _tuple_to_list(getattr(task, row.field)) for row in TASK_FIELDS if row.described} | {
-        "loop_with": task.loop_with,
-        "name": result.name or task.name or "",
-        "action": task.action,
-        "resolved_action": result.action or task.resolved_action,
-        "args": dict(task.args),
-        "vars": dict(task.vars),
-        "role": task.role.name if task.role else None,
-        "path": f"{task.origin.path}:{task.origin.line}",
-    }
-
-
-def _tuple_to_list(value: Any) -> Any:
-    """Convert a tuple to a list, as playbooks expect; return other values unchanged."""
-    return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any
