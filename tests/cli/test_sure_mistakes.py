@@ -48,6 +48,22 @@ def test_a_condition_that_only_a_later_host_meets(
     assert done.err.count("'when' is true for b, but only a is asked") == done.err.count("warning") == warnings
 
 
+@pytest.mark.parametrize(
+    ("condition", "other"), [("inventory_hostname == groups.db[0]", "h200"), ("inventory_hostname == 'h399'", "h399")]
+)
+def test_a_large_play_asks_the_first_host_of_each_group_and_the_last(pyplay, condition, other) -> None:
+    task = f'{{debug: {{}}, run_once: true, when: "{condition}"}}'
+    site = f"[{{hosts: all, order: sorted, gather_facts: false, tasks: [{task}]}}]"
+    pyplay.write({"hosts": "[web]\nh[000:399]\n[db]\nh[200:201]\n", "site.yml": site})
+    assert f"'when' is true for {other}" in pyplay("-i", "hosts", "site.yml").err
+
+
+def test_a_large_play_asks_only_a_few_hosts(pyplay) -> None:
+    task = """{debug: {}, run_once: true, when: "inventory_hostname == 'h123'"}"""
+    pyplay.write({"hosts": "h[000:399]\n", "site.yml": f"[{{hosts: all, gather_facts: false, tasks: [{task}]}}]"})
+    assert pyplay("-i", "hosts", "site.yml").err == ""
+
+
 @pytest.mark.parametrize("rest", ["lookup('pipe', 'touch ran') == ''", "missing"])
 def test_asking_the_later_hosts_has_no_effect(pyplay: CommandLine, rest: str) -> None:
     done = play(pyplay, f"""{{debug: {{}}, run_once: true, when: "inventory_hostname != 'a' and {rest}"}}""")
