@@ -142,17 +142,24 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
 def _parallel(task: Task, raw: Any, templar: Templar) -> int:
     """Return how many items may run at once. `raw` is the keyword, which outranks the variable."""
     value = OMIT if raw is None else resolve_keyword(templar, raw, "parallel")
-    if value is OMIT:
+    is_variable = value is OMIT
+    if is_variable:
         value = variable(templar, PARALLEL_VARIABLE)
     if value is None or value is OMIT:
         return 1
-    from pyplay.language.playbook.parallel import COUNT_HINT, count_of, why_in_turn  # noqa: PLC0415  # rarely needed
+    from pyplay.language.playbook import parallel  # noqa: PLC0415  # rarely needed
 
-    count = count_of(value)
-    if count is None:
-        message = f"'parallel' and {PARALLEL_VARIABLE} take a whole number above 0"
-        raise PlaybookError.of("parallel-count", message, origin_of(raw or value) or task.origin, help=COUNT_HINT)
-    return 1 if why_in_turn(task) else count  # the parser has refused a task that asks for it itself
+    count = parallel.checked_count(value, origin_of(raw or value) or task.origin)
+    if parallel.why_in_turn(task):  # the parser has refused a task that asks for it itself
+        return 1
+    if not is_variable:
+        return count
+    own_raw = task.vars.get(PARALLEL_VARIABLE)
+    own = resolve_keyword(templar, own_raw, PARALLEL_VARIABLE)
+    if own is None or own is OMIT:
+        return count if parallel.may_inherit(task) else 1
+    # An extra variable, for example, outranks the task's own variable. It may lower that limit, but not raise it.
+    return min(count, parallel.checked_count(own, origin_of(own_raw) or task.origin))
 
 
 def _without_omitted(control: LoopControl, templar: Templar) -> LoopControl:

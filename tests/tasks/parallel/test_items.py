@@ -62,12 +62,40 @@ def test_conditions_retries_and_handlers_work_for_each_item_and_results_keep_the
     assert (pyplay.root / "handled").read_text() == "H\n"
 
 
-def test_no_more_items_run_than_allowed_and_a_slow_one_holds_up_no_other(pyplay, run):
+def most_at_once(pyplay):
+    signs = (pyplay.root / "log").read_text().split()
+    return max(signs[:end].count("+") - signs[:end].count("-") for end in range(len(signs)))
+
+
+@pytest.mark.parametrize("words", [(), ("-e", "pyplay_parallel=6")], ids=["alone", "under an extra variable"])
+def test_no_more_items_run_than_allowed_and_a_slow_one_holds_up_no_other(pyplay, run, words):
     slow = "test {{ item }} != 0 || { " + shell_wait("ended.5") + "; }"
     script = f"echo + >> log; {slow}; sleep 0.05; echo - >> log; touch ended.{{{{ item }}}}"
-    assert run({"shell": script, "loop": [*range(6)], "timeout": 120}, vars={"pyplay_parallel": 2}).code == 0
-    signs = (pyplay.root / "log").read_text().split()
-    assert max(signs[:end].count("+") - signs[:end].count("-") for end in range(len(signs))) == 2
+    task = {"shell": script, "loop": [*range(6)], "timeout": 120, "vars": {"pyplay_parallel": 2}}
+    assert run(task, words=(*RUN, *words)).code == 0
+    assert most_at_once(pyplay) == 2
+
+
+SIGNS = "echo + >> {{ playbook_dir }}/log; sleep 0.3; echo - >> {{ playbook_dir }}/log"
+CHECKED_COPY = {"content": "x", "dest": "{{ playbook_dir }}/out{{ item }}", "validate": f"sh -c '{SIGNS}' %s"}
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("task", "is_parallel"),
+    [
+        pytest.param({"copy": CHECKED_COPY}, True, id="a module whose effects are known"),
+        pytest.param({"copy": CHECKED_COPY, "throttle": 1}, False, id="throttle"),
+        pytest.param({"copy": CHECKED_COPY, "vars": {"pyplay_parallel": 1}}, False, id="a limit of its own"),
+        pytest.param({"shell": SIGNS}, False, id="a command"),
+        pytest.param({"signs": {}}, False, id="a third-party module"),
+    ],
+)
+def test_an_inherited_variable_applies_only_where_it_is_safe(pyplay, run, task, is_parallel):
+    module = f"#!/bin/sh\n{SIGNS}; echo {{}}".replace("{{ playbook_dir }}", str(pyplay.root))
+    pyplay.write({"library/signs": module})
+    assert run({**task, "loop": [1, 2, 3]}, words=(*RUN, "-e", "pyplay_parallel=3")).code == 0
+    assert (most_at_once(pyplay) > 1) == is_parallel
 
 
 @pytest.mark.sample(2)

@@ -1,13 +1,14 @@
 """Which loops may run their items at once. `tasks.parallel` runs them.
 
-A task that asks for it, and whose items need the ones before them, is refused. A task that only inherits the variable
-runs its items in turn, so that the variable can be set for a whole play or run.
+A task that asks for it, and whose items need the ones before them, is refused. The variable can also be set for a whole
+play or run. A task that only inherits it runs its items sequentially, unless that is known to make no difference.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import traits_of
@@ -18,6 +19,7 @@ from pyplay.language.playbook.workspace import is_template
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.base.diagnostics.model import Origin
     from pyplay.language.playbook.model import LoopControl, Task
     from pyplay.language.playbook.workspace import Workspace
 
@@ -38,6 +40,20 @@ def count_of(value: Any) -> int | None:
     if text.isascii() and text.isdigit() and len(text) < 10 and int(text) > 0:
         return int(text)
     return None
+
+
+def checked_count(value: Any, origin: Origin) -> int:
+    """Like `count_of`, but raise PlaybookError if `value` is no number of items."""
+    count = count_of(value)
+    if count is None:
+        message = f"'parallel' and {PARALLEL_VARIABLE} take a whole number above 0"
+        raise PlaybookError.of("parallel-count", message, origin, help=COUNT_HINT)
+    return count
+
+
+def may_inherit(task: Task) -> bool:
+    """Whether an inherited variable applies to `task`: it has no `throttle`, and all its module's effects are known."""
+    return not task.throttle and traits_of(task.resolved_action).touches.independent
 
 
 def registered_names(task: Task) -> set[str]:
