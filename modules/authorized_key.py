@@ -176,8 +176,10 @@ def update(module, path, entry, requested, directory, prepare):
     old_lines = files.lines_of(before)
     lines = edit(old_lines, requested, args)
     after = "".join(line + "\n" for line in lines)
-    # As in ansible.posix, a key that moves to where it was is a change. A plan compares the lines instead.
-    changed = lines is not old_lines if module.terms is None else lines != old_lines
+    # As in ansible.posix, a key that moves to where it was is a change. For a plan, the write must have an effect.
+    changed = lines is not old_lines
+    if changed and module.terms is not None and after == before:
+        changed = not has_final_attributes(module, entry, original, directory)
     attributes = (
         file_attributes.WantedAttributes(mode=0o600)
         if entry is None
@@ -189,6 +191,18 @@ def update(module, path, entry, requested, directory, prepare):
             new.write(after.encode("utf-8", "surrogateescape"))
             new.commit()
     return changed, before, after
+
+
+def has_final_attributes(module: object, entry: object, original: object, directory: int) -> bool:
+    """Whether writing the file would leave its owner and mode as they are, and those of its directory."""
+    if entry is None or original is None or original.data is None:
+        return False
+    wanted_modes = {original.fd: 0o600, directory: 0o700} if module.args["manage_dir"] else {original.fd: 0o600}
+    for fd, mode in wanted_modes.items():
+        status = os.fstat(fd)
+        if (status.st_uid, status.st_gid, status.st_mode & 0o7777) != (entry.pw_uid, entry.pw_gid, mode):
+            return False
+    return True
 
 
 def open_directory(module, path, create=None):

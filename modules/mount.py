@@ -278,8 +278,8 @@ class MountTask:
             self.make_mount_point()
         if self.mounted is not None and not without_fstab:
             self.rollback.callback(self.mount_as_before)  # it runs last, when fstab has its old line again
-        # As in ansible.posix, an ephemeral mount is always remounted. A plan compares the options instead.
-        remounts = (module.terms is None or self.options_differ()) if without_fstab else self.write_fstab(True)
+        # As in ansible.posix, an ephemeral mount is always remounted: the kernel does not show all its options.
+        remounts = (not module.checks_drift or self.options_differ()) if without_fstab else self.write_fstab(True)
         if self.mounted is not None and not remounts:
             lacking = set((self.args["opts"] or "").split(",")) & _RESTRICTIONS - self.mounted["opts"]
             if lacking:

@@ -99,6 +99,17 @@ def read_kernel_value(module, name):
         return None
 
 
+def has_unloaded_value(module: object, text: str) -> bool:
+    """Whether the file content `text` gives a parameter another value than the kernel has."""
+    settings = (line.partition("=") for line in files.lines_of(text) if not line.lstrip().startswith(("#", ";")))
+    values = {key.strip().lstrip("-"): value for key, equals, value in settings if equals}
+    for name, value in values.items():
+        current = read_kernel_value(module, name)
+        if current is not None and current.split() != value.split():
+            return True
+    return False
+
+
 def run_sysctl(module, failure, *arguments, **result):
     """Run sysctl. If it could not set a value, fail with `result` and a message that starts with `failure`."""
     argv = ["sysctl"] + (["-e"] if module.args["ignoreerrors"] else []) + list(arguments)
@@ -130,8 +141,9 @@ def run(module):
     current = None
     if value is not None and (args["sysctl_set"] or args["reload"]):
         current = read_kernel_value(module, name)
-        if current is None:  # ansible.posix reports a change even if such parameters are ignored; a plan does not
-            kernel_changed = args["reload"] and (module.terms is None or not args["ignoreerrors"])
+        if current is None:  # ansible.posix reloads the file on every run; an apply only if that has an effect
+            always_reloads = module.terms is None or not args["ignoreerrors"]
+            kernel_changed = args["reload"] and (always_reloads or has_unloaded_value(module, after))
         else:  # ignore white space, because the kernel writes tabs between numbers
             kernel_changed = current.split() != value.split()
     if not module.check_mode:

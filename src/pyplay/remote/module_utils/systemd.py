@@ -110,24 +110,24 @@ class Systemd:
 _TEMPLATE = re.compile(r"^(\S+@\.\w+)\s+(\S+)", re.MULTILINE)
 
 
-def is_enabled(systemd, follows_links=True):
-    """Whether the unit starts at every boot, through links in /etc or an enabled init script.
+def is_enabled(systemd):
+    """Whether the unit has the links in /etc that start it at boot, or is an enabled init script.
 
-    Links in /run do not count, because they are gone after a reboot. A unit may have no links of its own, but refer to
-    other units with `Also=` or `Alias=`. systemctl then lists the links of those units below the state. They count
-    if `follows_links` is true.
+    A unit may have no links of its own, but refer to other units with `Also=` or `Alias=`. systemctl then lists the
+    links of those units below the state.
     """
     rc, out, _ = systemd.query("is-enabled", "-l", systemd.unit)
     lines = out.splitlines()
-    links = [line for line in lines if line.startswith(" ")]
     states = [line.strip() for line in lines if line.strip() and not line.startswith(" ")]
     state = states[-1] if states else ""
     if state in ("indirect", "alias"):
-        return follows_links and any(not link.strip().startswith("/run/") for link in links)
-    if rc == 1 and not state and systemd.module.args["scope"] == "system":
-        import glob  # noqa: PLC0415  # only for an init script that systemd does not know
+        return any(line.startswith(" ") for line in lines)
+    name = systemd.module.args["name"]
+    is_script = systemd.module.args["scope"] == "system" and os.path.exists("/etc/init.d/" + name)
+    if rc == 1 and state != "disabled" and is_script:
+        import glob  # noqa: PLC0415  # only for an init script that is masked, or that systemd does not know
 
-        return bool(glob.glob("/etc/rc?.d/S??" + systemd.module.args["name"]))
+        return bool(glob.glob("/etc/rc?.d/S??" + name))
     return rc == 0 and state != "enabled-runtime"
 
 
@@ -141,8 +141,7 @@ def mask(systemd, wanted):
 
 def enable(systemd, wanted):
     """Enable the unit if `wanted` is true, or disable it. Returns whether that changes something."""
-    # ansible-core enables an alias on every run. A plan looks at the real unit instead.
-    if is_enabled(systemd, follows_links=not wanted or systemd.module.terms is not None) == wanted:
+    if is_enabled(systemd) == wanted:
         return False
     systemd.act("enable" if wanted else "disable", systemd.unit)
     return True

@@ -53,6 +53,7 @@ class Mount(part.PartSurvey):
         args, paths, state = self.args, self.paths, self.args["state"]
         if state == "remounted":
             return []
+        self.has_side_effects = state == "ephemeral"  # it is remounted in every run
         point = (args["src"] or args["path"]) if args["path"] in _NO_POINT else paths.real(args["path"])
         mount = self.part(paths.real(args["fstab"] or "/etc/fstab"), point)
         mount.observe = lambda: observe(mount.identity)

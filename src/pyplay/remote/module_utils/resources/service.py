@@ -21,11 +21,11 @@ def _has_systemd():
 def _attributes(manager, status):
     if status.get("LoadState") == "not-found" and not status.get("UnitFileState") and not systemd.is_running(status):
         return None
-    file_state = status.get("UnitFileState")
+    is_masked = "masked" in (status.get("LoadState"), status.get("UnitFileState"))
     return {
         "state": "started" if systemd.is_running(status) else "stopped",
-        "enabled": systemd.is_enabled(manager),  # `status` has what systemd read at its last reload
-        "masked": "masked" in (status.get("LoadState"), file_state),
+        "enabled": not is_masked and systemd.is_enabled(manager),  # `status` is as of systemd's last reload
+        "masked": is_masked,
     }
 
 
@@ -77,9 +77,13 @@ class Service(Survey):
         status = manager.show()
         if not self.args.get("daemon_reload") and not self.args.get("daemon_reexec"):
             self.module.notes["status"] = status
-        self.exact = scope != "global"
         # Masking an alias, such as ctrl-alt-del.target, masks that name and not the unit behind it.
         unit = manager.unit if wanted.get("masked") else status.get("Id") or manager.unit
+        is_alias = unit != manager.unit
+        if is_alias:  # read the unit under the name that the ledger has, as a later reading will
+            manager = systemd.Systemd(module.copy_with(name=unit))
+        # The module may find that an alias, or the init script of a masked unit, is enabled differently from the unit.
+        self.exact = scope != "global" and not is_alias and status.get("LoadState") != "masked"
         prefix = {"system": "", "global": "global/"}.get(scope, files.user_name(os.geteuid()) + "/")
         target = Target("service", prefix + unit, lambda: _attributes(manager, status), wanted)
         target.observe = lambda: _attributes(manager, manager.show())
