@@ -109,7 +109,10 @@ def test_replace_warns_once_for_a_loop_over_files(pyplay) -> None:
     assert pyplay("site.yml", "-v").err.count("no match for") == 1
 
 
-@pytest.mark.parametrize(("follow", "mode", "warns"), [({}, "777", True), ({"follow": True}, "777", False), ({"follow": False}, "600", False)])
+@pytest.mark.parametrize(
+    ("follow", "mode", "warns"),
+    [({}, "777", True), ({"follow": True}, "777", False), ({"follow": False}, "600", False)],
+)
 def test_86013_a_link_warns_if_it_changes_its_target(module, tmp_path, follow, mode, warns) -> None:
     sh(tmp_path, "touch private; chmod 600 private")
     given = {"src": tmp_path / "private", "dest": tmp_path / "link", "state": "link", "mode": "0777", **follow}

@@ -69,6 +69,10 @@ class RowCodec:
             return self._key.digest(data)[:32]
         return hashlib.sha256(data).hexdigest()[:32]
 
+    def item_digest(self, key: str) -> str:
+        """Return the keyed digest that hides the `key` of a loop item in addresses."""
+        return self.digest(["loop item", key], secret=True)
+
     def short_digest(self, data: bytes) -> str:
         """Return a keyed digest that is cheap enough to compute for every position in a text."""
         hasher = self._short_hasher.copy()

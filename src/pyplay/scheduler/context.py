@@ -124,6 +124,11 @@ class Observer:
         del task
         return hosts
 
+    def hidden_key(self, key: str) -> str:
+        """Return what stands in addresses for the loop `key` of an item that must not be shown."""
+        del key
+        return "[]"  # without a secret key, a digest could be guessed; so the item is known by its position
+
     def loop_began(self, start: LoopStart) -> None:
         """Called before the first result of a loop that may change its host."""
 

@@ -21,8 +21,10 @@ from pyplay.language.playbook.builtin import ROLE_LOAD_OPTIONS
 from pyplay.language.playbook.compile import role_handlers
 from pyplay.language.playbook.model import Block, TaskKind
 from pyplay.language.playbook.unused_plugins import late_plugins, unused_plugins
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.scheduler.hidden_values import marked_as_secret
+from pyplay.scheduler.render import item_of
 from pyplay.scheduler.selection import select
 from pyplay.tasks.contract.events import CENSORED_ITEM
 
@@ -57,10 +59,24 @@ class _IncludeGroup:
     call: IncludeCall
     label: Any  # what is shown of the loop item; None under no_log
     key: str  # identifies the loop item in the addresses of the included tasks
+    positional_key: str = ""  # the same, but with a number if the item is hidden
     is_hidden: bool = False  # whether the item of a block must not be shown
     hosts: list[str] = field(default_factory=list[str])
     block: Block | None = None
     path: str = ""
+
+
+class _Keys:
+    """Makes the loop keys of one task unique. A repeated key gets a suffix, such as `#2`."""
+
+    def __init__(self) -> None:
+        self._counts: Counter[tuple[str, bool]] = Counter()
+
+    def unique(self, key: str, *, positional: bool = False) -> str:
+        """Return `key` with its suffix. Those for `positional_key` are counted separately."""
+        self._counts[key, positional] += 1
+        count = self._counts[key, positional]
+        return key if count == 1 else f"{key}#{count}"
 
 
 class Includes:
@@ -124,7 +140,7 @@ class Includes:
         """Group equal calls of different hosts, so that each is loaded only once. Also return each host's groups."""
         by_host: dict[str, list[_IncludeGroup]] = {host: [] for host in calls}
         groups: dict[Hashable, _IncludeGroup] = {}
-        keys: Counter[str] = Counter()
+        keys = _Keys()
         for host, host_calls in calls.items():
             repeats: dict[Hashable, int] = {}  # how often the host made each call: a loop may repeat an item
             numbers = iter(self._results.item_numbers(host) if task.repeat is not None else ())
@@ -146,18 +162,18 @@ class Includes:
                 by_host[host].append(group)
         return groups, by_host
 
-    def _new_group(self, task: Task, host: str, call: IncludeCall, label: Any, keys: Counter[str]) -> _IncludeGroup:
-        """Return a new group for `call`. `host` is the first host that made the call.
-
-        `keys` counts how often the task has used each loop key. A repeated key gets a suffix, such as `#2`.
-        """
+    def _new_group(self, task: Task, host: str, call: IncludeCall, label: Any, keys: _Keys) -> _IncludeGroup:
+        """Return a new group for `call`. `host` is the first host that made the call."""
         is_hidden = self._batch.is_no_log(task, host) or self._batch.secrecy.hides_items(task)
-        label = None if is_hidden else label
+        shown = None if is_hidden else label
         if not call.item_vars:
-            return _IncludeGroup(call, label, "")
-        key = loop_key(label, task.role.path if task.role else self._batch.play.basedir)
-        keys[key] += 1
-        return _IncludeGroup(call, label, key if keys[key] == 1 else f"{key}#{keys[key]}", is_hidden or task.may_hide)
+            return _IncludeGroup(call, shown, "")
+        directory = task.role.path if task.role else self._batch.play.basedir
+        key = loop_key(item_of(call.item_vars) if label is None else label, directory)
+        if shown is None:
+            key = self._batch.context.observer.hidden_key(key)
+        positional_key = keys.unique(loop_key(shown, directory), positional=True)
+        return _IncludeGroup(call, shown, keys.unique(key), positional_key, is_hidden or task.may_hide)
 
     def _load(self, task: Task, groups: Mapping[Hashable, _IncludeGroup]) -> None:
         missing: dict[str, list[Diagnostic]] = {}
@@ -173,6 +189,7 @@ class Includes:
                 for host in group.hosts:
                     missing.setdefault(host, []).extend(error.diagnostics)
                 continue
+            _set_positional_addresses(task, group, blocks)
             for role in self._batch.play.roles[role_count:]:  # included roles, and roles imported by included tasks
                 self._add_role_handlers(role)
             in_handlers = self._batch.iterator.state(group.hosts[0]).in_handlers
@@ -321,3 +338,12 @@ def hashable_key(value: Any) -> Hashable:
     except TypeError:
         return repr(value)
     return type(value).__name__, value
+
+
+def _set_positional_addresses(include: Task, group: _IncludeGroup, blocks: Sequence[Block]) -> None:
+    """Set `Task.positional_address` in the `blocks` that `include` has loaded for `group`."""
+    prefix = include.address + group.key
+    positional_prefix = (include.positional_address or include.address) + group.positional_key
+    if positional_prefix != prefix:
+        for task in tasks_of(blocks):
+            task.positional_address = positional_prefix + task.address.removeprefix(prefix)

@@ -79,7 +79,10 @@ def _subcommand(
         @functools.wraps(function)
         def run(**params: Any) -> None:
             with opened(params) as (project, ledger):
-                function(project, ledger, **{name: params[name] for name in params if name not in REQUEST_FIELDS})
+                own = {name: params[name] for name in params if name not in REQUEST_FIELDS}
+                if "keys" in own:
+                    own["keys"] = [editing.as_stored(ledger, key) for key in own["keys"]]
+                function(project, ledger, **own)
 
         return command.command(name, hidden=hidden)(o.shared(*options, WORKSPACE, o.VAULT)(run))
 

@@ -10,6 +10,7 @@ assigns them. An address is a path of steps, and never contains line numbers:
 - If a role, import or include has arguments, its step ends with their digest, as in `role:nginx@1f3a…`.
 - If two siblings have the same step, the second gets the suffix `#2`, the third `#3`, and so on.
 - A loop item appends `[key]` to its task's address.
+- If the item of an include or a block must not be shown, a keyed digest stands for its key, as in `[#1f3a…]`.
 """
 
 from __future__ import annotations
@@ -22,10 +23,12 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
 
 if TYPE_CHECKING:
-    from collections.abc import Container
+    from collections.abc import Callable, Container
 
 SEPARATOR = " > "
 _INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
+_DIGEST_LENGTH = 16
+_VISIBLE_KEY = re.compile(rf"(\[(?!#[0-9a-f]{{{_DIGEST_LENGTH}}}\])[^\]]+\])(?=(?:#\d+)?(?: > |$))")
 
 
 class AddressScope:
@@ -74,8 +77,7 @@ def loop_key(label: Any, directory: str = "") -> str:
     key. For a mapping, the key is the value of `name`, `key` or `item`. Any other item gets `[]`. If the key is a path
     inside `directory`, it is made relative.
 
-    The key is never a digest of the item. Items may contain time stamps, which change between runs. They may also
-    contain secrets, which could be guessed from a digest.
+    The key is never a digest of the whole item, which may contain time stamps that change between runs.
     """
     if is_map(label):
         label = label.get(key_field(label))
@@ -83,6 +85,20 @@ def loop_key(label: Any, directory: str = "") -> str:
     if directory:
         key = key.removeprefix(directory + os.sep)
     return f"[{key}]" if key.isprintable() and "]" not in key else "[]"
+
+
+def with_hidden_keys(address: str, keyed_digest: Callable[[str], str]) -> str:
+    """Return `address` with a digest for each loop key. The result is the same whichever keys were already hidden."""
+    return _VISIBLE_KEY.sub(lambda key: f"[#{keyed_digest(key[0])[:_DIGEST_LENGTH]}]", address)
+
+
+def spellings(address: str, keyed_digest: Callable[[str], str]) -> list[str]:
+    """Return the forms in which an `address` from the user may be stored: each loop key may be hidden or not."""
+    forms = [""]
+    for part in _VISIBLE_KEY.split(address):
+        endings = dict.fromkeys((part, with_hidden_keys(part, keyed_digest)))
+        forms = [form + ending for form in forms for ending in endings]
+    return forms
 
 
 def _digest(value: Any, cache: dict[int, str]) -> str:

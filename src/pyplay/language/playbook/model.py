@@ -209,6 +209,7 @@ class Task:
     passes: tuple[str, ...] = ()  # the items and attempts that the task belongs to, for its banner
     attempt: Attempt | None = None
     may_hide: bool = False  # of a looping block: it includes tasks, whose `no_log` may turn out to hide its items
+    positional_address: str = ""  # the address with numbers for hidden items, if it differs; 0.8.0 stored this form
     hidden_variables: tuple[str, ...] = ()  # the loop variables of the blocks around it whose items are not shown
     # Where relative paths are searched, nearest first. The subdirectory (files, templates, vars) is not appended yet.
     search_dirs: tuple[str, ...] = ()

@@ -20,6 +20,7 @@ from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
+from pyplay.planning.record.hidden_items import key_spellings, with_hidden_items
 from pyplay.planning.record.opening import locks_of, record_key
 from pyplay.planning.record.pending_handlers import move_pending
 
@@ -53,6 +54,14 @@ def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None 
         if any(prefix.startswith(f"{scope}:") or scope.startswith(prefix) for prefix in prefixes):
             entries = sorted(ledger.entries(scope).values(), key=lambda entry: entry.shown)
             yield from (entry for entry in entries if matches(entry, patterns, stack))
+
+
+def as_stored(ledger: Ledger, pattern: str) -> str:
+    """Return `pattern` with digests for the loop items that it names, if the ledger hides those."""
+    forms = key_spellings(ledger, pattern)
+    if len(forms) == 1:
+        return pattern
+    return next((form for form in forms if any(matching_entries(ledger, [form]))), pattern)
 
 
 def matching_intents(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> list[LedgerEntry]:
@@ -113,7 +122,7 @@ def untaint(project: Project, ledger: Ledger, patterns: Sequence[str]) -> list[L
 
 def move(project: Project, ledger: Ledger, old: str, new: str) -> None:
     """Rename `old` to `new`; see `ledger.moves`. Raises AuthorError."""
-    moved = MovedLedger(ledger, [move_of(old, new)])
+    moved = MovedLedger(ledger, with_hidden_items(ledger, [move_of(old, new)]))
     with locks_of(project, ledger, "ledger mv") as locks:
         has_workspace = bool(ledger.lineage())  # a workspace gets that id with its first write
         locks.take([WORKSPACE] if has_workspace else ())

@@ -8,6 +8,7 @@ and the outcome takes the form of any other call's: a `Finding`, which is a resu
 from __future__ import annotations
 
 import hashlib
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.language.playbook.action_table import DATA
@@ -21,14 +22,15 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import LedgerEntry
+    from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.planning.record.item_recorder import ItemRecorder
 
 
-def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool) -> Finding:
+def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool, is_recreated: bool) -> Finding:
     """Return the finding of `pyplay.builtin.data`, which calls no host.
 
     `replaces` is false in a plain run. That records nothing, so that the next apply still sees the change.
+    `is_recreated` says that the apply has just removed the resource, so the worker's cached entries are out of date.
     """
     ledger_view = recorder.ledger_view
     if ledger_view is None or not replaces:
@@ -47,8 +49,19 @@ def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool)
         name = f"{stack}: {name}"
     if machine != recorder.item.host:
         name = f"{name} for {recorder.item.host}"
-    recorded = ledger_view.lifecycle.claimed(machine, recorder.item.host, address, key)
+    if is_recreated:
+        return _compare(args["input"], name, ())
+    claimed = partial(ledger_view.lifecycle.claimed, machine, recorder.item.host, key=key)
+    recorded = claimed(address)
+    if positional := recorder.item.task.positional_address:
+        # An entry that an apply has since claimed for a certain item is no longer known by its position.
+        recorded = recorded + [entry for entry in claimed(positional) if _last_claim(entry).address == positional]
     return _compare(args["input"], name, recorded)
+
+
+def _last_claim(entry: LedgerEntry) -> Claim:
+    """Return the newest claim on `entry`. The ids of runs sort by time."""
+    return max(entry.claims, key=lambda claim: claim.run)
 
 
 def _compare(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
@@ -57,7 +70,8 @@ def _compare(value: Any, name: str, recorded: Iterable[LedgerEntry]) -> Finding:
     `recorded` holds the task's ledger entries. `name` identifies the resource if it is new. Raises ActionRefused if the
     recorded value cannot be decrypted.
     """
-    entry = next((each for each in recorded if each.key.kind == "data"), None)
+    entries = [each for each in recorded if each.key.kind == "data"]
+    entry = max(entries, key=lambda each: _last_claim(each).run, default=None)
     if entry is not None and not entry.is_readable:
         raise ActionRefused("the last applied value is encrypted with another key")
     before = entry.attributes if entry else None

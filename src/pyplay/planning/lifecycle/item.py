@@ -294,7 +294,7 @@ class ItemRules:
         return await examine(call.remote, call.name, call.args, Terms(identify=True), blobs=blobs, check_mode=True)
 
     def _data(self, args: ModuleOptions) -> Finding:
-        return data_finding(self._recorder, args, replaces=self._replaces)
+        return data_finding(self._recorder, args, replaces=self._replaces, is_recreated=self.is_recreated)
 
     def _entries(self, resources: Sequence[Resource]) -> list[LedgerEntry]:
         """Return the ledger's entries for those of `resources` that it records."""

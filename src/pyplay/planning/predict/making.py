@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
+from pyplay.language.playbook.addresses import SEPARATOR, spellings, stable_address
 from pyplay.ledger.drift import contents_by_stack
 from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.resources.declarations import own_declarations
@@ -275,6 +275,7 @@ def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict
     planning, so that a typo is an error at once. After planning, a request that no step has met gets a warning.
     """
     keys = {address: set["Key"]() for address in addresses}
+    forms = {address: spellings(address, ledger.codec.item_digest) for address in addresses}
     entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
     for entry in entries:
         # The claims of this playbook's tasks that name the resource, and want it to exist.
@@ -282,7 +283,8 @@ def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict
         if not claims:
             continue
         for address in addresses:
-            if matches(entry, [address]) or any(_names_claim(address, claim) for claim in claims):
+            names_claim = any(_names_claim(form, claim) for form in forms[address] for claim in claims)
+            if names_claim or matches(entry, forms[address]):
                 keys[address].add(entry.key)
     for address in addresses:
         if not keys[address]:
@@ -299,8 +301,8 @@ def _names_claim(address: str, claim: Claim) -> bool:
     if address == claim.name:
         return True
     stable = stable_address(claim.address)  # without the loop items of includes
-    spellings = (claim.address, claim.address + claim.item, stable, stable + claim.item)
-    return any(_is_segment_of(address, whole) or _is_segment_of(f"id:{address}", whole) for whole in spellings)
+    wholes = (claim.address, claim.address + claim.item, stable, stable + claim.item)
+    return any(_is_segment_of(address, whole) or _is_segment_of(f"id:{address}", whole) for whole in wholes)
 
 
 def _is_segment_of(text: str, address: str) -> bool:

@@ -22,6 +22,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.read_log import LOG, ReadLog
+from pyplay.language.playbook.addresses import with_hidden_keys
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LedgerError, LockedError
@@ -331,6 +332,9 @@ class _CombinedObserver(ForwardingObserver):
             self._tracker.result_received(result)
         finally:  # the summary counts the result even if the ledger cannot take it
             self._observer.result_received(iterator, task, result)
+
+    def hidden_key(self, key: str) -> str:
+        return with_hidden_keys(key, self._tracker.ledger_view.ledger.codec.item_digest)
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
         self._observer.interrupted(stopped)

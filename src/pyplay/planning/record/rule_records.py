@@ -12,6 +12,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.addresses import with_hidden_keys
 from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.fired_triggers import changed_elsewhere
 from pyplay.ledger.model import WATCHES
@@ -112,11 +113,15 @@ class RuleRecords:
     def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[LedgerEntry]:
         """Return the entries of the existing resources that the task at `address` manages.
 
-        `key` selects the loop item.
+        `key` selects the loop item. It makes no difference which items in `address` were hidden when it was recorded.
         """
+        digest = self._ledger.codec.item_digest
         if scope not in self._claimed:
-            self._claimed[scope] = by_claimant(self.entries(scope).values())
-        return self._claimed[scope].get((self._stack, host, address, key or ""), [])
+            self._claimed[scope] = {}
+            for (stack, owner, recorded, item), entries in by_claimant(self.entries(scope).values()).items():
+                claimant = stack, owner, with_hidden_keys(recorded, digest), item
+                self._claimed[scope].setdefault(claimant, []).extend(entries)
+        return self._claimed[scope].get((self._stack, host, with_hidden_keys(address, digest), key or ""), [])
 
     def lineage(self, play: Play) -> Lineage:
         """Return the tasks of `play` that are known so far."""

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key, Ownership
-from pyplay.planning.edit.editing import matching_entries
+from pyplay.planning.edit.editing import as_stored, matching_entries
 from pyplay.planning.remove.common.dispositions import describe
 from pyplay.report.shown import join_names
 
@@ -48,6 +48,7 @@ class Selection:
 
     def __init__(self, ledger: Ledger, stack: str, names: Sequence[str]) -> None:
         keys_by_name: dict[str, Key] = {}
+        names = [as_stored(ledger, name) for name in names]
         if names:
             keys_by_name = {str(entry.shown): entry.key for entry in matching_entries(ledger, names, stack)}
         self._names: dict[Key, str] = {}  # what the user has typed for each resource
