@@ -50,7 +50,7 @@ class StaticImports:
 
     def _check_keywords(self, raw: SourceMap, use: ActionUse) -> None:
         for key in map(str, raw):
-            if keywords.is_loop(key):
+            if key in keywords.loop_keys(raw):
                 self.workspace.error(
                     "loop-on-import", f"'{use.name}' is expanded at parse time, so it cannot loop with '{key}'",
                     raw.key_origins.get(key), length=len(key), hint=f"use '{use.name.replace('import', 'include')}'",

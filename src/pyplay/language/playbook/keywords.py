@@ -298,6 +298,11 @@ def is_loop(key: object) -> bool:
     return key == "loop" or (isinstance(key, str) and key.startswith(LOOP_PREFIX))
 
 
+def loop_keys(raw: Mapping[Any, Any]) -> list[str]:
+    """Return the keys that make the task or block `raw` loop. Like any keyword, `loop` without a value is not set."""
+    return [key for key, value in raw.items() if is_loop(key) and (key != "loop" or value is not None)]
+
+
 def keywords_of(kind: str) -> Mapping[str, Keyword]:
     """Return the keywords that one kind of object accepts. `kind` is play, role, block, task or handler."""
     return _BY_KIND[kind]

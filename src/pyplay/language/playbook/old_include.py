@@ -28,7 +28,7 @@ _INCLUDE_OPTIONS = ("file", "apply", RAW, VARIABLE)
 def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap:
     """Rewrite the legacy `include` task `raw` as import_tasks or include_tasks, with a warning."""
     target = use.args.get("file", use.args.get(RAW))
-    loops = any(map(keywords.is_loop, raw))
+    loops = keywords.loop_keys(raw)
     name = "include_tasks" if loops or is_template(target) else "import_tasks"
     _warn(workspace, use, name)
     dropped_keys = ("include", "ansible.builtin.include", "ansible.legacy.include", "action", "args")

@@ -75,8 +75,7 @@ class _Source(NamedTuple):
 
 def repeat_keys(raw: SourceMap) -> list[str]:
     """Return the keys that make the block `raw` loop or, if it has no loop, retry."""
-    loops = [key for key in map(str, raw) if keywords.is_loop(key)]
-    return loops or [key for key in ("retries", "until") if raw.get(key) is not None]
+    return keywords.loop_keys(raw) or [key for key in ("retries", "until") if raw.get(key) is not None]
 
 
 class Repeats:

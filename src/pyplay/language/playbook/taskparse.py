@@ -315,7 +315,7 @@ class TaskParser:
 
     def parse_loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
         """Add the loop of the task or block `raw` to `fields`, recording any errors."""
-        loops: list[str] = [*filter(keywords.is_loop, raw)]
+        loops = keywords.loop_keys(raw)
         if len(loops) > 1:
             self.workspace.error(
                 "two-loops", f"a task can have only one loop, but this one has '{loops[0]}' and '{loops[1]}'",
