@@ -377,7 +377,7 @@ def login_seuser(account):
 
 
 def return_files(account):
-    """Give the user, and the group of that name, the files back that stayed when a prune removed them."""
+    """Give the user, and the group of that name, the files back that release 0.8.0 reassigned at their removal."""
     name, entry, check_mode = account.name, account.entry, account.module.check_mode
     account.changed |= kept_files.give_back("user", name, entry.pw_uid, check_mode)
     if os.path.exists(kept_files.record_path("group", name)) and files.group_name(entry.pw_gid) == name:

@@ -142,8 +142,8 @@ PLACES = [
           "remote/module_utils/undo/context.py remote/module_utils/undo/parts.py remote/module_utils/undo/paths.py "
           "remote/module_utils/resources/sysctl.py",
           "test_prune_undo_and_destroy"),
-    Place("the record of a removed account's files, once it has them back", OURS, "remote/module_utils/kept_files.py",
-          "test_a_newcomer_gets_nothing_and_a_leaver_who_returns_gets_all"),
+    Place("0.8.0's record of an account's files, once they are restored", OURS, "remote/module_utils/kept_files.py",
+          "test_files_that_0_8_0_reassigned_are_restored"),
     Place("the resources of an application that leaves a playset", OURS, "playset/sync/jobs.py",
           "test_resources_follow_a_rename_and_are_listed_before_they_are_destroyed"),
     Place("a running command", NAMED, "remote/runner.py", "test_a_command_outlives_its_controller_and_nothing_follows_it"),

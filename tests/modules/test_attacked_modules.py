@@ -228,7 +228,6 @@ ALLOWED = {
     ("src/pyplay/remote/module_utils/validation.py", "os.symlink"): "made anew, in a new private directory",
     ("src/pyplay/remote/module_utils/urls.py", "tempfile.mkstemp"): "made anew",
     ("src/pyplay/remote/module_utils/scratch.py", "os.mkdir"): "made anew",
-    ("src/pyplay/remote/module_utils/kept_files.py", "os.makedirs"): "in /var/lib, where only root can put a link",
 }
 """Calls in host-side code that write by path, with the reason why they cannot be redirected."""
 

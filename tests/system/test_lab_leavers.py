@@ -1,4 +1,4 @@
-"""Accounts leave and return. What they leave behind never passes to the account that gets their id."""
+"""Accounts leave and return. A removal changes no file's owner, and an apply warns about a reused UID."""
 
 from __future__ import annotations
 
@@ -28,17 +28,35 @@ WORK = """umask 077; echo home >~/.ssh/token; cp /bin/true ~/tool; chmod 4700 ~/
 mkdir /var/tmp/ann; echo draft >/var/tmp/ann/draft
 umask 007; mkdir /srv/red/deep; echo shared >/srv/red/deep/plan; echo "@yearly true" | crontab -
 """
-STATE = "find /home/ann /srv/red /var/tmp/ann /var/spool/cron /etc/passwd -printf '%p %m %u %g\\n' | sort"
+FILES = "/home /srv /var/tmp/ann /var/spool/cron /etc/passwd"
+STATE = f"find {FILES} -printf '%p %m %u %g\\n' | sort"
+PRUNE = ("apply", "site.yml", "--prune", "--auto-approve")
+UNDO = ("undo", "last", "--auto-approve")
+# What 0.8.0 did after it had removed ann and her group, with the records as it wrote them.
+REASSIGN = """set -e; mkdir -p /var/lib/pyplay/kept; cd /var/lib/pyplay/kept
+for kind in user group; do printf '{"id": 60706, "paths": ["/home/ann", "/var/tmp/ann"]}' >$kind.ann; done
+printf '{"id": 60707, "paths": ["/srv/red"]}' >group.red
+chgrp -hR 60707 /srv/red; chown -hR 60706:60706 /home/ann /var/tmp/ann; chmod 4700 /home/ann/tool
+"""
+
+
+def owners(lab: Any) -> dict[str, str]:
+    """Return the numeric owner and group of each file that an account may have."""
+    lines = lab.exec(HOST, f"find {FILES} -printf '%p %U:%G\\n'").splitlines()
+    return dict(line.split() for line in lines)
+
+
+def changed_owners(before: dict[str, str], after: dict[str, str]) -> list[str]:
+    return [path for path in before if after.get(path, before[path]) != before[path]]
 
 
 @pytest.fixture
 def apply(lab: Any):
-    def apply(people: list[str], teams: list[str], *command: str) -> str:
+    def apply(people: list[str], teams: list[str], *command: str, code: int = 0) -> str:
         lab.write("names.yml", json.dumps({"people": people, "teams": teams}))
-        command = command or ("apply", "site.yml", "--prune", "--auto-approve")
-        run = lab.pyplay(*command, "-i", lab.inventory(hosts=HOST))
-        assert run.code == 0, run.out + run.err
-        return run.out
+        run = lab.pyplay(*(command or PRUNE), "-i", lab.inventory(hosts=HOST))
+        assert run.code == code, run.out + run.err
+        return run.out + run.err
 
     lab("reset", HOST)
     lab.write("site.yml", SITE)
@@ -47,46 +65,111 @@ def apply(lab: Any):
     return apply
 
 
-def test_a_newcomer_gets_nothing_and_a_leaver_who_returns_gets_all(lab: Any, apply) -> None:
-    before, ids = lab.exec(HOST, STATE), lab.exec(HOST, "id -u ann; id -G ann")
-    assert "its files in homes, /tmp and managed directories go to an id that no account gets" in apply([], [])
-    apply(["bob"], ["blue"])
-    assert lab.exec(HOST, "id -u bob; id -G bob") == ids
-    assert not lab.exec(HOST, "runuser -u bob -- cat /home/ann/.ssh/token /srv/red/deep/plan")
-    assert not lab.exec(
-        HOST, "find /home/ann /srv/red /var/tmp/ann /var/spool/cron -user bob -o -group bob -o -group blue"
+@pytest.mark.parametrize(
+    "command", [PRUNE, UNDO, ("destroy", "site.yml", "--auto-approve")], ids=["prune", "undo", "destroy"]
+)
+def test_a_removal_changes_no_owner_and_reports_the_home(lab: Any, apply, command: tuple[str, ...]) -> None:
+    before, uid = owners(lab), lab.exec(HOST, "id -u ann").strip()
+    text = apply([], [], *command)
+    assert not lab.exec(HOST, "getent passwd ann")
+    assert changed_owners(before, owners(lab)) == []
+    assert not lab.exec(HOST, "find /var/lib -path '/var/lib/pyplay*'")
+    home = f"its home remains: /home/ann, owned by UID {uid}"
+    assert f"        {home}\n" in text
+    assert f"On {HOST}, user ann was removed, and {home}\n" in text
+
+
+def test_a_home_that_is_deleted_is_not_reported(lab: Any, apply) -> None:
+    text = apply([], [], "destroy", "site.yml", "--with-data", "--auto-approve")
+    assert not lab.exec(HOST, "find /home -name ann")
+    assert "its home remains" not in text
+
+
+def test_an_apply_warns_once_about_a_reused_uid_and_about_a_home_of_somebody_else(lab: Any, apply) -> None:
+    uid = lab.exec(HOST, "id -u ann").strip()
+    apply([], ["red"])
+    assert f"user bob gets UID {uid}, which already owns /home/ann:" in apply(["bob"], ["red"])
+    assert "warning" not in apply(["bob"], ["red"])
+    text = apply(["bob", "ann"], ["red"])
+    assert f"user ann does not own its home /home/ann, which belongs to UID {uid} (bob)" in text
+    assert lab.exec(HOST, "stat -c %U /home/ann /home/ann/tool").split() == ["bob", "bob"]
+    assert "warning" not in apply(["bob", "ann"], ["red"])
+
+
+def test_the_ledger_leads_to_a_home_in_an_unusual_location(lab: Any, apply) -> None:
+    lab.write("site.yml", SITE + "    - user: {name: app, uid: 4000, home: /data/apps/one}\n")
+    apply(["ann"], ["red"])
+    lab.write("site.yml", SITE)
+    apply(["ann"], ["red"])
+    lab.write("site.yml", SITE + "    - user: {name: other, uid: 4000}\n")
+    assert "user other gets UID 4000, which already owns /data/apps/one:" in apply(["ann"], ["red"])
+
+
+def test_a_plan_warns_if_the_task_names_the_uid(lab: Any, apply) -> None:
+    lab.exec(HOST, "install -d -o 4000 /var/lib/former", check=True)
+    lab.write("site.yml", SITE + "    - user: {name: other, uid: 4000}\n")
+    assert "user other gets UID 4000, which already owns /var/lib/former:" in apply(
+        ["ann"], ["red"], "plan", "site.yml"
     )
-    apply(["bob", "ann"], ["blue", "red"])
-    assert lab.exec(HOST, STATE) == before
-    assert not lab.exec(HOST, "ls /var/lib/pyplay/kept")
-    assert "No drift" in apply([], [], "drift")
 
 
-@pytest.mark.parametrize("command", [("undo", "last", "--auto-approve"), ("site.yml",)], ids=["undo", "plain run"])
-def test_the_files_also_return_without_an_apply(lab: Any, apply, command: tuple[str, ...]) -> None:
+def test_a_replacement_changes_no_owner_and_reports_the_home(lab: Any, apply) -> None:
+    task = "    - {user: {name: %s, uid: 4000}, vars: {pyplay_lifecycle: {create_before_destroy: false}}}\n"
+    lab.write("site.yml", SITE + task % "old")
+    apply(["ann"], ["red"])
+    before = owners(lab)
+    lab.write("site.yml", SITE + task % "new")
+    text = apply(["ann"], ["red"])
+    assert "user old was removed, and its home remains: /home/old, owned by UID 4000" in text
+    assert "user new gets UID 4000, which already owns /home/old:" in text
+    assert changed_owners(before, owners(lab)) == []
+
+
+def test_an_undo_restores_the_account_without_a_warning(lab: Any, apply) -> None:
     before = lab.exec(HOST, STATE)
     apply([], [])
-    apply(["ann"], ["red"], *command)
+    assert "UID" not in apply([], [], *UNDO)
     assert lab.exec(HOST, STATE) == before
 
 
-def test_files_that_other_hosts_may_share_keep_their_id_and_the_plan_says_so(lab: Any, apply) -> None:
-    lab.exec(HOST, "cp -a /home/ann /tmp; mount -t ramfs none /home/ann; cp -aT /tmp/ann /home/ann", check=True)
-    uid = lab.exec(HOST, "id -u ann")
-    assert "its files on a shared file system keep its id" in apply([], ["red"])
-    assert lab.exec(HOST, "stat -c %u /home/ann/tool") == uid
+def test_an_undo_names_who_has_the_id_and_warns_once_that_account_is_gone(lab: Any, apply) -> None:
+    uid, gid = lab.exec(HOST, "id -u ann; id -g ann").split()
+    apply([], ["red"])
+    lab.exec(HOST, f"groupadd -g {gid} bob; useradd -m -u {uid} -g bob bob", check=True)
+    before = owners(lab)
+    text = apply([], [], *UNDO, code=2)
+    assert f"its UID is taken: user bob has UID {uid};" in text
+    assert f"its GID is taken: group bob has GID {gid};" in text
+    assert owners(lab) == before
+    lab.exec(HOST, "userdel bob", check=True)
+    assert f"user ann gets UID {uid}, which already owns /home/bob:" in apply([], [], *UNDO)
+
+
+@pytest.mark.parametrize("command", [PRUNE, UNDO, ("site.yml",)], ids=["apply", "undo", "regular run"])
+def test_files_that_0_8_0_reassigned_are_restored(lab: Any, apply, command: tuple[str, ...]) -> None:
+    before = lab.exec(HOST, STATE)
+    apply([], [])
+    lab.exec(HOST, REASSIGN, check=True)
+    assert "UID" not in apply(["ann"], ["red"], *command)
+    assert lab.exec(HOST, STATE) == before
+    assert not lab.exec(HOST, "ls /var/lib/pyplay/kept")
 
 
 @pytest.mark.parametrize("number", seeds(range(1), fresh=3))
-def test_in_a_random_history_everybody_owns_just_their_own_files(lab: Any, apply, number: int) -> None:
-    chance, known, present = random.Random(number), {"ann"}, {"ann"}
+def test_in_a_random_history_no_removal_changes_an_owner_and_each_inherited_home_is_named(
+    lab: Any, apply, number: int
+) -> None:
+    chance, present = random.Random(number), {"ann"}
     for _ in range(4):
-        present ^= set(chance.sample(["ann", "bob", "cyd"], chance.randint(1, 2)))
-        apply(sorted(present), ["red"])
-        known |= present
-        for name in known:
-            owners = set(lab.exec(HOST, f"find /home/{name} -printf '%u %g '").split())
-            if name in present:
-                assert owners == {name}
-            else:
-                assert all(60_000 < int(owner) < 65_534 for owner in owners), owners
+        toggled = set(chance.sample(["ann", "bob", "cyd"], chance.randint(1, 2)))
+        leaving, arriving = toggled & present, toggled - present
+        before = owners(lab)
+        text = apply(sorted(present - leaving), ["red"])
+        assert changed_owners(before, owners(lab)) == []
+        assert all(f"user {name} was removed, and its home remains: /home/{name}," in text for name in leaving)
+        present ^= toggled
+        text = apply(sorted(present), ["red"], *PRUNE, "-v")  # which also shows repeated warnings
+        for name in arriving:
+            owned = set(lab.exec(HOST, f"find /home -mindepth 1 -maxdepth 1 -user {name}").split())
+            assert (f"user {name} does not own its home" in text) == (f"/home/{name}" not in owned)
+            assert (f"user {name} gets UID" in text) == bool(owned - {f"/home/{name}"})

@@ -11,6 +11,7 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.planning.apply.intents import IntentWriter
 from pyplay.planning.apply.observations import may_write_anywhere, planned_contents_of
 from pyplay.planning.apply.task_checks import CAUSED_BY_PLAYBOOK, TaskChecks, contradiction
@@ -117,12 +118,20 @@ class AppliedCalls:
             inventories=self._planned_directory_contents(approved)
             if approved is not None and approved.changed
             else None,
+            user_directories=None if brief else self._user_directories(call),
         )
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
         if finding.contradicted:
             self._halt = contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
+
+    def _user_directories(self, call: RemoteCall) -> Mapping[str, str] | None:
+        """Return the recorded directories whose owners the host checks, if `call` manages a user."""
+        ledger_view = self._recorder.ledger_view
+        if ledger_view is None or traits_of(call.name).name != "user":
+            return None
+        return ledger_view.user_directories(self._recorder.machine())
 
     async def _refuse_unlisted_removal(self, call: RemoteCall) -> None:
         if (removals := self._checks.removals) is None:

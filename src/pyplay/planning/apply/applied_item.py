@@ -471,6 +471,8 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
         removed = await remove_replaced(ledger_view.ledger, replacement.removals, ledger_view.run, access)
         for text in removed.complaints:
             item.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
+        if removed.status is Status.DONE and removed.reason and not replacement.forced:  # a removed user's home remains
+            item.templar().notices.append(Diagnostic("task-warning", removed.reason, severity=Severity.WARNING))
     if removed is None or removed.status is Status.DONE:
         rules.is_recreated = replacement.forced  # the same resource is made anew, and not one with another name
         recorder.replacement = replace(replacement, sure=True)  # it no longer depends on a trigger

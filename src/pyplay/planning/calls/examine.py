@@ -78,6 +78,7 @@ class Terms:
         tracks_ids: Whether to find out the ids of cloud resources, which takes further calls (see `cloud_calls`).
         each: The arguments of many calls, which the host makes in check mode instead of this one.
         differences: Whether a call that would change something, or fails, also names the files that differ.
+        user_directories: For a call that may give a user a UID, the recorded directories whose owners the host checks.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])
@@ -92,6 +93,7 @@ class Terms:
     tracks_ids: bool = True
     each: Sequence[ModuleOptions] = ()
     differences: bool = False
+    user_directories: Mapping[str, str] | None = None
 
 
 class _Unchanged(NamedTuple):
@@ -295,6 +297,8 @@ class _Examiner:
             instructions["measure"] = True  # a plan shows what a directory holds that would be removed
         if terms.differences:
             instructions["differences"] = True
+        if terms.user_directories:
+            instructions["user_directories"] = dict(terms.user_directories)
         if terms.each:
             instructions["each"] = to_stored(terms.each)
         if terms.approved is not None:

@@ -265,7 +265,7 @@ class RemovalAnswer:
         needed_by: The identities of the resources that still need this one. Each is one of the removal's
             `preserved`, or has the same kind as the removed resource.
         edited: `(path, digest before, digest after)` if a file was edited, and otherwise empty.
-        complaints: The errors of the destroy actions that failed.
+        complaints: The errors of the destroy actions that failed, and the warnings about a restored user.
         halts: Whether the last of these errors stops all further work on the host.
         diff: See `Removal`.
         contents: See `Removal`.
@@ -295,6 +295,13 @@ class RemovalAnswer:
     def is_complete(self) -> bool:
         """Whether the resource is as the removal wants it."""
         return self.status in (Status.DONE, Status.GONE)
+
+    def remainder_of(self, removal: Removal) -> str:
+        """Return a sentence about the home that remains, if `removal` has removed a user. Otherwise return ""."""
+        is_removed = removal.disposition is Disposition.REMOVE and self.status is Status.DONE
+        if not (is_removed and removal.key.kind == "user" and self.reason):
+            return ""
+        return f"user {removal.entry.label} was removed, and {self.worded_for(removal).reason}"
 
     def worded_for(self, removal: Removal) -> RemovalAnswer:
         """Return this answer with its `quote` moved into its `reason`, or dropped if `removal` has a secret."""

@@ -14,9 +14,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.ledger.machines import bindings_of
+from pyplay.ledger.user_directories import user_directories
 from pyplay.planning.model.reports import action_report, reports_of
 from pyplay.planning.record.attachments import LedgerNotes
-from pyplay.planning.record.known_claims import KnownClaims
+from pyplay.planning.record.known_claims import KnownClaims, entries_in
 from pyplay.planning.record.seen_machines import SeenMachines
 
 if TYPE_CHECKING:
@@ -74,6 +75,7 @@ class LedgerView:
         self._claims = KnownClaims(ledger, stack, self.machines)
         self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address
         self._saved_texts: set[str] = set()  # the digests of the file texts that this worker has passed on
+        self._user_directories: dict[str, dict[str, str]] = {}  # by scope
 
     # -- what a worker looks up ----------------------------------------------------------------------------------
 
@@ -115,6 +117,12 @@ class LedgerView:
     async def protections(self, scope: str) -> Protections:
         """Return the resources in `scope` that `prevent_destroy` protects."""
         return self.lifecycle.protections(scope)
+
+    def user_directories(self, scope: str) -> Mapping[str, str]:
+        """Return the owner's name for each recorded directory of a user in `scope`. They are read only once."""
+        if scope not in self._user_directories:
+            self._user_directories[scope] = user_directories(entries_in(self.ledger, scope))
+        return self._user_directories[scope]
 
     def planned_binding(self, machine: str) -> str:
         """Return the binding for a planned call that the apply does not repeat.

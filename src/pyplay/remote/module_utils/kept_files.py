@@ -1,9 +1,9 @@
-"""Keep the files of a removed user or group from the next account, which would get the same id.
+"""Restore the files that release 0.8.0 reassigned when it removed a user or group.
 
-Say that a prune removes alice, and her home stays. Her files then go to a *spare* id, which no account gets, and a
-record on the host says so. If the module `user` creates alice again, it finds the record, and gives them back.
+That release gave them a spare id, and wrote a record on the host: `{"id": SPARE_ID, "paths": [...]}`. Nothing writes
+such a record any more. When the module `user` or `group` finds one, the account gets those files back.
 
-Modes stay as they are, so nobody else gains or loses access. A `kind` is "user" or "group".
+A `kind` is "user" or "group".
 """
 
 import itertools
@@ -11,15 +11,13 @@ import json
 import os
 import stat
 
-from pyplay.remote.module_utils import files, replacing, walks
+from pyplay.remote.module_utils import files, walks
 
 TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
     from typing import Any, Iterator
 
 RECORDS = "/var/lib/pyplay/kept"
-# No tool hands these out. The first range also exists in containers. Source: systemd's "Users, Groups, UIDs and GIDs".
-_SPARE_IDS = range(60706, 61184), range(65536, 100000)
 _SET_ID = stat.S_ISUID | stat.S_ISGID
 _LOCAL_FILE_SYSTEMS = b"ext2 ext3 ext4 xfs btrfs zfs f2fs bcachefs jfs reiserfs tmpfs overlay".split()
 
@@ -29,18 +27,12 @@ def record_path(kind: str, name: str) -> str:
     return os.path.join(RECORDS, "%s.%s" % (kind, name.replace("/", "_")))
 
 
-def has_id(kind: str, file_stat: os.stat_result, number: int) -> bool:
+def _has_id(kind: str, file_stat: os.stat_result, number: int) -> bool:
     """Whether a file belongs to the user or the group `number`."""
     return number == (file_stat.st_uid if kind == "user" else file_stat.st_gid)
 
 
-def is_taken(kind: str, number: int) -> bool:
-    """Whether an account has this id."""
-    name = files.user_name(number) if kind == "user" else files.group_name(number)
-    return name != str(number)
-
-
-def shared_devices() -> "set[int]":
+def _shared_devices() -> "set[int]":
     """Return the file systems that other hosts may use, too. The account may still exist there."""
     try:
         lines = files.read_bytes("/proc/self/mountinfo").splitlines()
@@ -50,16 +42,6 @@ def shared_devices() -> "set[int]":
     return {os.makedev(*map(int, line.split()[2].split(b":"))) for line in shared}
 
 
-def keep(kind: str, name: str, number: int, paths: "list[str]") -> None:
-    """Give all that has the id `number` at and below `paths` to a spare id. Raises OSError."""
-    path = record_path(kind, name)
-    record = _read(path) if os.path.exists(path) else {"id": _spare_id(kind), "paths": []}
-    record["paths"] = sorted({*record["paths"], *paths})
-    os.makedirs(RECORDS, 0o700, exist_ok=True)
-    replacing.replace_content(path, json.dumps(record).encode())  # first, so that a crash loses no file
-    _change_id(kind, paths, number, record["id"])
-
-
 def give_back(kind: str, name: str, number: int, check_mode: bool) -> bool:
     """Give an account, which now has the id `number`, the files that were kept for it. Return whether there are any."""
     path = record_path(kind, name)
@@ -67,7 +49,7 @@ def give_back(kind: str, name: str, number: int, check_mode: bool) -> bool:
         return False
     if not check_mode:
         try:
-            record = _read(path)
+            record = json.loads(files.read_bytes(path).decode())
             _change_id(kind, record["paths"], record["id"], number)
             os.unlink(path)
         except (OSError, ValueError, KeyError) as error:
@@ -75,24 +57,13 @@ def give_back(kind: str, name: str, number: int, check_mode: bool) -> bool:
     return True
 
 
-def _read(path: str) -> dict:
-    return json.loads(files.read_bytes(path).decode())
-
-
-def _spare_id(kind: str) -> int:
-    names = os.listdir(RECORDS) if os.path.isdir(RECORDS) else []
-    used = {_read(os.path.join(RECORDS, name))["id"] for name in names if name.startswith(kind + ".")}
-    free = (number for number in itertools.chain(*_SPARE_IDS) if number not in used)
-    return next(number for number in free if not is_taken(kind, number))
-
-
 def _change_id(kind: str, paths: "list[str]", old: int, new: int) -> None:
     owners = (new, -1) if kind == "user" else (-1, new)
-    shared = shared_devices()
+    shared = _shared_devices()
     for handle in _open_all(paths):
         with handle:
             mode = handle.file_stat.st_mode
-            if has_id(kind, handle.file_stat, old) and handle.file_stat.st_dev not in shared:
+            if _has_id(kind, handle.file_stat, old) and handle.file_stat.st_dev not in shared:
                 # Below /proc, the name stands for the link itself. Elsewhere, it would be followed.
                 is_pinned = handle.name.startswith("/proc/")
                 os.chown(handle.name, *owners, follow_symlinks=is_pinned)

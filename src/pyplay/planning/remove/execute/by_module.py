@@ -38,6 +38,7 @@ if TYPE_CHECKING:
     from pyplay.tasks.actions.base import Remote
 
 MAX_REASON_LENGTH = 500
+_MAX_WARNINGS = 5
 _CHANGED = RemovalAnswer(Status.LEFT, "it has changed since pyplay applied it", obstacle=Obstacle.CHANGED)
 _DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
 """Attributes that are derived from another attribute, and have no option of their own."""
@@ -60,9 +61,18 @@ class ModuleUndo:
 
     Three sets of attributes are compared here. `altered` holds the values that pyplay's changes have set, `former` the
     values from before those changes, and `applied` the state that the ledger has now.
+
+    `user_directories` is given if the call restores a removed user; see `Terms`. The host's warnings are then reported.
     """
 
-    def __init__(self, removal: Removal, arguments: ModuleOptions, undo_data: JsonObject) -> None:
+    def __init__(
+        self,
+        removal: Removal,
+        arguments: ModuleOptions,
+        undo_data: JsonObject,
+        user_directories: Mapping[str, str] | None = None,
+    ) -> None:
+        self._user_directories = user_directories
         self._removal = removal
         self._undo_data = undo_data
         self._kind = kind_of(removal.key.kind)
@@ -195,8 +205,16 @@ class ModuleUndo:
             return failure(finding.result)
         if any("file" in each.kept for each in finding.resources if each.id == self._removal.key.id):
             save(self._change_among(finding.resources))  # only the real call shows how the file is edited
+        warnings = self._ownership_warnings(finding.result)
         result = await self._recreate_group(remote, finding.resources)
-        return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note)
+        return failure(result) if result.get("failed") else RemovalAnswer(Status.DONE, note, complaints=warnings)
+
+    def _ownership_warnings(self, result: ResultView) -> tuple[str, ...]:
+        """Return the host's warnings about the directories of a restored user."""
+        warnings = result.get("warnings")
+        if self._user_directories is None or self._removal.is_secret or not is_list(warnings):
+            return ()
+        return tuple(str(warning)[:MAX_REASON_LENGTH] for warning in warnings[:_MAX_WARNINGS])
 
     async def repeat(self, remote: Remote, **options: Any) -> RemovalAnswer:
         """Make the call whether or not it changes an attribute, with further `options`."""
@@ -205,7 +223,7 @@ class ModuleUndo:
 
     async def _call(self, remote: Remote, args: ModuleOptions, approved: Call | None = None) -> Finding:
         """Call the module, and offer it the files of the recorded call. Only an `approved` call changes anything."""
-        terms = Terms(approved=approved)
+        terms = Terms(approved=approved, user_directories=self._user_directories)
         return await examine(remote, self._module, args, terms, check_mode=approved is None, blobs=self._blobs)
 
     def _loss(self) -> str:

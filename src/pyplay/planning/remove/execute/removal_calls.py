@@ -30,6 +30,7 @@ from pyplay.ledger.machines import may_use
 from pyplay.ledger.resources.entries import BadResourceError
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.user_directories import user_directories
 from pyplay.planning.calls.examine import place_of
 from pyplay.planning.calls.protocol import IDS
 from pyplay.planning.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
@@ -43,7 +44,6 @@ from pyplay.planning.remove.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.planning.remove.execute.outcomes import save_changes, transaction_of
 from pyplay.planning.remove.execute.trust import safe_route, untrusted_creator
 from pyplay.planning.remove.execute.undo_module import (
-    account_files_item,
     arguments_for,
     build_undo_module,
     change_in,
@@ -106,6 +106,7 @@ class RemovalCall:
 
         # Filled while the removals are made.
         self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that have come back so far
+        self._user_directories: dict[str, dict[str, str]] = {}  # by scope
         self._is_retrying = False  # whether all removals have had their first attempt
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
@@ -211,7 +212,7 @@ class RemovalCall:
         later_complaints, halts = await _run_actions(connect, self._ledger, actions_after)
         last = answers[-1]
         complaints += (*last.complaints, *later_complaints)
-        answers[-1] = replace(last, complaints=complaints, halts=halts or last.halts)
+        answers[-1] = replace(last, complaints=complaints, halts=halts)
         return answers
 
     def _calls(self, due: Sequence[Removal]) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
@@ -275,8 +276,10 @@ class RemovalCall:
             return RemovalAnswer(Status.FAILED, "its arguments are encrypted with another key")
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         undo_data = undo_data_of(self._ledger, removal)
-        call = ModuleUndo(removal, arguments, undo_data)
+        call = ModuleUndo(removal, arguments, undo_data, self._directories_to_check(removal))
         if removal.returns:
+            if refusal := await self._refusal_for_taken_id(remote, removal):
+                return refusal
             outcome = await self._bring_back(remote, removal, call)
             return await self._restore_apt_mark(remote, removal, outcome)
         if removal.key.kind == "group" and removal.disposition is Disposition.REMOVE:
@@ -297,9 +300,8 @@ class RemovalCall:
                 return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._users.append(removal)
-        is_account = removal.key.kind in ("user", "group")
-        if is_account and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:
-            return await self._protect_account_files(remote, removal, call.resources)
+        if removal.key.kind == "user" and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:
+            return await self._with_remaining_home(remote, removal, call.resources, outcome)
         return await self._restore_apt_mark(remote, removal, outcome)
 
     async def _restore_apt_mark(self, remote: Remote, removal: Removal, outcome: RemovalAnswer) -> RemovalAnswer:
@@ -311,20 +313,35 @@ class RemovalCall:
         [marked] = await self._remove_by_undo_module(remote, [self._item(removal)])
         return outcome if marked.is_complete else marked
 
-    async def _protect_account_files(
-        self, remote: Remote, removal: Removal, changes: Sequence[Resource]
+    async def _with_remaining_home(
+        self, remote: Remote, removal: Removal, changes: Sequence[Resource], outcome: RemovalAnswer
     ) -> RemovalAnswer:
-        """See that no new account inherits the files of a removed user or group. Return the outcome of its removal."""
-        account = next(each.before for each in changes if each.id == removal.key.id) or {}
-        item = account_files_item(removal, account, self._ledger.named_entries(removal.key.scope).values())
+        """Return the `outcome` of removing a user, with the path and owner of its home if that remains."""
+        user = next(each.before for each in changes if each.id == removal.key.id) or {}
+        item = {"kind": "home", "id": removal.key.identity, "home": user.get("home", "")}
         [answer] = await self._remove_by_undo_module(remote, [item])
-        if answer.is_complete:
-            return RemovalAnswer(Status.DONE, answer.reason)
-        if self._check:
-            return answer
-        cause = answer.worded_for(removal).reason
-        complaint = f"{describe(removal.entry)} is removed, but files still have its id; give them to another: {cause}"
-        return RemovalAnswer(Status.DONE, complaints=(complaint,), halts=True)
+        reason = answer.reason if answer.is_complete else "its home could not be checked"
+        return replace(outcome, reason=reason, quote=answer.quote)
+
+    def _directories_to_check(self, removal: Removal) -> Mapping[str, str] | None:
+        """If `removal` restores a removed user, return the recorded directories whose owners the host checks."""
+        if removal.key.kind != "user" or removal.key.id not in self._returning or self._check:
+            return None
+        scope = removal.key.scope
+        if scope not in self._user_directories:
+            self._user_directories[scope] = user_directories(self._ledger.entries(scope).values())
+        return self._user_directories[scope]
+
+    async def _refusal_for_taken_id(self, remote: Remote, removal: Removal) -> RemovalAnswer | None:
+        """Return the outcome if `removal` restores a removed user or group whose id another account has now."""
+        kind, name = removal.key.id
+        number = (removal.former or {}).get(kind_of(kind).number_option or "")
+        if removal.key.id not in self._returning or not isinstance(number, int):
+            return None
+        leaving = [each.identity for each in self._leaving - self._returning if each.kind == kind]
+        item = {"kind": "account_id", "id": name, "account": kind, "number": number, "leaving": leaving}
+        [answer] = await self._remove_by_undo_module(remote, [item])
+        return None if answer.is_complete else answer
 
     def _save(self, removal: Removal, change: Resource) -> None:
         if self._run:
@@ -444,7 +461,8 @@ async def remove_replaced(
 ) -> RemovalAnswer:
     """Carry out and record `removals`, just before the task that replaces them. All must be in the same scope.
 
-    Nothing is removed unless all of the removals still match the plan.
+    Nothing is removed unless all of the removals still match the plan. If all are made, the answer's `reason` names the
+    homes that remain.
     """
     scope = removals[0].key.scope
     changing = [removal for removal in removals if removal.changes]
@@ -464,7 +482,9 @@ async def remove_replaced(
         completed += [(removal, RemovalAnswer(Status.DONE)) for removal in removals if not removal.changes]
     update(ledger, lambda: transaction_of(ledger.entries(scope), completed, run))
     complaints = tuple(text for outcome in outcomes for text in outcome.complaints)
-    return _first_failure(changing, outcomes) or RemovalAnswer(Status.DONE, complaints=complaints)
+    remainders = [outcome.remainder_of(removal) for removal, outcome in completed]
+    done = RemovalAnswer(Status.DONE, "; ".join(filter(None, remainders)), complaints=complaints)
+    return _first_failure(changing, outcomes) or done
 
 
 def _first_failure(removals: Sequence[Removal], outcomes: Sequence[RemovalAnswer]) -> RemovalAnswer | None:

@@ -352,6 +352,8 @@ class Remover:
             if removal.returns and reason and not removal.reason:  # the host has a reason that the probe did not show
                 self.code = max(self.code, FAILED)
                 self.print_line(f"Only partly back on {machine}: {describe(removal.entry)}: {reason}")
+            if note := outcomes[removal.key].remainder_of(removal):
+                self.print_line(f"On {machine}, {note}")
         answered = [removal for removal in failed if removal.key in outcomes]
         for removal in answered or failed[:1]:  # of those that were not reached, at most one is reported
             self._stopped.add(machine)

@@ -17,7 +17,6 @@ import pyplay
 from pyplay.base.source.shapes import JsonObject, is_list, is_map
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.entries import resources_of
-from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.protocol import surveys_of
 from pyplay.planning.model.removals import Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
 from pyplay.planning.remove.common.rules import bare_name
@@ -25,16 +24,13 @@ from pyplay.planning.remove.common.undo_data import applied_and_former
 from pyplay.planning.remove.execute.by_module import MAX_REASON_LENGTH, with_loss
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.resources.model import Attributes, Resource
+    from pyplay.ledger.resources.model import Resource
     from pyplay.tasks.hosts.access import HostAccess
     from pyplay.transport.shipping.build import BuiltModule
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
-_SPOOLS = ("/var/mail", "/var/spool/cron", "/var/spool/cron/crontabs", "/var/spool/cron/tabs")
-_WRITABLE_BY_ALL = ("/tmp", "/var/tmp", "/dev/shm")  # noqa: S108  # they are only searched
 
 
 def uses_undo_module(removal: Removal) -> bool:
@@ -68,28 +64,6 @@ def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str,
         "kept": undo_data,
         "creator": creator,
         "neighbours": removal.preserved,
-    }
-
-
-def account_files_item(removal: Removal, account: Attributes, entries: Iterable[LedgerEntry]) -> dict[str, Any]:
-    """Return the item for the files of a user or group that had the attributes `account`.
-
-    The host looks for them where any user can write, in the homes, and at the paths among the `entries` of its machine.
-    It must not search all disks: in a container's files or in a backup, the same number is somebody else.
-    """
-    kind, name = removal.key.id
-    paths = {account.get("home"), *(f"{spool}/{name}" for spool in _SPOOLS), *_WRITABLE_BY_ALL}
-    for entry in entries:
-        if entry.key.kind == "user":
-            paths.add((entry.attributes or {}).get("home"))
-        elif kind_of(entry.key.kind).is_container:
-            paths.add(entry.key.identity)
-    return {
-        "kind": "account_files",
-        "id": name,
-        "account": kind,
-        "number": account.get("uid" if kind == "user" else "gid"),
-        "paths": sorted(path for path in paths if isinstance(path, str) and path.startswith("/")),
     }
 
 

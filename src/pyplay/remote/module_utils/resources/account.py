@@ -6,6 +6,7 @@ The identity is the user's or group's name.
 import os
 
 from pyplay.remote.module_utils import accounts, files, kept_files, replacing
+from pyplay.remote.module_utils.resources import homes
 from pyplay.remote.module_utils.resources.path import path_target, with_parents
 from pyplay.remote.module_utils.resources.real_paths import tree
 from pyplay.remote.module_utils.resources.survey import Survey, digest, with_values
@@ -119,6 +120,31 @@ class User(Survey):
     def observer(cls, _module):
         """Read a user by its name."""
         return observe_user
+
+    def revise(self, targets: list, _result: dict) -> None:
+        """Warn if the user gets a UID that already owns directories, or that does not own the user's home."""
+        [user] = [target for target in targets if target.kind == "user"]
+        after = user.predicted() if self.module.check_mode else user.observe()
+        if after is None:
+            return
+        after = dict(user.before or {}, **after)
+        name, uid, home = user.identity, after.get("uid"), after["home"]
+        if user.before is not None and user.before["uid"] == uid:
+            return
+        recorded = self.module.terms.get("user_directories", {})
+        warnings = []
+        if uid is not None:
+            warnings.append(homes.inherited_directories(name, uid, [home, _default_home(name)], recorded))
+        # Check mode does not show that usermod, or a record of kept files, changes the owner of the home.
+        home_may_change = self.module.check_mode and (user.before is not None or _has_kept_files("user", name))
+        if not home_may_change:
+            warnings.append(homes.foreign_home(name, uid, home, recorded))
+        for warning in filter(None, warnings):
+            self.module.warn(warning)
+
+    def revise_for_failure(self, targets: list) -> None:
+        """Warn as `revise` does. The user may have been created, and the next apply would then be silent."""
+        self.revise(targets, {})
 
     def state_to_save(self, target: Target) -> dict:
         """Return what the call drops: the password's hash, whose attribute is only a digest, and subordinate ids."""

@@ -28,7 +28,7 @@ import os
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.resources import part, sysctl
 from pyplay.remote.module_utils.resources.kinds import SURVEYS, survey_of
-from pyplay.remote.module_utils.undo import account_files, checkouts, groups, packages, parts, paths, users
+from pyplay.remote.module_utils.undo import account_checks, checkouts, groups, packages, parts, paths, users
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
 OPTIONS = {
@@ -44,7 +44,8 @@ OPTIONS = {
 }
 
 _UNDOERS = {kind: parts for kind in SURVEYS if hasattr(survey_of(kind), "select")}
-_UNDOERS.update(path=paths, checkout=checkouts, group=groups, user=users, account_files=account_files)
+_UNDOERS.update(path=paths, checkout=checkouts, group=groups, user=users)
+_CHECKS = {"home": account_checks.report_home, "account_id": account_checks.check_id_is_free}
 _MAX_SIZE = 8000000  # characters of diffs or undo data in one answer
 _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/")
 
@@ -71,6 +72,8 @@ def _undo_batch(context, batch):
         if batch[0]["kind"] == "archive":  # each file that it created is a separate resource
             is_update = batch[0]["former"] is not None and not batch[0]["returns"]
             return ["cannot be undone: files that it overwrote are not restored" if is_update else DONE]
+        if batch[0]["kind"] in _CHECKS:
+            return [_CHECKS[batch[0]["kind"]](context, batch[0])]
         return [_UNDOERS[batch[0]["kind"]].undo(context, batch[0])]
     except (LeftInPlace, ModuleFailed, OSError) as error:
         return [error] * len(batch)

@@ -1,0 +1,84 @@
+"""Warnings about who owns which home, for a user that gets a UID.
+
+A removed user's home keeps its numeric owner, and useradd hands that number out again. Only the owners of directories
+are read, and only in a bounded number of locations.
+"""
+
+import itertools
+import os
+import pwd
+import stat
+
+from pyplay.remote.module_utils import files
+
+TYPE_CHECKING = False  # `typing` is slow to import
+if TYPE_CHECKING:
+    from typing import Iterable, Iterator
+
+_USUAL_PARENTS = ("/home", "/opt", "/srv", "/var/lib", "/var/www")
+_MAX_ENTRIES = 10000  # that are read in one parent directory
+_MAX_SHOWN = 5
+
+
+def inherited_directories(name: str, uid: int, homes: "list[str]", recorded: "dict[str, str]") -> str:
+    """Return a warning if `uid` owns directories that were not made for the user `name`, or else "".
+
+    `homes` has the user's home and its default home; their siblings are checked too. `recorded` has the owner's name
+    for each directory in the ledger.
+    """
+    if files.user_name(uid) not in (name, str(uid)):  # an alias, as `toor` is of root
+        return ""
+    own = {os.path.realpath(home) for home in homes}
+    own.update(path for path, owner in recorded.items() if owner == name)
+    parents = {os.path.realpath(parent) for parent in (*_USUAL_PARENTS, *map(os.path.dirname, homes))}
+    candidates = {*recorded, *_children(parents)} - own
+    inherited = sorted(path for path in candidates if os.path.basename(path) != name and _owner(path) == uid)
+    if not inherited:
+        return ""
+    shown = ", ".join(inherited[:_MAX_SHOWN])
+    if len(inherited) > _MAX_SHOWN:
+        shown += " and %d more" % (len(inherited) - _MAX_SHOWN)
+    advice = "if those are a removed account's files, change their owner or give %s another uid" % name
+    return "user %s gets UID %d, which already owns %s: %s" % (name, uid, shown, advice)
+
+
+def foreign_home(name: str, uid: "int | None", home: str, recorded: "dict[str, str]") -> str:
+    """Return a warning if `home` exists and the user `name` does not own it, or else "".
+
+    `uid` is None if the host has yet to choose it.
+    """
+    real_home = os.path.realpath(home)
+    owner = _owner(real_home)
+    if owner is None or owner == uid:
+        return ""
+    try:
+        holder = pwd.getpwuid(owner)
+    except KeyError:
+        holder = None
+    if holder is None and uid is None:  # the user may get that very UID
+        return ""
+    # A home of root, as for an SFTP account, and a home shared with its owner are both common and deliberate.
+    is_deliberate = owner == 0 or (holder is not None and os.path.realpath(holder.pw_dir) == real_home)
+    if is_deliberate and recorded.get(real_home) != name:
+        return ""
+    described = "UID %d" % owner if holder is None else "UID %d (%s)" % (owner, holder.pw_name)
+    advice = "if the files there are %s's, change their owner" % name
+    return "user %s does not own its home %s, which belongs to %s: %s" % (name, home, described, advice)
+
+
+def _children(parents: "Iterable[str]") -> "Iterator[str]":
+    for parent in parents:
+        try:
+            with os.scandir(parent) as entries:
+                yield from (entry.path for entry in itertools.islice(entries, _MAX_ENTRIES))
+        except OSError:
+            continue
+
+
+def _owner(path: str) -> "int | None":
+    """Return the UID that owns the directory `path`, or None if there is no directory that can be seen."""
+    try:
+        path_stat = os.lstat(path)
+    except OSError:
+        return None
+    return path_stat.st_uid if stat.S_ISDIR(path_stat.st_mode) else None
