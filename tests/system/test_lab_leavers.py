@@ -70,7 +70,7 @@ def apply(lab: Any):
 )
 def test_a_removal_changes_no_owner_and_reports_the_home(lab: Any, apply, command: tuple[str, ...]) -> None:
     before, uid = owners(lab), lab.exec(HOST, "id -u ann").strip()
-    text = apply([], [], *command)
+    text = apply([], [], *command, code=2 if command is UNDO else 0)  # an undo that keeps a home is incomplete
     assert not lab.exec(HOST, "getent passwd ann")
     assert changed_owners(before, owners(lab)) == []
     assert not lab.exec(HOST, "find /var/lib -path '/var/lib/pyplay*'")
@@ -113,15 +113,20 @@ def test_a_plan_warns_if_the_task_names_the_uid(lab: Any, apply) -> None:
     )
 
 
-def test_a_replacement_changes_no_owner_and_reports_the_home(lab: Any, apply) -> None:
-    task = "    - {user: {name: %s, uid: 4000}, vars: {pyplay_lifecycle: {create_before_destroy: false}}}\n"
-    lab.write("site.yml", SITE + task % "old")
+@pytest.mark.parametrize("removed_first", [False, True], ids=["removed last", "removed first"])
+def test_a_replacement_changes_no_owner_and_reports_the_home(lab: Any, apply, removed_first) -> None:
+    if removed_first:  # as it is if pyplay did not create the home
+        lab.exec(HOST, "install -d -o 4000 /home/old", check=True)
+    task = (
+        "    - {name: Account, user: {name: %s, uid: %d}, vars: {pyplay_lifecycle: {create_before_destroy: false}}}\n"
+    )
+    lab.write("site.yml", SITE + task % ("old", 4000))
     apply(["ann"], ["red"])
     before = owners(lab)
-    lab.write("site.yml", SITE + task % "new")
+    lab.write("site.yml", SITE + task % ("new", 4001))
     text = apply(["ann"], ["red"])
+    assert ("-/+ user new" if removed_first else "+/- user new") in text
     assert "user old was removed, and its home remains: /home/old, owned by UID 4000" in text
-    assert "user new gets UID 4000, which already owns /home/old:" in text
     assert changed_owners(before, owners(lab)) == []
 
 
