@@ -24,7 +24,7 @@ PARALLEL = -n $(WORKERS) --dist worksteal
 unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: demo demo-cluster setup lint test test-long test-parity test-hosts test-modules module-reach inventory-reach
-.PHONY: test-collections test-all search mutants agreed constraints coverage docs picture wheel clean
+.PHONY: test-release test-collections test-all search mutants agreed constraints coverage docs picture wheel clean
 .PHONY: bench bench-scaling bench-heavy bench-full bench-roles
 
 demo: $(VENV)/.installed
@@ -64,6 +64,13 @@ test-modules module-reach: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACL
 	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
 		$(if $(filter local,$(WHERE)),,lab/with-hosts) $(BIN)/python -m random_modules --first $(or $(FIRST),1) --count $(or $(CASES),10) \
 		$(if $(CACHE),--cache $(CACHE)) $(MODULE_FLAGS) $(MODULES)
+
+# The generated modules, projects and applies under two commits: OLD, by default the last release, and NEW, by default the working tree.
+# PARTS names some modules, `projects` or `applies`. CASES, FIRST and WHERE are as for test-modules.
+test-release: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
+	PYPLAY_ORACLE="$(ORACLE_BIN)" PYTHONPATH=tests/parity LAB_DIR=$(LAB_DIR) \
+		$(if $(filter local,$(WHERE)),,lab/with-hosts) $(BIN)/python -m releases $(if $(OLD),--old $(OLD)) $(if $(NEW),--new $(NEW)) \
+		$(if $(FIRST),--first $(FIRST)) $(if $(CASES),--count $(CASES)) $(if $(WHERE),--where $(WHERE)) $(PARTS)
 
 # The share of ansible-core's plugin API and inventory that the comparisons of inventories reach.
 # It needs the variables that `.ci/setup` writes.

@@ -22,4 +22,4 @@ jobs:
     uses: ./.github/workflows/debian.yml
     with:
       arguments: search --seed ${{ inputs.seed || github.run_number }} --minutes 150
-      parts: '["long", "modules", "hosts", "lab-modules", "collections"]'
+      parts: '["long", "modules", "hosts", "lab-modules", "release", "collections"]'

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import tempfile
 from pathlib import Path
 from typing import Any
@@ -13,6 +14,7 @@ from projects import ORACLE, needs_oracle
 from random_modules.compare import DOCUMENTED, judge, verdict
 from random_modules.draw import POSIX, RUNS, Draw, draw, is_random, modules, picked, specifications, table
 from random_modules.edges import edges
+from random_modules.excuses import excuses_line
 from random_modules.runs import Pair, environment
 from random_modules.surroundings import surrounded
 from web import web
@@ -86,4 +88,54 @@ def test_excused_differences_are_in_the_documentation() -> None:
 def test_what_counts_as_a_difference(result: dict[str, Any], host: list[str], line: str | None) -> None:
     core = {run: {"result": {"changed": True, "dest": "a", "msg": "m"}, "host": ["x"]} for run in RUNS}
     ours = core | {"first": {"result": result, "host": host}}
-    assert verdict(Draw("copy", "seed 1", [], {}), core, ours).lines == ([line] if line else [])
+    assert verdict(Draw("copy", "seed 1", [], {}), core, ours, {}.get).lines == ([line] if line else [])
+
+
+def record(*host: str, **result: Any) -> dict[str, Any]:
+    return {"first": {"result": result, "host": sorted(host)}}
+
+
+@pytest.mark.parametrize(
+    ("host", "is_excused"),
+    [
+        (["./t:1:a^M", "./t:2:b^M"], True),
+        (["./t:1:a^M^M", "./t:2:b^M"], False),
+        (["./t:1:a^M", "./t:2:c^M"], False),
+        (["./t:1:a^M"], False),
+    ],
+)
+def test_keeping_crlf_excuses_no_other_content(host: list[str], is_excused: bool) -> None:  # noqa: FBT001
+    options = {"regexp": "x", "replace": r"a\r"}
+    case = Draw("replace", "case", [r"printf 'x\r\nb\r\n' > t"], options, {"runs": ["first"]})
+    lines = verdict(case, record("./t:1:a^M", "./t:2:b"), record(*host), {}.get).lines
+    assert (lines == []) == is_excused
+
+
+@pytest.mark.parametrize(
+    ("excuse", "described", "other"),
+    [
+        ({"like": ["null", "1"]}, record("one"), record("two")),
+        ({"unchanged": True}, record("before"), record("before", "leftover")),
+        ({"has": "extra"}, record("core", "extra"), record("extra")),
+        ({"lacks": "core"}, record(), record("extra")),
+        ({"leaves": "ours", "lacks": "core"}, record("ours"), record()),
+        ({"lines": ""}, record("core", size=1), record("other")),
+    ],
+)
+def test_an_excuse_covers_only_the_result_that_it_describes(excuse, described, other) -> None:
+    def oracle(case: Draw) -> dict[str, Any]:
+        return record("before") if "when" in case.keywords else {1: record("one")}[case.options["a"]]
+
+    case = Draw("copy", "case", [], {"a": None}, {"runs": ["first"]})
+    listed = [{"case": "^copy: "} | excuse]
+    assert verdict(case, record("core"), described, oracle, listed) == ([], True)
+    assert verdict(case, record("core"), other, oracle, listed).lines
+
+
+def test_no_excuse_accepts_just_any_result() -> None:
+    results = ["first status: unreachable for failed ('' for '')", "first.changed: 'any' for 'other'"]
+    for excuse in DOCUMENTED:
+        assert excuse.keys() - {"row", "case"} <= {"like", "apart_from", "unchanged", "leaves", "has", "lacks", "lines"}
+        assert not any(excuses_line(excuse, line) for line in results), excuse
+        patterns = [excuse[key] for key in ("leaves", "has", "lacks") if key in excuse]
+        assert not any(re.fullmatch(pattern, "./other:1:text") for pattern in patterns), excuse

@@ -90,6 +90,11 @@ def test_a_documented_difference_excuses_no_earlier_one(earlier: str, row: str |
     assert documented(Project(), core, ours) == row
 
 
+def test_an_error_of_ansible_core_does_not_excuse_a_task_that_pyplay_omits() -> None:
+    core = read(2, """TASK [T1] ***\nfatal: [a]: FAILED! => {"msg": "Error processing keyword 'name'"}""")
+    assert documented(Project(), core, read(0, "TASK [T1] ***")) is None
+
+
 @pytest.mark.long
 def test_a_seed_gives_the_same_project_every_time() -> None:
     for seed in range(20):

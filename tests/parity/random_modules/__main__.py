@@ -30,7 +30,6 @@ import sys
 import tempfile
 from collections import Counter, defaultdict
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "examples"))
@@ -40,18 +39,13 @@ from random_modules.compare import judge
 from random_modules.draw import POSIX, Draw, draw, is_random, picked, specifications
 from random_modules.edges import edges
 from random_modules.reach import Reach, listing, measure, measure_ours, summary
-from random_modules.runs import Pair, environment, keep
+from random_modules.runs import PLACES, Pair, batches, environment, keep
 from random_modules.surroundings import WRITERS, chosen, surrounded
 from random_modules.written import written_trace
 from seeds import SEED, is_time_up
 from web import web
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-BATCH = 40
 COLUMNS = ("cases", "agree", "documented", "differ")
-PLACES = ("local", "lab") if os.environ.get("PYPLAY_LAB") else ("local",)
 
 
 def _arguments() -> argparse.Namespace:
@@ -88,18 +82,12 @@ def _cases(pair: Pair, names: list[str], options: argparse.Namespace) -> list[Dr
     return [case for case in cases if re.search(options.only, f"{case.label} of {case}")]
 
 
-def _batches(cases: list[Draw]) -> Iterator[list[Draw]]:
-    for place in PLACES:
-        there = [case for case in cases if case.where == place]
-        yield from (there[start : start + BATCH] for start in range(0, len(there), BATCH))
-
-
 def _compare(pair: Pair, cases: list[Draw], *, show: bool) -> int:
     totals = defaultdict[str, Counter[str]](Counter)
-    batches = list(_batches(cases))
+    queue = list(batches(cases))
     if SEED:  # so that searches whose time runs out try different modules
-        random.Random(SEED).shuffle(batches)
-    for batch in batches:
+        random.Random(SEED).shuffle(queue)
+    for batch in queue:
         if is_time_up():
             compared = sum(counts["cases"] for counts in totals.values())
             sys.stdout.write(f"The time of the search is up, after {compared} of {len(cases)} cases.\n")
@@ -122,13 +110,13 @@ def _measure(pair: Pair, names: list[str], cases: list[Draw], *, kept: bool) -> 
     cases = [case for case in cases if not kept or pair.path_of(case).exists()]
     written = [read(CASES / f"{name}.yml") for name in names]
     written = [case for case in written if case.where in PLACES and (not kept or pair.kept(case.sections).exists())]
-    traces = [record["trace"] for batch in _batches(cases) for record in pair.core_records(batch)]
+    traces = [record["trace"] for batch in batches(cases) for record in pair.core_records(batch)]
     traces += [written_trace(pair, case.name) for case in written]
     return {name: measure(pair.oracle, name, traces) for name in names}
 
 
 def _measure_ours(pair: Pair, names: list[str], cases: list[Draw]) -> dict[str, dict[str, Reach]]:
-    records = [record for batch in _batches(cases) for record in pair.our_records(batch, traced=True)]
+    records = [record for batch in batches(cases) for record in pair.our_records(batch, traced=True)]
     return measure_ours(names, [record["trace"] for record in records])
 
 

@@ -12,11 +12,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import yaml
 from agreed import Comparison, rules
 from module_cases import Case, differences, kinder, shape
-from random_modules import surroundings
+from random_modules import excuses, surroundings
 from random_modules.draw import modules, table
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from random_modules.draw import Draw, Table
+    from random_modules.excuses import Excuse
     from random_modules.runs import Pair, Record
 
 SHARED = yaml.safe_load(Path(__file__).with_name("documented.yml").read_text(encoding="utf-8"))
@@ -27,10 +30,10 @@ TRAFFIC = re.compile(r"sent [\d,]+ bytes .*? bytes/sec|speedup is [\d.,]+")
 
 
 class Verdict(NamedTuple):
-    """The differences that nothing excuses, and the rows of the documentation that excuse the others."""
+    """The differences that nothing excuses, and whether there is any difference."""
 
     lines: list[str]
-    rows: set[str]
+    differs: bool
 
 
 def _status(result: dict[str, Any]) -> str:
@@ -64,16 +67,26 @@ def _differences(case: Draw, core: Record, ours: Record) -> list[str]:
     return lines
 
 
-def verdict(case: Draw, core: Record, ours: Record) -> Verdict:
-    """Return how pyplay's record differs from ansible-core's."""
-    story = f"{case} ends with {[core[run]['result'].get('msg') for run in case.runs]}"
-    story += " and fails" if core[case.runs[-1]]["result"].get("failed") else ""
-    excuses = [each for each in DOCUMENTED if re.search(each["case"], story)]
-    rows = {
-        line: next((each["row"] for each in excuses if re.search(each["lines"], line)), None)
-        for line in _differences(case, core, ours)
-    }
-    return Verdict([line for line, row in rows.items() if not row], {row for row in rows.values() if row})
+def verdict(
+    case: Draw, expected: Record, actual: Record, oracle: Callable[[Draw], Record], listed: list[Excuse] = DOCUMENTED
+) -> Verdict:
+    """Return how pyplay's record differs from the oracle's. `oracle` gives the record of another case, for an excuse."""
+    if not _differences(case, expected, actual):
+        return Verdict([], differs=False)
+    own = excuses.applicable(listed, case, expected, actual)
+    # All in one pass: a second one could delete what the first has uncovered, such as a doubled CR.
+    ignored = "|".join(excuse["apart_from"] for excuse in own if "apart_from" in excuse)
+    theirs, mine = excuses.without(expected, ignored), excuses.without(actual, ignored)
+    lines = _differences(case, excuses.with_excused_hosts(own, case, theirs, mine, oracle), mine)
+    lines = [line for line in lines if not any(excuses.excuses_line(excuse, line) for excuse in own)]
+    for excuse in own:
+        if lines and "like" in excuse and (other := excuses.equivalent(case, excuse)) != case:
+            # The excuse's other keys also hold for the equivalent case.
+            rest = {key: value for key, value in excuse.items() if key != "like"} | {"case": ""}
+            others = [each for each in listed if each is not excuse]
+            if not verdict(other, oracle(other), actual, oracle, [rest, *others]).lines:
+                lines = []
+    return Verdict(lines, differs=True)
 
 
 def _comparisons(pair: Pair, case: Draw, ours: Record) -> dict[str, Comparison]:
@@ -81,9 +94,10 @@ def _comparisons(pair: Pair, case: Draw, ours: Record) -> dict[str, Comparison]:
     own = table(case.module)
     ends = [(_status(ours[run]["result"]), _normal(ours[run]["result"], own), ours[run]["host"]) for run in case.runs]
     facts = pair.path_of(case).name, ours.get("broken"), ends, rules(_differences, differences, kinder)
-    excuses = SHARED, own.get("documented"), [ours[run]["result"].get("warnings") for run in case.runs]
-    excuses += (surroundings.TABLE["documented"],) if "target" in case.keywords else ()
-    return {"agree": Comparison(pair.oracle, facts), "documented": Comparison(pair.oracle, facts, excuses)}
+    listed = SHARED, own.get("documented"), [ours[run]["result"].get("warnings") for run in case.runs]
+    listed += (rules(verdict, excuses),)
+    listed += (surroundings.TABLE["documented"],) if "target" in case.keywords else ()
+    return {"agree": Comparison(pair.oracle, facts), "documented": Comparison(pair.oracle, facts, listed)}
 
 
 def judge(pair: Pair, cases: list[Draw]) -> list[tuple[str, list[str]]]:
@@ -94,8 +108,8 @@ def judge(pair: Pair, cases: list[Draw]) -> list[tuple[str, list[str]]]:
     judged = {number: (word, []) for number, word in enumerate(words) if word}
     unknown = [number for number, word in enumerate(words) if not word]
     for number, core in zip(unknown, pair.core_records([cases[number] for number in unknown]), strict=True):
-        lines, rows = verdict(cases[number], core, records[number])
-        word = "differ" if lines else "documented" if rows else "agree"
+        lines, differs = verdict(cases[number], core, records[number], lambda other: pair.core_records([other])[0])
+        word = "differ" if lines else "documented" if differs else "agree"
         judged[number] = word, lines
         if not lines:
             ways[number][word].agrees()

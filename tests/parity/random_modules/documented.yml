@@ -1,15 +1,15 @@
-# Each entry excuses the differences that match `lines`, in the cases that match `case`. Both are regular expressions.
-# `case` is matched against "MODULE: OPTIONS after STATE ends with ANSIBLE-CORE'S MESSAGES", which " and fails" may follow.
+# The differences from ansible-core that the manual lists. excuses.py describes the keys.
 # `row` is the beginning of a row in the manual.
 # Entries for one module are in its table.
-- {row: "`lineinfile`, `blockinfile` or `replace` on a file that", case: "^(lineinfile|blockinfile|replace): .*codec can't decode", lines: ''}
-- {row: "in check mode, a task needs something", case: '', lines: '^check status: \w+ for failed .*earlier tasks may create it'}
+- {row: "`lineinfile`, `blockinfile` or `replace` on a file that", case: "^(lineinfile|blockinfile|replace): .*codec can't decode", like: ['\\\\351', 'Q'], apart_from: 'M-i|\\xe9|Q'}
+- {row: "in check mode, a task needs something", case: '', lines: '^check status: (ok|changed|skipped) for failed .*earlier tasks may create it'}
 - {row: "`--diff` for a link with `mode`", case: '^(line|block)infile: .*ln -s', lines: 'diff\[1\]\.\w+(\.mode: not there|: not there for \{.mode.: .\d+.\})'}
 - {row: "the file attributes", case: '"attr(ibutes)?": "\+', lines: '^again status: ok for changed'}
-- {row: "`copy` or `template` over a link", case: '^(copy|template): .*ln -s \w+ t".*failed to validate', lines: '^(first|again) host: \[.\./t: l .* for .*size=0|^again(\.diff\[0\]\.before| status: failed for ok)'}
-- {row: "a failure over a null or empty option", case: '": (null|""|\[\]|\{\})[,}].* and fails$', lines: '^first\.'}
-- {row: "an unknown or empty `owner`", case: '"(owner|group)": "".*failed to look up.* and fails$', lines: '^first host: '}
-- {row: "a [null option]", case: '": null[,}].* and fails$', lines: 'status: \w+ for failed .*is null, so it|host: '}
-- {row: "a [null option]", case: '^(blockinfile|reboot): .*"(marker|msg)": null', lines: 'host: |diff'}
-- {row: "a null option next to one that excludes it", case: '": null.*mutually exclusive.* and fails$', lines: 'status: \w+ for failed|host: '}
-- {row: "a command exits without reading", case: '^(command|shell): (?!.*"executable").*"stdin".*Error executing command', lines: 'status: \w+ for failed'}
+- {row: "`copy` or `template` over a link", case: '^(copy|template): .*ln -s \w+ t".*failed to validate', unchanged: true, lines: '^again(\.diff\[0\]\.before| status: failed for ok)'}
+- {row: "a failure over a null or empty option", case: '": (null|""|\[\]|\{\})[,}].* and fails$', lines: '^first\.(?!changed:)'}
+- {row: "an unknown or empty `owner`", case: '"(owner|group)": "".*failed to look up.* and fails$', unchanged: true}
+- {row: "a [null option]", case: '": null[,}].* and fails$', like: ['"\w+": null, |(, )?"\w+": null', ''], unchanged: true}
+- {row: "a [null option]", case: '^blockinfile: .*"marker": null', like: ['"\w+": null, |(, )?"\w+": null', '']}
+- {row: "a [null option]", case: '^reboot: .*"msg": null', leaves: '\./calls:1:shutdown -r 0 Reboot initiated by pyplay', has: '\./calls: size=41', lacks: '\./calls:( size=19|1:shutdown -r 0 None)'}
+- {row: "a null option next to one that excludes it", case: '": null.*mutually exclusive.* and fails$', like: ['"\w+": null, |(, )?"\w+": null', '']}
+- {row: "a command exits without reading", case: '^(command|shell): (?!.*"executable").*"stdin".*Error executing command', lines: 'status: (ok|changed) for failed'}

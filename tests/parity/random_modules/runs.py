@@ -23,11 +23,13 @@ from random_modules.reach import read_trace
 from random_projects.runs import CHEAPER_CORE
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
 HERE = Path(__file__).parent
 FORMAT = 1
 """Part of the key of each kept record. Raise it when records change."""
+BATCH = 40
+PLACES = ("local", "lab") if os.environ.get("PYPLAY_LAB") else ("local",)
 LAB_TOP = "/var/tmp/random-modules"
 END = "end-of-look"
 AGE = "find . -exec touch -h -d @1000000000 {} +"
@@ -65,6 +67,14 @@ Record = dict[str, Any]
 """For each run, the task's `result` and the lines of the `host`'s state. ansible-core's also has the `trace`."""
 
 
+class PlaybookFailedError(Exception):
+    """A playbook of cases failed as a whole, although it ignores the failures of their tasks."""
+
+    def __init__(self, code: int, output: str) -> None:
+        super().__init__(f"exit code {code}\n{output}")
+        self.code = code
+
+
 def environment() -> dict[str, str]:
     """Return the environment for both implementations."""
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYPLAY_", "PIP_"))}
@@ -94,6 +104,13 @@ def keep(path: Path, value: object) -> None:
     partial = path.with_suffix(f".{os.getpid()}")
     partial.write_text(json.dumps(value))
     partial.replace(path)
+
+
+def batches(cases: list[Draw]) -> Iterator[list[Draw]]:
+    """Yield the cases that can run here, in groups that share a playbook."""
+    for place in PLACES:
+        there = [case for case in cases if case.where == place]
+        yield from (there[start : start + BATCH] for start in range(0, len(there), BATCH))
 
 
 def _have_surroundings(cases: list[Draw]) -> bool:
@@ -179,6 +196,8 @@ class Pair:
     """The placeholders of `web.web`."""
     hosts: tuple[str, str] = ("h1", "h2")
     cache: Path | None = None
+    python: str = sys.executable
+    """The Python whose pyplay runs."""
 
     def kept(self, key: object) -> Path:
         """Return the file of the cache for a key."""
@@ -220,7 +239,7 @@ class Pair:
         trace.write_text("")
         (project / "site.yml").write_text(playbook, encoding="utf-8")
         (project / "inventory.ini").write_text(inventory_with_delegates(where, self.hosts[not core]))
-        command = [f"{self.oracle}/ansible-playbook"] if core else [sys.executable, "-m", "pyplay"]
+        command = [f"{self.oracle}/ansible-playbook"] if core else [self.python, "-m", "pyplay"]
         for_core = CHEAPER_CORE | {
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(self.directory),
             "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=5s",
@@ -236,7 +255,10 @@ class Pair:
             check=False,
             umask=0o022,
         )
-        assert done.returncode == 0, (done.stdout[-3000:] + done.stderr[-3000:]).decode(errors="replace")
+        if done.returncode:
+            raise PlaybookFailedError(
+                done.returncode, (done.stdout[-3000:] + done.stderr[-3000:]).decode(errors="replace")
+            )
         return trace.read_text().splitlines()
 
     def _run(self, cases: list[Draw], *, core: bool, traced: bool = False) -> list[Record]:

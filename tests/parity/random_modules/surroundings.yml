@@ -132,35 +132,35 @@ chosen:  # as `once` in a module's table, for what few draws reach
     - ["mkdir t", {<<: *unpack, src: $F/missing}]
     - [*packed, {<<: *unpack, dest: $D/missing}]
 documented:  # as in documented.yml, for cases with surroundings only
-  - {row: "a user who is not root sets an `owner`", case: '"nobody"\} ends with .*(ch(own|grp) failed|Cannot change (group )?ownership)', lines: '^(first|again)(\.| host: )'}
+  - {row: "a user who is not root sets an `owner`", case: '"nobody"\} ends with .*(ch(own|grp) failed|Cannot change (group )?ownership)', unchanged: true, lines: '^(first|again)\.(?!changed:)'}
   - {row: "a file cannot be written", case: '"target".* and fails$', lines: '^(first|again)\.(diff: \[\] for|[\w-]+: not there for)'}
-  - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*"target"', lines: 'host: \[(''\./\w+: (user|trusted|security|system)\.[\w=]+''(, )?)+\] for \[\]$'}
-  - {row: "a directory has a default ACL", case: 'setfacl -dm', lines: 'host: \[(''\./[\w/]+: system\.posix_acl_access=\w+''(, )?)*\] for \[(''\./[\w/]+: system\.posix_acl_access=\w+''(, )?)*\]$'}
-  - {row: "a user who is not root replaces a file", case: '^(?!file|unarchive|acl).*"nobody"\} ends with', lines: '\.mode: .* for .0(600|654|711).$|host: \[.*\] for \[''\./\w+: f (600|654|711) nobody:\w+ links=1 time=now ''\]$'}
-  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*ln -s moved', lines: '\.(mode|size|state|uid|gid|owner|group): |host: .*t\.old: l '}
+  - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*"target"', has: '\./\w+: (user|trusted|security|system)\.[\w=]+'}
+  - {row: "a directory has a default ACL", case: 'setfacl -dm', has: '\./[\w/]+: system\.posix_acl_access=\w+', lacks: '\./[\w/]+: system\.posix_acl_access=\w+'}
+  - {row: "a user who is not root replaces a file", case: '^(?!file|unarchive|acl).*"nobody"\} ends with', has: '\./\w+: f \d+ nobody:\w+ links=1 time=now |\./[\w/]+: system\.posix_acl_access=\w+', lacks: '\./\w+: f (600|654|711) nobody:\w+ links=1 time=now ', lines: '\.mode: .* for .0(600|654|711).$'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*ln -s moved', leaves: '\./t: l .* moved', has: '\./moved: (f .*|size=\d+)', lacks: '\./(t|t\.old|moved):.*', lines: '\.(mode|size|state|uid|gid|owner|group): '}
   - {row: "in check mode, `dest` cannot be written", case: 'ends with \[.(Destination .* not writable|.*Cannot change (group )?ownership)', lines: '^check status: changed for failed'}
-  - {row: "the `*.orig` file of `patch`", case: '^patch: .*"target"', lines: 'host: \[(''\./(f\.orig|f\.~1~|twin): [^'']*''(, )?)+\] for \[(''\./(f\.orig|f\.~1~|twin): [^'']*''(, )?)+\]$'}
+  - {row: "the `*.orig` file of `patch`", case: '^patch: .*"target"', has: '\./(f\.orig|f\.~1~|twin): f .*', lacks: '\./(f\.orig|f\.~1~|twin): f .*'}
   - {row: "`unarchive` leaves a directory", case: '^unarchive: (?=.*(keep_newer|zip|g\+s|chmod 2777|setfacl -dm)).*"target"', lines: '^again status: ok for changed'}
   - {row: "`copy` or `get_url` has nothing", case: '^(copy|get_url): .*"target".* ends with .*Destination .* not writable', lines: 'status: ok for failed'}
   - {row: "the file attributes", case: '"attr(ibutes)?": "\+.*"target"', lines: '^again\.diff\.\w+\.attributes: not there'}
-  - {row: "`patch` with the alias", case: '^patch: .*"patchfile"', lines: 'status: \w+ for ok|host: '}
-  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*setfacl -dm', lines: 'host: \[\] for \[(''\./t(\.old|: system\.posix_acl)[^'']*''(, )?)+\]$'}
-  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*\.old: Operation not permitted', lines: 'status: \w+ for failed|host: '}
-  - {row: "`copy` with `remote_src` fills", case: '^copy: .*size=64k.* and fails$', lines: 'host: \[\] for \[.\./t/MADE'}
-  - {row: "`file` removes an empty directory", case: '^file: .*chmod 0 .*rmtree failed', lines: 'status: changed for failed|host: \[\] for'}
-  - {row: "`unarchive` of a tar with a directory where `dest` has a file", case: '^unarchive: .*echo file > t/d"', lines: 'status: changed for ok|host: '}
-  - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*setfacl -dm', lines: 'host: \[(''\./\w+: (user|trusted|security|system)\.[\w=]+''(, )?)+\] for \[''\./\w+: system\.posix_acl_access=\w+''\]$'}
-  - {row: "a name of more than 235 bytes", case: 'not writable by the current user.*File name too long', lines: 'status: \w+ for failed|host: '}
-  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup": (true|"yes")).*/tree.*"target"', lines: '^again status: ok for changed|host: \[(''\./t/(\w+MADE|l: l )[^'']*''(, )?)+\] for \[\]$'}
-  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*chmod g\+s', lines: '\.mode: .026|host: \[.\./t: f 26'}
-  - {row: "`patch` with a `dest` that", case: '^patch: .*exist or not writable', lines: 'status: \w+ for failed|host: '}
-  - {row: "only some hunks", case: '^patch: .*"backup".*"target".* and fails$', lines: 'host: \[\] for \[.\./f\.~1~'}
+  - {row: "`patch` with the alias", case: '^patch: .*"patchfile"', like: ['"patchfile"', '"src"']}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*setfacl -dm', lacks: '\./t\.old:.*|\./t: system\.posix_acl_access=\w+'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*\.old: Operation not permitted', has: '\./t: (f .*|size=\d+)', lacks: '\./t:( f .*| size=\d+|\d:.*[ab]\.example.*)', lines: 'status: (ok|changed) for failed'}
+  - {row: "`copy` with `remote_src` fills", case: '^copy: .*size=64k.* and fails$', unchanged: true}
+  - {row: "`file` removes an empty directory", case: '^file: .*chmod 0 .*rmtree failed', lacks: '\./t(/a)?: directory .*', lines: 'status: changed for failed'}
+  - {row: "`unarchive` of a tar with a directory where `dest` has a file", case: '^unarchive: .*echo file > t/d"', leaves: '\./t/d: directory 755 root:root', has: '\./t/d/[abl]: .*|1585839246 307200 \./t/d/[ab]', lacks: '\./t/d:.*', lines: 'status: changed for ok'}
+  - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*setfacl -dm', has: '\./\w+: (user|trusted|security|system)\.[\w=]+', lacks: '\./[\w/]+: system\.posix_acl_access=\w+'}
+  - {row: "a name of more than 235 bytes", case: 'not writable by the current user.*File name too long', has: '\./(t|real|moved):.*', lacks: '\./(t|real|moved):.*', lines: 'status: (ok|changed) for failed'}
+  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup": (true|"yes")).*/tree.*"target"', has: '\./t/(\w+MADE:|l: l ).*', lines: '^again status: ok for changed'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*chmod g\+s', has: '\./t: f 26\d\d .*', lacks: '\./t: f 6\d\d .*', lines: '\.mode: .026'}
+  - {row: "`patch` with a `dest` that", case: '^patch: .*exist or not writable', has: '\./f(\.orig|\.~1~)?:.*', lacks: '\./f:.*', lines: 'status: (ok|changed) for failed'}
+  - {row: "only some hunks", case: '^patch: .*"backup".*"target".* and fails$', unchanged: true}
   - {row: "`acl` when setfacl fails", case: '^acl: .*remount,bind,ro', lines: 'status: failed for changed .*Read-only'}
-  - {row: "`lineinfile` with `create` and `backrefs`", case: '^lineinfile: (?=.*"backrefs")(?=.*"create").*"target"', lines: '^(check|first) status: changed for ok \(.. for ..\)|host: \[.*size=0.\] for \[\]$'}
-  - {row: "a user who is not root replaces a file", case: '^(copy|template): .*"mode": "[^"]*X.*"nobody"\} ends with', lines: '\.mode: .0644. for .0755.$|host: \[.\./t: f 644 [^'']*.\] for \[.\./t: f 755 '}
-  - {row: "an unprivileged `become_user` copies", case: '^(copy|template): .*chmod 2777.*"nobody"\} ends with .*Failed to copy.*not permitted', lines: 'status: \w+ for failed|host: '}
-  - {row: "`copy` of a remote `dir/` to a missing", case: '^copy: (?=.*"force": (false|"no"))(?=.*"dest": "[^,]*/").*/tree/".*"target".*file already exists', lines: '^check\.msg|^first status: \w+ for ok|\.size: |host: .* for \[\]$'}
+  - {row: "`lineinfile` with `create` and `backrefs`", case: '^lineinfile: (?=.*"backrefs")(?=.*"create").*"target"', has: '\./(n/)?t: (f .*|size=0|system\.posix_acl_access=\w+)', lines: '^(check|first) status: changed for ok \(.. for ..\)'}
+  - {row: "a user who is not root replaces a file", case: '^(copy|template): .*"mode": "[^"]*X.*"nobody"\} ends with', has: '\./t: f 644 .*', lacks: '\./t: f 755 .*', lines: '\.mode: .0644. for .0755.$'}
+  - {row: "an unprivileged `become_user` copies", case: '^(copy|template): .*chmod 2777.*"nobody"\} ends with .*Failed to copy.*not permitted', has: '\./(n/(m/)?)?(t|new|nothing|binary|link)[:/].*', lacks: '\./(n/(m/)?)?(t|new|nothing|binary|link)[:/].*', lines: 'status: (ok|changed) for failed'}
+  - {row: "`copy` of a remote `dir/` to a missing", case: '^copy: (?=.*"force": (false|"no"))(?=.*"dest": "[^,]*/").*/tree/".*"target".*file already exists', has: '\./t/(a|l|hollow|sub|sub/b):.*', lines: '^check\.msg|^first status: changed for ok|\.size: '}
   - {row: "a user who is not root sets an `owner`", case: '^get_url: .*"nobody"\} ends with .*ch(own|grp) failed.*304', lines: '^again status: failed for ok'}
-  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*xattr t', lines: 'host: \[(''\./t: (user|trusted)\.[\w=]+''(, )?)+\] for \[(''\./t\.old[^'']*''(, )?)+\]$'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*xattr t', has: '\./t: (user|trusted)\.[\w=]+', lacks: '\./t\.old:.*'}
   - {row: "details of rare", case: '^get_url: .*"checksum".*"target".* and fails$', lines: '\.checksum_dest: .* for None'}
   - {row: "details of rare", case: '"mode": "2\d+".*"nobody"\} ends with', lines: '^again\.diff\S*: not there for \{.mode.: '}

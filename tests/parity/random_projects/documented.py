@@ -60,6 +60,11 @@ class Parting:
         hidden = "censored" in self.core.message and self.core.status.startswith(FAILED)
         return bool(re.search(pattern, self.core_run.errors if hidden else self.core.message))
 
+    def only_core_says(self, pattern: str) -> bool:
+        """Whether ansible-core reports such an error here, and pyplay gets past it to a result of the same task."""
+        has_result = self.ours is not NOTHING or self.has("meta")  # a meta task prints none
+        return self.core_says(pattern) and has_result and not re.search(pattern, self.ours.message)
+
     @property
     def host(self) -> str:
         """The host whose lines differ."""
@@ -187,14 +192,14 @@ def _cut_short(at: Parting) -> bool:
 
 LOOP, INCLUDE = "loop|with_.*", "include_(tasks|role)"
 COURSE: dict[str, Callable[[Parting], bool]] = {
-    "`subset` and `superset`": lambda at: at.core_says("subset.{1,3}failed: unhashable"),
-    "`to_yaml` of a `groupby` result": lambda at: at.core_says("to_yaml.*cannot represent an object"),
-    "a list `+` an undefined value": lambda at: at.core_says("concatenate list .not .{1,3}UndefinedMarker"),
+    "`subset` and `superset`": lambda at: at.only_core_says("subset.{1,3}failed: unhashable"),
+    "`to_yaml` of a `groupby` result": lambda at: at.only_core_says("to_yaml.*cannot represent an object"),
+    "a list `+` an undefined value": lambda at: at.only_core_says("concatenate list .not .{1,3}UndefinedMarker"),
     "`hostvars` in a variable": lambda at: (
-        at.core_says("hostvars.{1,3}is undefined")
+        at.only_core_says("hostvars.{1,3}is undefined")
         or (at.core_ended and "keyword 'name': 'hostvars' is undefined" in at.core_run.errors)
     ),
-    "a block's name": lambda at: at.core_says("Error processing keyword .{1,2}name"),
+    "a block's name": lambda at: at.only_core_says("Error processing keyword .{1,2}name"),
     "`delegate_to` uses the loop variable": lambda at: at.we_skip and "-> {{ item }}" in at.core.message,
     "a loop that cannot be evaluated": lambda at: (
         at.we_skip and at.has(LOOP) and "item=" not in at.core.item + at.ours.item and "No items" not in at.ours.message

@@ -13,7 +13,7 @@ observe: getfacl -R . | grep -v '^# [og]' | awk -v RS= '{$1=$1; print}'
 documented:
   - {row: "options that ansible-core refuses", case: '^acl: .*"absent".*''(permissions|entity|entry)'' MUST', lines: 'status: ok for failed'}
   - {row: "`acl` cannot remove", case: '^acl: .*"absent".*chattr \+i', lines: 'status: failed for changed'}
-  - {row: "`acl` with `recursive`", case: '^acl: (?=.*"recurs(e|ive)": (true|"yes")).*mkdir t', lines: '^(check|first) status: changed for ok|^(first|again) host: |^again\.acl'}
+  - {row: "`acl` with `recursive`", case: '^acl: (?=.*"recurs(e|ive)": (true|"yes")).*mkdir t', has: '# file: t(/f)? .*', lacks: '# file: t(/f)? .*', lines: '^(check|first) status: changed for ok|^again\.acl'}
 plain:
   - ["echo a > t", {path: $D/t, state: present, etype: user, entity: daemon, permissions: r}, {where: local}]
 cases:

@@ -118,12 +118,12 @@ cases:
   - ["offer a1; fake aptitude 'apt-get -y dist-upgrade'", {upgrade: full}, *fakes]
 documented:
   - {row: "`apt`", case: '^apt: .*"deb"', lines: '\.diff\.prepared: '}
-  - {row: '`apt` with a glob and a version', case: '^apt: .*(\]=1")', lines: 'host|diff'}
-  - {row: '`apt` with a half-configured package', case: '^apt: .*(p-failing1.deb)', lines: '^again status'}
-  - {row: '`apt` with a half-configured package', case: '^apt: .*(have failing1)', lines: ''}
-  - {row: '`apt` with a virtual package that has several providers, one of them installed', case: '^apt: .*(p-many)', lines: 'status'}
-  - {row: 'an empty `dpkg_options`', case: '^apt: .*"dpkg_options": (null|"")', lines: 'status: changed for failed|host: '}
-  - {row: '`deb822_repository` without python3-debian', case: '^apt: .*ends with .*python3-apt', lines: 'status: changed for failed|host: '}
+  - {row: '`apt` with a glob and a version', case: '^apt: .*(\]=1")', leaves: 'p-a 1 install ok installed', lacks: 'p-a 2 install ok installed'}
+  - {row: '`apt` with a half-configured package', case: '^apt: .*(p-failing1.deb)', lines: '^again status: (changed|failed) for ok'}
+  - {row: '`apt` with a half-configured package', case: '^apt: .*(have failing1)', lacks: 'p-failing 1 install ok half-configured', lines: 'status: changed for ok'}
+  - {row: '`apt` with a virtual package that has several providers, one of them installed', case: '^apt: .*(p-many)', lines: 'status: ok for failed'}
+  - {row: 'an empty `dpkg_options`', case: '^apt: .*"dpkg_options": (null|"")', like: ['"dpkg_options": [^,}]+, |, "dpkg_options": [^,}]+', '']}
+  - {row: '`deb822_repository` without python3-debian', case: '^apt: .*ends with .*python3-apt', leaves: 'hello \S+ install ok installed', lines: 'status: changed for failed'}
 once:
   - ["", {name: hello, autoremove: true, allow_downgrade: true}, {diff: false}]
   - [offer a1, {name: p-a=1, policy_rc_d: 101}]

@@ -31,9 +31,10 @@ cases:
   - ["have 'deb https://ppa.launchpadcontent.net/a/b/ubuntu jammy main\\n'", {<<: *line, repo: "ppa:a/b", codename: jammy, state: absent}]
   - ["have 'deb https://ppa.launchpadcontent.net/a/ppa/ubuntu jammy main\\n'", {<<: *line, repo: "ppa:a", codename: jammy}, {runs: [check]}]
 documented:
-  - {row: '`apt_repository` finds the source with other spaces, or its options in another order', case: '^apt_repository: .*(b=2 a=1|have .deb  file)', lines: ''}
-  - {row: '`apt_repository` edits a file', case: '^apt_repository: .*main#note', lines: ''}
-  - {row: '`deb822_repository` without python3-debian', case: '^apt_repository: .*ends with .*python3-apt', lines: 'status: changed for failed|host: '}
+  - {row: '`apt_repository` finds the source with other spaces, or its options in another order', case: '^apt_repository: .*b=2 a=1', unchanged: true, lines: 'status: ok for changed'}
+  - {row: '`apt_repository` finds the source with other spaces, or its options in another order', case: '^apt_repository: .*have .deb  file', leaves: 'grep: p\*: No such file or directory', has: 'stat: cannot statx .*', lacks: '''p\.list'' 644|p\.list:1:deb  file:/p stable main', lines: 'status: changed for ok'}
+  - {row: '`apt_repository` edits a file', case: '^apt_repository: .*main#note', leaves: 'p\.list:2:  deb file:/q stable main#note', has: 'p\.list:1:#c', lacks: 'p\.list:(1:# c|2:deb file:/q stable main # note)'}
+  - {row: '`deb822_repository` without python3-debian', case: '^apt_repository: .*ends with .*python3-apt', leaves: 'file_p\.list:1:deb file:/p stable main', has: '''file_p\.list'' 644', lacks: '(grep|stat): .*No such file or directory', lines: 'status: changed for failed'}
   - {row: 'a module fails before it runs a program, or runs another one', case: '^apt_repository: .*"ppa:.* and fails$', lines: '^first\.(cmd|command|rc|stderr(_lines)?): '}
 once:
   - - &launchpad |  # a server on the host's loopback stands in for Launchpad and the key server, until its directory is removed

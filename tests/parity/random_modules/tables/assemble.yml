@@ -24,6 +24,6 @@ left_out:
   dead: [action 91]
   race: [187-188]
 documented:
-  - {row: "`ignore_hidden=no` as text", case: '^assemble: (?=.*"ignore_hidden": "no").*"remote_src": (false|"no")', lines: '\.(checksum|md5sum|size|diff\.\w+):| host:'}
-  - {row: "`assemble` with `backup`", case: '^assemble: .*"backup"', lines: '^check(\.backup_file| host)'}
+  - {row: "`ignore_hidden=no` as text", case: '^assemble: (?=.*"ignore_hidden": "no").*"remote_src": (false|"no")', like: ['"ignore_hidden": "no"', '"ignore_hidden": false']}
+  - {row: "`assemble` with `backup`", case: '^assemble: .*"backup"', lacks: '\./(t|real)MADE:.*', lines: '^check\.backup_file: not there'}
   - {row: "details of rare", case: '^assemble: .*"remote_src": false.*mkdir t', lines: 'diff\.before'}

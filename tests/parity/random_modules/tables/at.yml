@@ -18,4 +18,4 @@ cases:
   - [jobs, {<<: *job, count: 0}, &once {runs: [first]}]
   - [jobs, {script_file: $D/missing, state: absent}, *once]
 documented:
-  - {row: 'a failure over a null or empty option', case: '^at: .*"command": (null|"").* and fails$', lines: 'host: \[\] for \[.\./job: '}
+  - {row: 'a failure over a null or empty option', case: '^at: .*"command": (null|"").* and fails$', unchanged: true}

@@ -16,11 +16,11 @@ options:
   path: [$D/t, $D/n/t]
 observe: find /home/pk/.ssh -printf '%p %m %u:%g\n'; grep -n '' /home/pk/.ssh/authorized_keys
 documented:
-  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^authorized_key: .*(AAAAone\\+nbroken|echo ssh-rsa AAAAone >)', lines: 'AAAAone(\\n|'').* for .*AAAAone (\\n|'')|\.size: '}
-  - {row: "`authorized_key` removes a key", case: '^authorized_key: .*"absent"', lines: 'host: \[./home/pk/\.ssh 755 pk:root.\] for \[./home/pk/\.ssh 700 pk:pk.\]$'}
+  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^authorized_key: .*(AAAAone\\+nbroken|echo ssh-rsa AAAAone >)', apart_from: '(?<=AAAAone) (?=\n|$)|(?<=size=)\d+', lines: '\.size: '}
+  - {row: "`authorized_key` removes a key", case: '^authorized_key: .*"absent"', has: '/home/pk/\.ssh 755 pk:root', lacks: '/home/pk/\.ssh 700 pk:pk'}
   - {row: "`authorized_key` after a last line", case: '^authorized_key: .*"absent".*broken line', lines: 'diff\.after: .broken line\\n. for .broken line.$'}
-  - {row: "`authorized_key` with a `path`", case: '^authorized_key: .*(Failed to create directory|Too many levels)', lines: 'status: \w+ for failed|host: '}
-  - {row: "`authorized_key` after a last line", case: '^authorized_key: .*broken line', lines: ' for .*broken line[a-z]|^again (status: ok for changed|host: .*broken line.* for )'}
+  - {row: "`authorized_key` with a `path`", case: '^authorized_key: .*(Failed to create directory|Too many levels)', leaves: '\./(n/m/)?t:1:ssh-rsa AAAAtwo second', has: '\./(n/m/)?t: (f 600 pk:pk .*|size=23)|\./n(/m)?: directory .*', lacks: '\./t: l .* nowhere', lines: 'status: (ok|changed) for failed'}
+  - {row: "`authorized_key` after a last line", case: '^authorized_key: .*broken line', has: '(\./t:)?(2:broken line|[2-4]:.*AAAA\w+.*)|\./t: size=\d+', lacks: '(\./t:)?(2:broken line.+|[2-4]:.*AAAA\w+.*)|\./t: size=\d+', lines: '\.diff\.(before|after): .*broken line\\n|\.size: |^again status: ok for changed'}
 plain:
   - [&two "install -d -o pk /home/pk/.ssh; printf 'no-pty ssh-rsa AAAAtwo second\\nssh-rsa AAAAone first\\n' > /home/pk/.ssh/authorized_keys", &key {user: pk, key: ssh-rsa AAAAtwo second}]
 cases:

@@ -19,14 +19,14 @@ forms:
     always: {src: [$F/tree, $F/tree/, $F/tree/, $F/tree/sub, $F/empty, $F/empty/], dest: [$D/t, $D/t/], remote_src: [false, false, true]}
     options: {validate: []}
 documented:
-  - {row: "links in a `copy` of a remote directory", case: '^copy: .*"remote_src": true.*outer', lines: 'host: .*t/l[df]|^again status: ok for changed'}
-  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*(File exists|not enough values|"unsafe_writes": true.*Permission denied)', lines: 'status: (ok|changed) for failed|host: '}
-  - {row: "an unknown or empty `owner`", case: '^copy: .*"nosuch"', lines: '^first(\.| host: \[\])'}
+  - {row: "links in a `copy` of a remote directory", case: '^copy: .*"remote_src": true.*outer', has: '\./t/(ld: l .* \.\./outer|lf: l .* f|lf: f 750 daemon:root .*)', lacks: '\./t/lf: f 644 .*', lines: '^again status: ok for changed'}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*(File exists|not enough values|"unsafe_writes": true.*Permission denied)', has: '\./(t/[dl]|d/e/t)[:/].*', lacks: '\./(t/[dl]|d/e/t)[:/].*', lines: 'status: (ok|changed) for failed'}
+  - {row: "an unknown or empty `owner`", case: '^copy: .*"nosuch"', unchanged: true, lines: '^first\.((gid|group|mode|owner|size|uid): not there|state: ''absent'')'}
   - {row: "details of rare", case: '^copy: .*("relative"|s/a/b/up)', lines: '\.(dest|diff): '}
   - {row: "`copy` with `content`", case: '^copy: .*"content"', lines: '\.src: not there|after_header'}
-  - {row: "`copy` with `remote_src` and `decrypt`", case: '^copy: .*Unsupported parameters.*module: decrypt', lines: ''}
-  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup").*/tree', lines: 'host: \[(''\./t/\w+MADE[^'']*''(, )?)+\] for \[\]$'}
-  - {row: 'options that ansible-core refuses', case: '^copy: .*"local_follow": ""', lines: 'status: changed for failed|host: '}
+  - {row: "`copy` with `remote_src` and `decrypt`", case: '^copy: .*Unsupported parameters.*module: decrypt', like: ['"decrypt": [^,}]+, |, "decrypt": [^,}]+', '']}
+  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup").*/tree', has: '\./t/\w+MADE:.*'}
+  - {row: 'options that ansible-core refuses', case: '^copy: .*"local_follow": ""', like: ['"local_follow": [^,}]+, |, "local_follow": [^,}]+', '']}
 plain:
   - ["echo old > t", {src: plain, dest: $D/t}]
   - ["echo old > t", {content: new, dest: $D/t}]

@@ -57,6 +57,7 @@ cases:
   - ["fake crontab '[ $1 = -l ] && printf \"# (/tmp/a installed on b)\\n# (Cron version 1)\\n# mine\\n\" || cat $1 > $D/new'", *job, *fakes]
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^cron: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
-  - {row: '`cron` finds `NAME = value` with spaces, or a name without a job in the last line', case: '^cron: .*(A = 1|job\\+n'' > t)', lines: ''}
-  - {row: 'the `job` of `cron` has several lines', case: '^cron: .*("a\\nb")', lines: ''}
-  - {row: 'a required module option is null', case: '^cron: .*"name": null', lines: 'status: failed for changed|host: '}
+  - {row: '`cron` finds `NAME = value` with spaces, or a name without a job in the last line', case: '^cron: .*A = 1', leaves: '\./t:2:a-b=2', has: '\./t: size=20', lacks: '\./t:( size=26|2:A = 1|3:a-b=2)', lines: '\.diff\.after: .A="/bin/true"\\na-b=2\\n. for '}
+  - {row: '`cron` finds `NAME = value` with spaces, or a name without a job in the last line', case: '^cron: .*job\\+n'' > t', leaves: '\./t:2:\* \* \* \* \* root /bin/true', has: '\./t: size=39', lacks: '\./t:( size=53|[23]:.*)', lines: '\.diff\.after: |\.jobs: \[''job''\] '}
+  - {row: 'the `job` of `cron` has several lines', case: '^cron: .*("a\\nb")', unchanged: true, lines: 'status: failed for changed'}
+  - {row: 'a required module option is null', case: '^cron: .*"name": null', unchanged: true, lines: 'status: failed for changed'}

@@ -20,8 +20,8 @@ cases:
   - [library, {<<: *source, signed_by: "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\n  abc\n", components: []}, *once]
   - ["", *source, {runs: [check, first]}]
 documented:
-  - {row: '`deb822_repository` with a `file://`', case: '^deb822_repository: .*"signed_by": "file://', lines: 'key_filename|repo|size|host: '}
-  - {row: '`deb822_repository` without python3-debian', case: '^deb822_repository: .*ends with .*python3-debian', lines: 'status: changed for failed|host: '}
+  - {row: '`deb822_repository` with a `file://`', case: '^deb822_repository: .*"signed_by": "file://', leaves: '\S+\.sources:\d+:Signed-By: /etc/apt/keyrings/\S+', has: 'keyrings/\S+\.(asc|gpg)( 644|:\d+:.*)', lacks: '\S+\.sources:\d+:Signed-By: file://.*|(grep|stat): .*keyrings/.*No such file or directory', lines: '\.(key_filename|repo): .*/etc/apt/keyrings/.* for |\.size: '}
+  - {row: '`deb822_repository` without python3-debian', case: '^deb822_repository: .*ends with .*python3-debian', like: ['^\[\[.*?\], \{', '[["library"], {']}
   - {row: 'an empty `name` of', case: '^deb822_repository: .*"name": (null|"")', lines: 'status: failed for'}
 once:
   - ["program apt 'exit 1'", &installs {<<: *source, install_python_debian: true}]

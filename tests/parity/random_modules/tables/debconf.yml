@@ -29,9 +29,9 @@ cases:
   - ["answer password a long secret; fake debconf-get-selections 'printf \"other\\npd\\tpd/q\\tpassword\\ta long secret\\n\"'", &secret {<<: *string, vtype: password, value: a long secret}, *fakes]
   - ["answer password a long secret; fake debconf-get-selections 'exit 1'", *secret, *fakes]
 documented:
-  - {row: '`debconf` with `vtype: boolean` and a word', case: '^debconf: .*"boolean", "value": "yes"', lines: 'true.* for .*yes'}
+  - {row: '`debconf` with `vtype: boolean` and a word', case: '^debconf: .*"boolean", "value": "yes"', leaves: '. pd/q: true', lacks: '. pd/q: yes', lines: 'pd/q: ''true'' for ''yes'''}
   - {row: 'a module fails before it runs a program, or runs another one', case: '^debconf: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
-  - {row: '`debconf` with a number in `value`', case: '^debconf: .*("value": (5|\[1))', lines: ''}
+  - {row: '`debconf` with a number in `value`', case: '^debconf: .*("value": (5|\[1))', leaves: '\* pd/q: (5|1, [2a])', lacks: '\* pd/q: a', lines: 'status: changed for failed'}
   - {row: 'a required module option is null', case: '^debconf: .*"question": null', lines: 'status: failed for ok'}
 once:
   - ["answer multiselect a, b", {name: pd, question: pd/q, vtype: multiselect, value: [b, a]}]

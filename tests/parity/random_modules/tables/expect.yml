@@ -8,4 +8,4 @@ once:
 left_out:
   version: [233, 243]
 documented:
-  - {row: '`expect` times out', case: '^expect: .*"responses": \{\}', lines: 'status: failed for changed|host: .*said'}
+  - {row: '`expect` times out', case: '^expect: .*"responses": \{\}', lacks: '\./said:.*', lines: 'status: failed for changed'}

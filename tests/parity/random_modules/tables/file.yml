@@ -30,13 +30,13 @@ forms:
       access_time_format: ["%d.%m.%Y"]
     options: {recurse: []}
 documented:
-  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^file: .*(Is a directory|maximum recursion)', lines: 'status: (ok|changed) for failed|host: '}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^file: .*(Is a directory|maximum recursion)', has: '\./t[:/].*|read time=\w+', lacks: '\./t[:/].*', lines: 'status: (ok|changed) for failed'}
   - {row: "details of rare", case: '^file: .*("nonsense"|ln -s t/s s)', lines: '\.details: |status: failed for ok'}
   - {row: "`file` on a broken link", case: '^file: .*nowhere', lines: '^\w+\.(gid|group|mode|owner|size|state|uid): .* for nothing'}
   - {row: "`--diff` for a new directory", case: '^file: .*"state": "directory"', lines: '^first\.diff\.\w+\.(owner|group|mode|attributes): not there'}
-  - {row: "`file` sets times", case: '^file: .*(ln -s nowhere t.*No such file|(?=.*(_time|touch))(?=.*"follow": (false|"no")).*(ln -s \w+ t"|"state": "link"))', lines: 'status: \w+ for failed|time'}
+  - {row: "`file` sets times", case: '^file: .*(ln -s nowhere t.*No such file|(?=.*(_time|touch))(?=.*"follow": (false|"no")).*(ln -s \w+ t"|"state": "link"))', has: '\./(t|source|dir|nowhere): (\w \d+ \S+ links=\d time=\w+ \S*|size=0)|read time=\w+', lacks: '\./(t|source|dir): \w \d+ \S+ links=\d time=\w+ \S*|read time=\w+', lines: 'status: (ok|changed) for failed|\.diff\.\w+\.[am]time: '}
   - {row: "`--diff` for a link with `mode`", case: '^file: (?=.*"follow": (false|"no")).*(ln -s \w+ t"|"state": "link")', lines: '^\w+\.diff\.(before\.mode: not there for .0777|after\.mode: not there)'}
-  - {row: "`file` makes several directories", case: '^file: (?=.*"state": "directory").*updating modification or access time.*No such file', lines: '^(first|again)'}
+  - {row: "`file` makes several directories", case: '^file: (?=.*"state": "directory").*updating modification or access time.*No such file', leaves: '\./(t|dir)/u/v: directory .*', has: '\./(t|dir)(/u)?: directory .*', lacks: '\./(t|dir)(/u)?: directory .*', lines: '^(first|again) status: (ok|changed) for failed|^again status: ok for changed|^again\.diff'}
 plain:
   - ["echo a > t", {path: $D/t, mode: "0600"}]
   - ["echo a > source", {path: $D/t, src: $D/source, state: link}]

@@ -45,5 +45,5 @@ once:
 left_out:
   race: [651-655]
 documented:
-  - {row: "`get_url` with `mode`", case: '^get_url: .*/same.*"mode"', lines: 'status: changed for ok|host: |^again\.(mode|checksum_)'}
+  - {row: "`get_url` with `mode`", case: '^get_url: .*/same.*"mode"', leaves: '\./t: f 600 root:root links=1 time=1000000000 ', lacks: '\./t: f 644 .*', lines: 'status: changed for ok|^again\.(mode: ''0600''|checksum_\w+: .* for nothing)'}
   - {row: "a failure of `unarchive`", case: '^get_url: .*(is not (writable|readable)|failed to copy|temporary content file)', lines: '^\w+\.[\w-]+: not there for'}

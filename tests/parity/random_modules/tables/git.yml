@@ -95,17 +95,18 @@ cases:
     - {runs: [first], environment: {GIT_SSH: $D/bin/ssh}}
   - [*ssh, {<<: *origin, repo: "host.invalid:$F/origin", accept_newhostkey: true}, {runs: [first], environment: {GIT_SSH_COMMAND: $D/bin/ssh}}]
 documented:
-  - {row: "`git` with `depth`, `refspec` and a tag", case: '^git: (?=.*"depth")(?=.*"refspec").*Failed to checkout v\d', lines: '^(first|again) (status: \w+ for failed|host: )'}
-  - {row: "`git` in check mode, with a changed `repo`", case: '^git: .*git clone -q file://\$F/mirror', lines: '^check host: \[.origin\\t\S+mirror|^first(\.remote_url_changed: True for False| status: changed for ok)'}
+  - {row: "`git` with `depth`, `refspec` and a tag", case: '^git: (?=.*"depth")(?=.*"refspec").*Failed to checkout v\d', like: ['"refspec": [^,}]+, |, "refspec": [^,}]+', '']}
+  - {row: "`git` in check mode, with a changed `repo`", case: '^git: .*git clone -q file://\$F/mirror', unchanged: true, lines: '^first(\.remote_url_changed: True for False| status: changed for ok)'}
   - {row: "`git` with `depth` and a tag", case: '^git: (?=.*"depth")(?=.*"version": "v\d").*NoneType. object has no attribute .startswith', lines: '^again status: ok for failed'}
   - {row: 'a module fails before it runs a program, or runs another one', case: '^git: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
-  - {row: '`git` with a branch that `refspec` creates', case: '^git: .*("version": "pull")', lines: 'status'}
-  - {row: '`git` moves the checkout, and its `archive` is already up to date', case: '^git: .*(archive -o)', lines: 'status'}
-  - {row: '`git` cannot reach a changed `repo`', case: '^git: .*(missing".* after \["clone")', lines: 'host'}
+  - {row: '`git` with a branch that `refspec` creates', case: '^git: .*("version": "pull")', lines: 'status: (ok|changed) for failed'}
+  - {row: '`git` moves the checkout, and its `archive` is already up to date', case: '^git: .*(archive -o)', lines: 'status: changed for ok'}
+  - {row: '`git` cannot reach a changed `repo`', case: '^git: .*(missing".* after \["clone")', unchanged: true}
   - {row: '`--diff` of `git` in check mode, for a commit that is not yet fetched', case: '^git: .*(clone --depth)', lines: '^check\.diff'}
-  - {row: '`git` with a `version` that the remote does not have', case: '^git: .*"version": ("missing"|""|null)', lines: 'host'}
-  - {row: '`git` with a tag that the remote has moved', case: '^git: .*(would clobber)', lines: ''}
-  - {row: '`git` on a detached checkout', case: '^git: .*(rm t/.git/refs/remotes/origin/HEAD|set-url origin /missing)', lines: 'status: \w+ for failed|host: '}
+  - {row: '`git` with a `version` that the remote does not have', case: '^git: .*"version": ("missing"|""|null)', unchanged: true}
+  - {row: '`git` with a tag that the remote has moved', case: '^git: .*(would clobber)', leaves: '\./t/f:1:1', has: '\./t/f: f 644 .*|\d|[0-9a-f]{40}|refs/heads/\w+', lacks: '\./t/f: f 644 .*|\d|[0-9a-f]{40}|refs/heads/\w+|\./t/f:1:3', lines: 'status: changed for failed'}
+  - {row: '`git` on a detached checkout', case: '^git: .*rm t/.git/refs/remotes/origin/HEAD', like: ['; rm t/.git/refs/remotes/origin/HEAD', '']}
+  - {row: '`git` on a detached checkout', case: '^git: .*set-url origin /missing', lines: 'status: ok for failed'}
   - {row: '`git` in check mode, with a full commit', case: '^git: .*not our ref', lines: '^check status: changed for failed'}
 once:
   - ["", {repo: "file://$F/origin", dest: $D/t, umask: "077", accept_newhostkey: true, ssh_opts: -v}]

@@ -23,7 +23,7 @@ cases:
   - [libuser, {name: pg, local: true, gid: 1, non_unique: true}, *fakes]
   - ["libuser; groupadd pg", {name: pg, local: true, state: absent}, *fakes]
 documented:
-  - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^group: .*(can not be used with|already exists with)', lines: ''}
+  - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^group: .*(can not be used with|already exists with)', leaves: 'pg:x:(1|3000|[12]\d{3}):', lines: 'status: (ok|changed) for failed'}
 once:
   - - &busybox |  # as for `user`
       system alpine; aside /usr/sbin/useradd

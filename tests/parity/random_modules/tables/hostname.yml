@@ -24,10 +24,10 @@ cases:
   - ["fake hostnamectl 'exit 1'", {name: new}, &fakes {runs: [first], environment: {PATH: "$D/bin:/usr/sbin:/usr/bin"}}]
   - ["fake hostnamectl 'case $* in *--static\\ set*) exit 1;; esac; exec /usr/bin/hostnamectl \"$@\"'", {name: new}, *fakes]
 documented:
-  - {row: '`hostname` with `use: generic`', case: '^hostname: .*("generic"|Unable to locate HOSTNAME|No such file)', lines: 'status: changed for failed|host: '}
-  - {row: 'an empty `name` of', case: '^hostname: .*"name": (null|"")', lines: 'status: failed for|host: '}
-  - {row: '`hostname` with `use: generic`', case: '^hostname: .*(program hostname |static\\+ status|can only concatenate)', lines: 'status: changed for failed|host: '}
-  - {row: '`hostname` with `use: generic`', case: '^hostname: .*cannot be used on platform', lines: 'status: changed for failed|host: '}
+  - {row: '`hostname` with `use: generic`', case: '^hostname: .*("generic"|Unable to locate HOSTNAME|No such file)', leaves: '/etc/hostname:new', has: 'new', lacks: '(/etc/hostname:)?HOST', lines: 'status: changed for failed'}
+  - {row: 'an empty `name` of', case: '^hostname: .*"name": (null|"")', unchanged: true, lines: 'status: failed for (ok|changed)'}
+  - {row: '`hostname` with `use: generic`', case: '^hostname: .*(program hostname |static\\+ status|can only concatenate)', leaves: '/etc/hostname:new', has: 'new', lacks: '(/etc/hostname:)?HOST', lines: 'status: changed for failed'}
+  - {row: '`hostname` with `use: generic`', case: '^hostname: .*cannot be used on platform', leaves: '/etc/hostname:new', has: 'new', lacks: '(/etc/hostname:)?HOST', lines: 'status: changed for failed'}
 once:
   - ["system unknown", {name: new}]
   - ["program hostname 'exit 1'", {name: new, use: alpine}]

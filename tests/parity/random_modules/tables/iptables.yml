@@ -38,11 +38,11 @@ cases:
   - [tables, {chain: INPUT, policy: DROP, numeric: true}]
   - ["tables; echo rule > rules", {chain: INPUT, flush: true}]
 documented:
-  - {row: '`iptables` with a null condition', case: '^iptables: .*": null', lines: 'status: failed for .*cannot be empty|host: '}
-  - {row: '`iptables` with `chain_management` and a rule for a missing chain', case: '^iptables: .*("jump": "ACCEPT", "chain_management")', lines: ''}
-  - {row: '`iptables` names only a chain, without `chain_management`', case: '^iptables: .*(\{"chain": "NEW"\}|"absent", "numeric")', lines: 'status'}
-  - {row: '`rule` in the result of `iptables`, with an implied `REJECT` or `LOG`', case: '^iptables: .*"(reject_with|log_level)": "\w', lines: 'rule|host'}
-  - {row: '`iptables` with an empty', case: '^iptables: .*"(match_set|src_range|dst_range)": ""', lines: 'status: failed for changed|host: .*size=0.\] for'}
+  - {row: '`iptables` with a null condition', case: '^iptables: .*": null', unchanged: true, lines: 'status: failed for .*cannot be empty'}
+  - {row: '`iptables` with `chain_management` and a rule for a missing chain', case: '^iptables: .*"NEW".*"jump": "ACCEPT", "chain_management": true', leaves: '\./rules:1:iptables filter NEW -p tcp -j ACCEPT', has: '\./(chains|rules): (f 644 root:root links=1 time=now |size=(20|37))|\./chains:1:iptables filter NEW', lacks: '\./(chains|rules): .*', lines: 'status: changed for failed'}
+  - {row: '`iptables` names only a chain, without `chain_management`', case: '^iptables: .*(\{"chain": "NEW"\}|"absent", "numeric")', lines: 'status: (ok|failed) for changed'}
+  - {row: '`rule` in the result of `iptables`, with an implied `REJECT` or `LOG`', case: '^iptables: .*"(reject_with|log_level)": "\w', apart_from: ' -j (REJECT|LOG)'}
+  - {row: '`iptables` with an empty', case: '^iptables: .*"(match_set|src_range|dst_range)": ""', unchanged: true, lines: 'status: failed for changed'}
 once:
   - ["tables; echo iptables filter INPUT -p tcp -j ACCEPT > rules", {<<: *rule, state: absent}]
   - [tables, {chain: NEW, chain_management: true}]

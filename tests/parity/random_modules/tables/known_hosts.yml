@@ -12,10 +12,10 @@ forms:
         - "@cert-authority a.example ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dn"
   - always: {state: [absent]}
 documented:
-  - {row: "`known_hosts` removes a `@cert-authority`", case: '^known_hosts: (?=.*"key": "@).*"absent".* after [^@]*$', lines: 'status: ok for changed|^again\.(diff\.before|size): |host: '}
-  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^known_hosts: .*Failed to write to file', lines: 'status: (ok|changed) for failed|host: '}
-  - {row: "`known_hosts` after a last line", case: '^known_hosts: .*printf ''b\.example', lines: 'diff\.after|size|host: |^again status'}
-  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent', lines: '\.diff\.after: |host: \[\] for \[(''\./t\.old[^'']*''(, )?)+\]$'}
+  - {row: "`known_hosts` removes a `@cert-authority`", case: '^known_hosts: (?=.*"key": "@).*"absent".* after [^@]*$', unchanged: true, lines: 'status: ok for changed|^again\.(diff\.before|size): '}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^known_hosts: .*Failed to write to file', leaves: '\./n/t:1:a\.example ssh-ed25519 \S+', has: '\./n: directory 7\d\d root:root|\./n/t: (f 6\d\d root:root .*|size=91)', lines: 'status: (ok|changed) for failed'}
+  - {row: "`known_hosts` after a last line", case: '^known_hosts: .*printf ''b\.example', leaves: '\./t:2:a\.example ssh-ed25519 \w+', has: '\./t:( size=182|1:b\.example ssh-ed25519 \w+)', lacks: '\./t:( size=\d+|1:b\.example .*a\.example .*)', lines: '\.diff\.after: .*\\na\.example.* for |\.size: 182 |^again status: ok for changed'}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent', lacks: '\./t\.old:.*', lines: '\.diff\.after: '}
 plain:
   - [&one "echo a.example ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dn > t",
      &other {name: a.example, path: $D/t, key: a.example ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFh}]

@@ -27,6 +27,22 @@ forms:
   - always: {state: [absent], line: *lines}
     options: {search_string: ["b=", z]}
   - always: {state: [present], line: *lines, create: [true]}
+  - # line endings in the file and in the options
+    states: &files
+      - - printf 'a=1\r\nb=2\r\nc=3\r\nb=4\r\n' > t
+        - printf 'a=1\r\nb=2\r\nc=3\r\nb=4' > t
+        - printf 'a=1\r\nb=2\nc=3\r\nb=4\n' > t
+        - printf 'a=1\nb=2\nc=3\nb=4\n' > t
+    always: {line: [b=2, d=5, "b=2\r", "d=5\r", "b=2\n", "d=5\r\n"]}
+    options: {regexp: &ends ['^b=', '^b=2$', '2\r?$', '\r$', '2\n'], insertafter: [EOF, '^a', '1$', '1\r$']}
+  - states: *files
+    always: {state: [absent], regexp: *ends}
+  - states: *files
+    always: {regexp: ['^(b)=2', '^(b=.*)$', '^(b)=2\r?$'], line: ['\1', '\1=7', '\1=7\r', '\1=7\r\n'], backrefs: [true]}
+documented:
+  # The lines equal ansible-core's, but for one CR before each LF.
+  - {row: "`lineinfile` or `replace` on a file with CRLF", case: '^lineinfile: .*\\r', apart_from: '\r(?=\n)|\^M$|(?<=size=)\d+'}
+  - {row: "`lineinfile` with a newline or carriage return in `line`", case: '^lineinfile: .*"(line|value)": "[^"\\]*\\[rn]', like: ['("(?:line|value)": "[^"\\]*)(\\r|\\n)+"', '\1"']}
 plain:
   - [&text "printf 'a=1\\nb=2\\nc=3\\n' > t", {path: $D/t, line: b=9}, {where: local}]
   - [*text, {path: $D/t, line: b=9, regexp: ^b}, {where: local}]

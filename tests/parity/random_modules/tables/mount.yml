@@ -49,15 +49,15 @@ cases:
   - ["listed; echo /a none swap sw 0 0 >> fstab", {<<: *tmpfs, src: /a, path: none, state: absent, backup: true}, *once]
   - ["echo /a swap swap sw 0 0 > fstab", {<<: *tmpfs, src: /b, path: swap, fstype: swap, state: present}, *once]
 documented:
-  - {row: "`mount` with `state: absent` cannot unmount", case: '^mount: .*"absent".*Error unmounting', lines: 'host: .*fstab:1:tmpfs /srv/pm'}
+  - {row: "`mount` with `state: absent` cannot unmount", case: '^mount: .*"absent".*Error unmounting', unchanged: true}
   - {row: "`mount` with `state: absent` cannot remove", case: '^mount: .*"absent".*Error rmdir', lines: '^first status: changed for failed'}
-  - {row: "`mount` has unmounted", case: '^mount: .*"sise=1m".* after \["mounted', lines: 'host: \[./srv/pm +tmpfs[^]]*\] for \[\]'}
-  - {row: '`mount` removes an entry that has a comment or only four fields', case: '^mount: .*(absent_from_fstab.*printf)', lines: ''}
-  - {row: '`mount` when the fstab file is missing', case: '^mount: .*(after \[\])', lines: '^check host: \[\] for \[.\./(new/)?fstab: f'}
-  - {row: '`mount` repeats an ephemeral bind mount from another file system', case: '^mount: .*(bind,ro.*already mounted)', lines: '^again status'}
-  - {row: 'two swap entries in `mount`', case: '^mount: .*("path": "swap")', lines: 'host'}
-  - {row: '`mount` with a null or empty', case: '^mount: .*"(opts|dump|passno)": (null|"")', lines: '\.(dump|passno): |status: changed for failed|host: '}
-  - {row: '`mount` without `src`', case: '^mount: .*"(src|fstype|path)": (null|"")', lines: 'host: '}
+  - {row: "`mount` has unmounted", case: '^mount: .*"sise=1m".* after \["mounted', has: '/srv/pm +tmpfs +tmpfs +rw,relatime,size=1024k'}
+  - {row: '`mount` removes an entry that has a comment or only four fields', case: '^mount: .*(absent_from_fstab.*printf)', has: '\./fstab: (f 644 root:root links=1 time=now |size=(0|16))|\./fstabMADE:.*', lacks: '\./fstab:( .*|\d:tmpfs\s/srv/pm\s.*)', lines: 'status: changed for ok'}
+  - {row: '`mount` when the fstab file is missing', case: '^mount: .*(after \[\])', unchanged: true}
+  - {row: '`mount` repeats an ephemeral bind mount from another file system', case: '^mount: .*(bind,ro.*already mounted)', lines: '^again status: (ok|changed) for failed'}
+  - {row: 'two swap entries in `mount`', case: '^mount: .*("path": "swap")', leaves: '\./fstab:1:/a swap swap sw 0 0', has: '\./fstab:( size=46|2:/b swap swap defaults 0 0)', lacks: '\./fstab:( size=26|1:/b .*)'}
+  - {row: '`mount` with a null or empty', case: '^mount: .*"(opts|dump|passno)": (null|"")', like: [', "(opts|dump|passno)": (null|"")', '']}
+  - {row: '`mount` without `src`', case: '^mount: .*"(src|fstype|path)": (null|"")', unchanged: true, has: '\./fstab: f 644 root:root links=1 time=now ', lacks: '\./fstab: f 644 root:root links=1 time=1000000000 '}
 once:
   - [mounted, {<<: *tmpfs, state: unmounted}]
   - ["listed; mkdir /srv/pm; mount --bind /etc/skel /srv/pm", {<<: *tmpfs, state: unmounted}]

@@ -21,6 +21,6 @@ left_out:
   platform: [119]
   dead: [action 35]
 documented:
-  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^patch: .*patch command not found', lines: 'status: (ok|changed) for failed|host: '}
+  - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^patch: .*patch command not found', leaves: '\./f:1:1', has: '\./f: (f 644 root:root links=1 time=now |size=6)', lacks: '\./f:( .*|1:one)', lines: 'status: changed for failed'}
   - {row: "`patch` with a missing local", case: '^patch: (?!.*"(src|patchfile)": "\S)', lines: 'status: failed for ok'}
-  - {row: 'only some hunks', case: '^patch: .* and fails$', lines: 'host: \[\] for \[.\./f\.orig'}
+  - {row: 'only some hunks', case: '^patch: .* and fails$', unchanged: true}

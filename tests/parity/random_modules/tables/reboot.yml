@@ -22,4 +22,4 @@ once:
 left_out:
   dead: [action 204-205, action 288, action 433, action 440]
 documented:
-  - {row: 'an empty `reboot_timeout`', case: '^reboot: .*"(reboot_timeout|post_reboot_delay)": ""', lines: 'host: .*boot:1:1.\] for'}
+  - {row: 'an empty `reboot_timeout`', case: '^reboot: .*"(reboot_timeout|post_reboot_delay)": ""', unchanged: true}

@@ -44,8 +44,8 @@ cases:
   - ["", {name: missing, state: stopped, use: service}, *once]
   - ["", {name: cron, state: started, sleep: 1, pattern: cron, arguments: --now, runlevel: default}, *once]
 documented:
-  - {row: 'an init script''s status is an unknown number', case: '^service: .*''exit 9', lines: ''}
-  - {row: 'an empty `use`', case: '^service: .*"use": ""', lines: 'status: failed for changed|host: '}
+  - {row: 'an init script''s status is an unknown number', case: '^service: .*''exit 9', leaves: '1:<start>', has: ' /run/pv\.on', lacks: '(grep|ls): .*/run/pv\..*No such file or directory', lines: 'status: changed for failed'}
+  - {row: 'an empty `use`', case: '^service: .*"use": ""', unchanged: true, lines: 'status: failed for changed'}
   - {row: '`service` with `use: service` disables', case: '^service: .*"missing", "enabled"', lines: 'status: failed for ok'}
 once:
   - - &upstart |

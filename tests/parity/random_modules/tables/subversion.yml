@@ -23,7 +23,8 @@ cases:
   - ["mkdir $F/t; echo mine > $F/t/f", {<<: *trunk, in_place: true, force: true}]
   - ["mkdir $F/t", {<<: *trunk, export: true}, *once]
 documented:
-  - {row: '`subversion` finds local changes without `force`, or has `in_place` in check mode', case: '^subversion: .*("\$F/t"\} after \["old; echo mine|in_place)', lines: ''}
+  - {row: '`subversion` finds local changes without `force`, or has `in_place` in check mode', case: '^subversion: .*"\$F/t"\} after \["old; echo mine', unchanged: true}
+  - {row: '`subversion` finds local changes without `force`, or has `in_place` in check mode', case: '^subversion: .*"in_place": true', unchanged: true, lines: '^check\.after: not there|^first status: changed for ok'}
   - {row: 'details of rare', case: '^subversion: .*"update": false, "revision"', lines: '\.after: '}
 once:
   - ["mkdir $F/t", {<<: *trunk, export: true, force: true}]

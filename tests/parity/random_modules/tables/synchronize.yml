@@ -59,12 +59,12 @@ once:
 documented:
   - {row: "`synchronize` with `link_dest`", case: '^synchronize: (?=.*"link_dest")', lines: 'status: ok for changed .*total size'}
   - {row: "`synchronize` with `link_dest`", case: '^synchronize: .*"(link_dest|quiet|existing_only)"', lines: 'status: changed for ok'}
-  - {row: "`synchronize` with `link_dest`", case: '^synchronize: .*"quiet"', lines: 'host: .* for .*--quiet'}
-  - {row: "`synchronize` with `delay_updates", case: '^synchronize: .*"delay_updates": (false|"no")', lines: 'skip|size'}
-  - {row: "`synchronize` pulls", case: '^synchronize: .*"pull"', lines: '--no-D'}
-  - {row: '`synchronize` with an empty', case: '^synchronize: .*"(src|dest)": ""', lines: 'status: failed for ok|host: '}
-  - {row: '`synchronize` on a local delegate', case: '^synchronize: .*"where": "local".*"host": "198.18.0.250", "delegate_to": "named"', lines: 'host: .* for .*Port=22 '}
-  - {row: '`synchronize` with `ansible_host`', case: '^synchronize: .*"ansible_host"', lines: 'host: .* for .*:host:/to/'}
+  - {row: "`synchronize` with `link_dest`", case: '^synchronize: .*"quiet"', apart_from: '\./arguments:\d+:--quiet|(?<=arguments:)\d+|(?<=arguments: size=)\d+'}
+  - {row: "`synchronize` with `delay_updates", case: '^synchronize: .*"delay_updates": (false|"no")', lacks: '\./t/skip:.*', lines: '\.(diff\.prepared|stdout_lines): (?!.*skip.* for ).* for .*skip'}
+  - {row: "`synchronize` pulls", case: '^synchronize: .*"pull"', leaves: '\./arguments:\d+:--no-D', has: '\./arguments:( size=\d+|\d+:.*)', lacks: '\./arguments:( size=\d+|\d+:.*)'}
+  - {row: '`synchronize` with an empty', case: '^synchronize: .*"(src|dest)": ""', unchanged: true, lines: 'status: failed for ok'}
+  - {row: '`synchronize` on a local delegate', case: '^synchronize: .*"where": "local".*"host": "198.18.0.250", "delegate_to": "named"', apart_from: '-o Port=22 |(?<=arguments: size=)\d+'}
+  - {row: '`synchronize` with `ansible_host`', case: '^synchronize: .*"ansible_host"', leaves: '\./arguments:\d:(\[::1\]|localhost):/to/', has: '\./arguments:( size=\d+|\d:as root)', lacks: '\./arguments:( size=\d+|\d:as root|\d:host:/to/)'}
 left_out:
   dead: [action 174, action 218]
   version: [action 325]

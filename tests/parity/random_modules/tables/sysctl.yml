@@ -37,6 +37,6 @@ left_out:
   platform: [173, 278, 293-299, 319-332, 315]
   dead: [436, 438, 248-251, 260]
 documented:
-  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^sysctl: .*tcp_sack = 1', lines: 'host: .*tcp_sack = 1.* for .*tcp_sack=1'}
-  - {row: "`sysctl` finds another key twice", case: '^sysctl: (?!.*"(name|key)": " ?net.ipv4.tcp_keepalive_time).*time=1\\+nnet.ipv4.tcp_keepalive_time=7200', lines: 'host: .*keepalive_time[=:]7200'}
+  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^sysctl: .*tcp_sack = 1', leaves: '\./t:1:net\.ipv4\.tcp_sack = 1', has: '\./t: size=54', lacks: '\./t:( size=52|1:net\.ipv4\.tcp_sack=1)'}
+  - {row: "`sysctl` finds another key twice", case: '^sysctl: (?!.*"(name|key)": " ?net.ipv4.tcp_keepalive_time).*time=1\\+nnet.ipv4.tcp_keepalive_time=7200', leaves: '\./t:2:net\.ipv4\.tcp_keepalive_time=7200', has: '\./t:( size=\d+|3:\S+=.*)|\S*keepalive_time\S*7200', lacks: '\./t:( size=\d+|2:\S+=.*)|\S*keepalive_time[=:]1'}
   - {row: "`sysctl` writes its file", case: '^sysctl: .*Failed to reload', lines: '^first\.changed: True for False'}

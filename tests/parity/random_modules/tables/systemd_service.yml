@@ -49,4 +49,4 @@ cases:
   - ["systemctl mask ps", {name: ps, masked: false}, *offline]
   - ["", {name: missing, state: stopped}, *offline]
 documented:
-  - {row: '`systemd_service` stops a unit whose file is invalid', case: '^systemd_service: .*(Error loading unit file)', lines: 'status'}
+  - {row: '`systemd_service` stops a unit whose file is invalid', case: '^systemd_service: .*(Error loading unit file)', lines: 'status: (ok|changed) for failed'}

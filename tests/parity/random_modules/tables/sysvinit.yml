@@ -44,8 +44,9 @@ cases:
   - ["sysv; chkconfig; bin/chkconfig on", {name: pv, enabled: false}, *fakes]
   - ["sysv; chkconfig; bin/chkconfig on", {name: pv, enabled: false, runlevels: [3]}, *fakes]
 documented:
-  - {row: '`sysvinit` with `runlevels`, but without `enabled`', case: '^sysvinit: .*("started", "runlevels")', lines: ''}
-  - {row: '`sysvinit` enables a script without links, or in an unknown runlevel', case: '^sysvinit: .*("runlevels": \[(9\]|2\]\} after \["sysv"\]))', lines: ''}
+  - {row: '`sysvinit` with `runlevels`, but without `enabled`', case: '^sysvinit: .*("started", "runlevels")', leaves: '.* /etc/rc2\.d/S01pv .*', lacks: '.* /etc/rc2\.d/K01pv .*', lines: '\.status\.enabled\.'}
+  - {row: '`sysvinit` enables a script without links, or in an unknown runlevel', case: '^sysvinit: .*"runlevels": \[9\]', lines: 'status: failed for changed'}
+  - {row: '`sysvinit` enables a script without links, or in an unknown runlevel', case: '^sysvinit: .*"runlevels": \[2\]\} after \["sysv"\]', leaves: '.* /etc/rc2\.d/S01pv .*', has: '/etc/rc1\.d/K01pv .*', lacks: 'ls: cannot access ./etc/rc.*', lines: '\.status\.enabled\.(rc: 0|stderr: '''') '}
 once:
   - ["running; aside /usr/sbin/service", *started]
   - ["sysv; aside /etc/init.d/iptables; install $F/script /etc/init.d/iptables; echo 'echo policy ACCEPT; exit 0' > status", {name: iptables, state: stopped}]

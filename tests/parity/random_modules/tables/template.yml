@@ -18,7 +18,7 @@ forms:
   - always: {variable_start_string: ["[["], variable_end_string: ["]]"]}
   - always: {block_start_string: ["<%"], block_end_string: ["%>"], comment_start_string: ["(#"], comment_end_string: ["#)"]}
 documented:
-  - {row: '`newline_sequence` for a template without', case: '^template: .*("\$D/s"|plain\.j2).*"newline_sequence": "\\+r', lines: 'host: |diff|checksum|md5sum|size|status: (ok for changed|changed for ok)'}
+  - {row: '`newline_sequence` for a template without', case: '^template: .*("\$D/s"|plain\.j2).*"newline_sequence": "\\+r', apart_from: '\r(?=\n)|\^M$|(?<=size=)\d+', lines: '\.(checksum|md5sum|size): |status: (ok for changed|changed for ok)'}
   - {row: "`--diff` for content that is not UTF-8", case: '^template: .*latin-1', lines: '\.diff\[0\]\.\w+: .*\\xe9.* for .*\\udce9'}
 plain:
   - ["echo old > t", {src: $F/plain.j2, dest: $D/t}, {where: local}]

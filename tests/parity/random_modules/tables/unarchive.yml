@@ -25,16 +25,16 @@ forms:
   - always: {src: [$F/a.tar, $F/no.tar, $F/missing.tar, $HTTP/a.tar.gz], copy: [false], dest: [$D/t, $D/t, $D/missing]}
     options: {remote_src: []}
 documented:
-  - {row: "`unarchive` of a zip with backslashes", case: '^unarchive: .*(LC_ALL=C zip|chr\(92\))', lines: 'status: \w+ for failed'}
+  - {row: "`unarchive` of a zip with backslashes", case: '^unarchive: .*(LC_ALL=C zip|chr\(92\))', lines: 'status: (ok|changed) for failed'}
   - {row: "a failure of `unarchive`", case: '^unarchive: .*failed to unpack', lines: '^\w+\.[\w-]+: not there for'}
-  - {row: "`unarchive` fails", case: '^unarchive: .*(failed to unpack|failed to look up|"nonsense")', lines: 'host: .*time=1000000000|\.(path|mode|size|state): '}
+  - {row: "`unarchive` fails", case: '^unarchive: .*(failed to unpack|failed to look up|"nonsense")', unchanged: true, lines: '\.(path|mode|size|state): '}
   - {row: "`unarchive` of some zip files", case: '^unarchive: .*\.zip.*(4242|ZipInfo|"-j")', lines: '^again status: ok for changed'}
   - {row: "details of rare", case: '^unarchive: .*("nosuch"\]|"PATH")', lines: '\.(handler|extract_results\.err): '}
-  - {row: "an archive member would land outside", case: '^unarchive: .*tar cPf', lines: '^first (status: failed for changed|host: )'}
-  - {row: "options that ansible-core refuses", case: '^unarchive: .*mutually exclusive: .{2,3}copy', lines: 'status: (ok|changed) for failed|host: '}
-  - {row: "`at`, or `unarchive` of a tar file, in check mode", case: '^unarchive: ', lines: '^check status: \w+ for skipped'}
-  - {row: "`unarchive` of a zip with `extra_opts", case: '^unarchive: .*"-j".*accessing exploded file', lines: '^(first|again) (status: \w+ for failed|host: )'}
-  - {row: '`unarchive` of a zip without a working', case: '^unarchive: .*> bin/unzip', lines: 'status: changed for failed|host: '}
+  - {row: "an archive member would land outside", case: '^unarchive: .*tar cPf', unchanged: true, lines: '^first status: failed for changed'}
+  - {row: "options that ansible-core refuses", case: '^unarchive: .*mutually exclusive: .{2,3}copy', like: ['"copy": [^,}]+, |, "copy": [^,}]+', '']}
+  - {row: "`at`, or `unarchive` of a tar file, in check mode", case: '^unarchive: ', lines: '^check status: (ok|changed|failed) for skipped'}
+  - {row: "`unarchive` of a zip with `extra_opts", case: '^unarchive: .*"-j".*accessing exploded file', has: '\./t/(a|l|b\.txt|top\.txt): [fl] .*', lacks: '\./t/(a|l|b\.txt|top\.txt): [fl] .*', lines: '^(first|again) status: (ok|changed) for failed'}
+  - {row: '`unarchive` of a zip without a working', case: '^unarchive: .*> bin/unzip', leaves: '\./t/top\.txt:1:top', has: '\./t/(app|top\.txt)[/:].*', lines: 'status: changed for failed'}
 plain:
   - ["mkdir t", {src: packed.tar, dest: $D/t}]
 cases:

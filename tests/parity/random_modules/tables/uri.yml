@@ -30,7 +30,7 @@ documented:
   - {row: "`uri` with `src`", case: '^uri: .*/echo".*"src"', lines: '^\w+\.content: (.*)("Content-Length": "\d+", )(.*)(.*) for \1\3\2\4$'}
   - {row: "a failure of `unarchive`", case: '^uri: .*(form_urlencoded|Unable to open source|failed to copy)', lines: '^\w+\.[\w-]+: not there for'}
   - {row: "options that ansible-core refuses", case: '^uri: .*cannot be type int', lines: 'status: ok for failed'}
-  - {row: 'an empty `http_agent`', case: '^uri: .*"http_agent": (null|"")', lines: 'content_length|User-Agent'}
+  - {row: 'an empty `http_agent`', case: '^uri: .*"http_agent": (null|"")', lines: '\.content_length: |\.content: .*"User-Agent": "".* for '}
 plain:
   - ["", {url: $HTTP/echo}, {where: local}]
 once:

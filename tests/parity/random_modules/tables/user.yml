@@ -112,13 +112,15 @@ cases:
     - {name: pu}
   - [[&old "useradd -m -G audio -c Old -p '$6$salt$old' pu", *busybox], {name: pu, uid: 4700, group: users, groups: [games], comment: New, shell: /bin/odd, password_lock: true}]
 documented:
-  - {row: '`user` fails to make an account or its SSH key', case: '^user: .*(a/b", "uid": 1|"ssh_key_bits": 5)', lines: 'host'}
-  - {row: 'the parent of the `home` of a new `user` is missing', case: '^user: .*(/home/pu2/a/b)', lines: 'stderr|/link l'}
-  - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^user: .*(can not be used with|Failed to create ssh directory)', lines: ''}
+  - {row: '`user` fails to make an account or its SSH key', case: '^user: .*(a/b", "uid": 1|"ssh_key_bits": 5)', unchanged: true}
+  - {row: 'the parent of the `home` of a new `user` is missing', case: '^user: .*(/home/pu2/a/b)', has: '/home/pu2/a/b/link l 777 pu:pu', lacks: '/home/pu2/a/b/link l 777 root:root', lines: '\.stderr(_lines)?: not there'}
+  - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^user: .*can not be used with', like: ['"local": true, ', '']}
+  - {row: '`user` or `group` with `local: true` and `umask`, a range of ids or `non_unique`; `user` with several missing parents of `ssh_key_file`', case: '^user: .*Failed to create ssh directory', leaves: '/home/pu/a/b/key f 600 pu:pu', has: '/home/pu/a(/b)? d 700 pu:pu|/home/pu/a/b/key\.pub f 644 pu:pu', lines: 'status: changed for failed'}
   - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser)', lines: '\.std(out|err)'}
-  - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser.*-a flag)', lines: ''}
-  - {row: '`user` with BusyBox, and `expires`', case: '^user: .*("expires"|"groups": \[\]).*system alpine', lines: 'status: changed for ok|host: '}
-  - {row: '`user` with BusyBox, and a colon', case: '^user: .*("a:b"|"move_home")(?!.*ln -s useradd).*system alpine', lines: 'status: failed for changed|host: '}
+  - {row: '`user` with `local: true` changes an account', case: '^user: .*(libuser.*-a flag)', leaves: 'uid=.*\(audio\),\d+\(games\)', has: 'pu:!:0:99999:7:::', lacks: 'pu:!:0:99999:7::\d+:|uid=.*\(audio\)', lines: 'status: (ok|changed) for failed'}
+  - {row: '`user` with BusyBox, and `expires`', case: '^user: .*"expires".*system alpine', leaves: 'pu:\S+:0:99999:7::21915:', lacks: 'pu:\S+:0:99999:7:::', lines: 'status: changed for ok'}
+  - {row: '`user` with BusyBox, and `expires`', case: '^user: .*"groups": \[\].*system alpine', leaves: 'pu:x:\d+:\d+::/home/pu:/bin/sh', has: 'uid=.* groups=\d+\(pu\)', lacks: 'pu:x:\d+:\d+:Old:.*|uid=.*\(audio\)', lines: 'status: changed for ok'}
+  - {row: '`user` with BusyBox, and a colon', case: '^user: .*("a:b"|"move_home")(?!.*ln -s useradd).*system alpine', unchanged: true, lines: 'status: failed for changed'}
 once:
   - ["", {name: pu, comment: New, expires: 1893456000, password: "*"}]
   - ["groupadd pu", {name: pu}]

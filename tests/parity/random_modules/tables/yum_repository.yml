@@ -38,7 +38,7 @@ cases:
   - ["echo nonsense > epel.repo", *epel, *once]
   - ["", {<<: *epel, reposdir: $D/missing}, *once]
 documented:
-  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^yum_repository: .*name=O\\', lines: 'host: .*:name=O.* for .*:name = O'}
+  - {row: "`sysctl`, `authorized_key` or `yum_repository` edits", case: '^yum_repository: .*name=O\\', leaves: '\./epel\.repo:\d:name=O', has: '\./epel\.repo: size=\d+', lacks: '\./epel\.repo:( size=\d+|\d:name = O)'}
   - {row: 'a module fails before it runs a program, or runs another one', case: '^yum_repository: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
-  - {row: 'a required module option is null', case: '^yum_repository: .*"name": null', lines: 'status: failed for changed|host: \[\] for'}
-  - {row: 'an empty `file` of', case: '^yum_repository: .*"file": ""', lines: 'status: failed for changed|host: \[\] for'}
+  - {row: 'a required module option is null', case: '^yum_repository: .*"name": null', unchanged: true, lines: 'status: failed for changed'}
+  - {row: 'an empty `file` of', case: '^yum_repository: .*"file": ""', unchanged: true, lines: 'status: failed for changed'}
