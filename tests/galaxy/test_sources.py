@@ -78,9 +78,41 @@ def test_no_link_of_a_repository_leads_to_the_files_of_this_machine(project, is_
     (directory.parent / "shared").mkdir()
     (directory.parent / "shared/key").symlink_to(secret)
     (directory / "files").symlink_to("../shared" if is_nested else secret)
-    said, installed = install(project, directory, "git", code=1)
-    assert "files" in said
-    assert not installed.exists()
+    said, installed = install(project, directory, "git")
+    assert f"{'files/key' if is_nested else 'files'} is a link whose target is missing or outside" in said
+    assert not [path for path in installed.rglob("*") if path.is_symlink() or path.name in ("key", "secret")]
+    assert not (installed / "files").is_file()
+
+
+@from_both
+@pytest.mark.parametrize("keys", [{}, {"manifest": None}], ids=["plain", "manifest"])
+def test_a_collection_is_installed_without_its_stray_links(project, origin, keys):
+    directory = source(project, **keys)
+    targets = {"above": "../../..", "absolute": project.root, "broken": "gone", "loop": "loop"}
+    for name, target in targets.items():
+        (directory / "roles" / name).symlink_to(target)
+    (directory / "roles/alias").symlink_to("web")
+    said, installed = install(project, directory, origin)
+    project.uninstall()
+    said_with_lock = project("-r", "requirements.yml", "--frozen")
+    assert sorted(path.name for path in (installed / "roles").iterdir()) == ["alias", "web"]
+    for name in targets:
+        warning = f"warning: acme.shop: roles/{name} is a link"
+        assert said.count(warning) == said_with_lock.count(warning) == 1
+
+
+def test_the_metadata_of_a_repository_is_not_read_through_a_link_that_leads_outside(project):
+    directory = source(project)
+    outside = (directory / "galaxy.yml").rename(project.root / "galaxy.yml")
+    (directory / "galaxy.yml").symlink_to(outside)
+    assert "the link shop/galaxy.yml leads out of" in install(project, directory, "git", code=1)[0]
+
+
+@pytest.mark.parametrize(("target", "code"), [("../..", 0), ("gone", 1)])
+def test_a_build_omits_an_outside_directory_but_fails_on_a_broken_link(project, target, code):
+    directory = source(project)
+    (directory / "link").symlink_to(target)
+    assert "link is a link whose target" in project("build", str(directory), code=code)
 
 
 def test_a_file_that_git_lfs_has_not_fetched_is_refused(project):

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import re
 import tempfile
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -130,10 +132,11 @@ class CollectionFetcher:
             )
         collections: list[StagedContent] = []
         for root in _find_roots(top, requirement):
-            if not root.resolve().is_relative_to(clone.resolve()):
-                message = f"the link {root.relative_to(clone)} leads out of {requirement.location}"
-                raise ContentError.of("bad-url", message, requirement.origin)
-            copy_outer_links(root, root, within=clone)
+            for path in root, root / GALAXY, root / MANIFEST:
+                if not Path(os.path.realpath(path)).is_relative_to(clone.resolve()):
+                    message = f"the link {path.relative_to(clone)} leads out of {requirement.location}"
+                    raise ContentError.of("bad-url", message, requirement.origin)
+            copy_outer_links(root, root, within=clone, warn=self._context.warn)
             built = self._build(root, source, locked, is_local=False)
             refuse_lfs_pointers(built.directory, built.locked.name)
             collections.append(built)
@@ -145,14 +148,17 @@ class CollectionFetcher:
         A lock from 0.1.0 has the hash of a build that ignored `manifest` directives, so that build is tried first.
         """
         hashes = {digest for entry in locked if entry.commit for digest in entry.hashes}
+        pack = partial(pack_collection, root, is_local=is_local, for_install=True)
         if hashes:
+            warnings: list[str] = []  # shown only if this build is the one that is used
             with suppress(ContentError):
-                whole = self._unpack_and_verify(
-                    pack_collection(root, self._new_path("built"), directives=False, is_local=is_local), source
-                )
+                archive = pack(self._new_path("built"), warn=warnings.append, directives=False)
+                whole = self._unpack_and_verify(archive, source)
                 if whole.locked.content_hash in hashes:
+                    for warning in warnings:
+                        self._context.warn(warning)
                     return whole
-        return self._unpack_and_verify(pack_collection(root, self._new_path("built"), is_local=is_local), source)
+        return self._unpack_and_verify(pack(self._new_path("built"), warn=self._context.warn), source)
 
     def _unpack_and_verify(self, archive: Path, source: str) -> StagedContent:
         directory = self._new_path("unpacked")

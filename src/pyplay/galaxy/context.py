@@ -132,10 +132,14 @@ class FetchContext:
         """Print a progress message."""
         self.watcher.print_line(line)
 
+    def warn(self, message: str) -> None:
+        """Print a warning."""
+        self.print_line(f"warning: {message}")
+
     def warn_if_edited(self, entry: LockEntry, installed_hash: str) -> None:
         """Warn if the installed files do not match `entry`, which is about to be written to the lock file."""
         if installed_hash not in entry.hashes:
-            self.print_line(f"warning: the installed {entry} differs from its source; only --force will replace it")
+            self.warn(f"the installed {entry} differs from its source; only --force will replace it")
 
     def source_of(self, requirement: Requirement) -> str:
         """Return the location of `requirement` in the form used in the lock.

@@ -16,10 +16,11 @@ from distlib.manifest import Manifest  # pyright: ignore[reportMissingTypeStubs]
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
+from pyplay.galaxy.checkouts import is_stray_link
 from pyplay.galaxy.errors import ContentError
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterator, Mapping
 
 _YAML = "**.yml **.yaml"
 _DOCUMENTED_PLUGINS = (
@@ -43,17 +44,31 @@ _HELP = "write `manifest: {directives: [recursive-exclude tests **]}`; the other
 def selected_paths(directory: Path, metadata: Mapping[str, Any]) -> set[str]:
     """Return the files to pack and their directories, relative to `directory`. Raises ContentError.
 
-    `metadata` is the content of `galaxy.yml`.
+    `metadata` is the content of `galaxy.yml`. Links to outside directories and broken links are always among them, so
+    that the caller reports them.
     """
     logging.getLogger("distlib.manifest").setLevel(logging.ERROR)  # most default directives match nothing
     manifest: Any = Manifest(str(directory))
+    files = list(_files(Path(manifest.base), directory, ()))
+    manifest.allfiles = [str(path) for path in files]  # distlib's own search follows every link
     for directive in _directives(metadata):
         try:
             manifest.process_directive(directive)
         except (DistlibException, re.error) as error:
             message = f"invalid manifest directive '{directive}': {error}"
             raise ContentError.of("bad-collection", message, origin_of(directive), help=_HELP) from error
-    return {Path(path).relative_to(manifest.base).as_posix() for path in manifest.sorted(wantdirs=True)}
+    unusable = [path for path in files if not path.is_file()]
+    paths = (*manifest.sorted(wantdirs=True), *filter(Path.is_symlink, unusable))
+    return {Path(path).relative_to(manifest.base).as_posix() for path in paths}
+
+
+def _files(directory: Path, top: Path, above: tuple[Path, ...]) -> Iterator[Path]:
+    """Yield the files and stray links below `directory`. Follow links within `top`, but not their cycles."""
+    for path in directory.iterdir():
+        if is_stray_link(path, top) or path.is_file():
+            yield path
+        elif path.is_dir() and path.resolve() not in above:
+            yield from _files(path, top, (*above, directory.resolve()))
 
 
 def _directives(metadata: Mapping[str, Any]) -> list[str]:

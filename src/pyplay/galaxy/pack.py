@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
+from pyplay.galaxy.checkouts import is_stray_link
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, list_files, read_collection, sha256_of
 
@@ -31,18 +32,31 @@ _TEXT_KEYS = ("description", "license_file", "repository", "documentation", "hom
 
 
 def pack_collection(
-    directory: Path, output: Path, *, force: bool = False, directives: bool = True, is_local: bool = True
+    directory: Path,
+    output: Path,
+    *,
+    warn: Callable[[str], None] = lambda _message: None,
+    force: bool = False,
+    directives: bool = True,
+    is_local: bool = True,
+    for_install: bool = False,
 ) -> Path:
     """Write the archive of the collection in `directory` into the directory `output`; return the archive's path.
 
-    If `directives` is false, `manifest` in `galaxy.yml` is ignored. A link may lead to a file outside only if the
-    directory `is_local`: the user's own, and no clone.
+    If `directives` is false, `manifest` in `galaxy.yml` is ignored. A link that leads outside is omitted, and `warn` is
+    told. Only if the directory `is_local` (the user's own, and no clone) is a file outside copied instead. As in
+    ansible-galaxy, a broken link is an error unless the archive is `for_install`.
     """
     info = read_collection(directory)
     target = output / f"{info.name.replace('.', '-')}-{info.version}.tar.gz"
     if target.exists() and not force:
         raise ContentError.of("file-exists", f"{target} already exists", help="use --force to replace it")
-    files = _entries(directory, _ignore_test(directory, info, directives=directives), is_local=is_local)
+    files, omitted = _entries(directory, _ignore_test(directory, info, directives=directives), is_local=is_local)
+    for name in omitted:
+        message = f"{name} is a link whose target is missing or outside the collection"
+        if not for_install and not os.path.exists(directory / name):  # noqa: PTH110  # never raises
+            raise ContentError.of("bad-collection", message, help="replace it with a copy, or add it to build_ignore")
+        warn(f"{info.name}: {message}, so it is omitted")
     if all(entry["ftype"] == "dir" for entry in files) and _has_content(directory):
         message = f"{directory / GALAXY} leaves out every file of {info.name}"
         raise ContentError.of("bad-collection", message, help="correct its `build_ignore` or `manifest`")
@@ -127,31 +141,30 @@ def _has_content(directory: Path) -> bool:
     return any(not _is_ignored(name, [*_IGNORED, GALAXY, MANIFEST, FILES]) for name in names)
 
 
-def _entries(directory: Path, is_ignored: Callable[[str], bool], *, is_local: bool) -> list[dict[str, Any]]:
+def _entries(
+    directory: Path, is_ignored: Callable[[str], bool], *, is_local: bool
+) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return the entries of FILES.json, and the names of the links that cannot be packed."""
     entries: list[dict[str, Any]] = []
+    omitted: list[str] = []
     for parent, directories, files in os.walk(directory):
         relative = Path(parent).relative_to(directory)
         directories[:] = sorted(name for name in directories if not is_ignored((relative / name).as_posix()))
-        for name in directories:
-            _check_inside(Path(parent, name), directory)
-            entries.append({"name": (relative / name).as_posix(), **_DIRECTORY_ENTRY})
-        for name in sorted(files):
-            path = Path(parent, name)
-            if is_ignored((relative / name).as_posix()):
+        for child in (*directories, *files):
+            path, name = Path(parent, child), (relative / child).as_posix()
+            if is_ignored(name):
                 continue
-            if not (is_local and path.is_file()):
-                _check_inside(path, directory)
-            entries.append(
-                {"name": (relative / name).as_posix(), "ftype": "file", "chksum_type": "sha256",
-                 "chksum_sha256": sha256_of(path), "format": 1}
-            )  # fmt: skip
-    return sorted(entries, key=lambda entry: entry["name"])
-
-
-def _check_inside(path: Path, directory: Path) -> None:
-    if path.is_symlink() and not (path.exists() and path.resolve().is_relative_to(directory.resolve())):
-        message = f"{path.relative_to(directory)} is a link whose target is missing or outside the collection"
-        raise ContentError.of("bad-collection", message, help="replace it with a copy, or add it to build_ignore")
+            is_copied = is_local and os.path.isfile(path)  # noqa: PTH113  # never raises
+            if not is_copied and is_stray_link(path, directory):
+                omitted.append(name)
+            elif child in directories:
+                entries.append({"name": name, **_DIRECTORY_ENTRY})
+            else:
+                entries.append(
+                    {"name": name, "ftype": "file", "chksum_type": "sha256", "chksum_sha256": sha256_of(path),
+                     "format": 1}
+                )  # fmt: skip
+    return sorted(entries, key=lambda entry: entry["name"]), sorted(omitted)
 
 
 def _is_ignored(name: str, patterns: list[str]) -> bool:

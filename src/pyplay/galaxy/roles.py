@@ -151,13 +151,13 @@ class RoleSelector:
             commit, depth = self._context.clone(requirement, locked.commit if locked else "", directory)
             version, source = version or commit, source + COMMIT_SEPARATOR + commit
             root = role_root(directory)
-            copy_outer_links(root, root, within=directory)
+            copy_outer_links(root, root, within=directory, warn=self._context.warn)
             refuse_lfs_pointers(root, requirement.name)
         elif requirement.type is SourceType.DIR:
             shutil.copytree(
                 requirement.location, directory, symlinks=True, ignore=shutil.ignore_patterns(".git", ".hg")
             )
-            copy_outer_links(directory, Path(requirement.location), within=Path("/"))
+            copy_outer_links(directory, Path(requirement.location), within=Path("/"), warn=self._context.warn)
         else:
             stored = (
                 self._context.find_stored(ContentKind.ROLE, requirement.name, version)

@@ -18,7 +18,7 @@ import yaml
 from pyplay.base.dataclass import replace
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools.install_options import FORCE, current_environment, operations_of, print_line, print_warning
+from pyplay.cli.tools.install_options import FORCE, current_environment, operations_of, print_line, print_warning, warn
 from pyplay.galaxy import installed
 from pyplay.galaxy.collections import CollectionSelector
 from pyplay.galaxy.errors import ContentError, UnknownCollectionError
@@ -368,7 +368,7 @@ def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_fla
     """Pack collections."""
     for directory in directories or (".",):
         root = Path(directory).absolute()
-        archive = pack_collection(root, Path(output_path).absolute(), force=force)
+        archive = pack_collection(root, Path(output_path).absolute(), warn=warn, force=force)
         print_line(f"Created collection for {read_collection(root).name} at {archive}")
     return 0
 

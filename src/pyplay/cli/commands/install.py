@@ -21,6 +21,7 @@ from pyplay.cli.tools.install_options import (
     print_error,
     print_line,
     read_sets,
+    warn,
 )
 from pyplay.galaxy import installed
 from pyplay.galaxy.context import InstallOptions
@@ -187,6 +188,6 @@ def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
 @click.argument("directory", default=".", metavar="[DIRECTORY]")
 def build(directory: str, *, output_path: str, force: bool, **_flags: Any) -> int:
     """Pack the collection in DIRECTORY into a reproducible archive."""
-    archive = pack_collection(Path(directory).absolute(), Path(output_path).absolute(), force=force)
+    archive = pack_collection(Path(directory).absolute(), Path(output_path).absolute(), warn=warn, force=force)
     sys.stdout.write(f"{archive}\n")
     return 0

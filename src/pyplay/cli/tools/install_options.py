@@ -73,6 +73,11 @@ def print_error(line: str) -> None:
     click.echo(escape(line), err=True)
 
 
+def warn(message: str) -> None:
+    """Print a warning that has no location to standard error."""
+    print_error(f"warning: {message}")
+
+
 def print_warning(warning: Diagnostic) -> None:
     """Print a warning about a requirements file to standard error."""
     click.echo(render_text(warning), err=True)
