@@ -94,7 +94,7 @@ class _TreeReader:
     def section(self, parts: Mapping[str, Any], key: str, group: str) -> Mapping[str, Any]:
         """Return the `hosts`, `vars` or `children` of a group as a mapping. A single name becomes `{name: None}`."""
         value = parts.get(key)
-        if value is None:
+        if value in (None, ""):
             return {}
         entries = as_mapping(value)
         if entries is not None:
@@ -123,7 +123,7 @@ class _TreeReader:
     def host_vars(self, host: str, values: object, origin: Origin) -> Variables:
         """Return the variables of a host."""
         mapping = as_mapping(values)
-        if values is None or mapping is not None:
+        if not values or mapping is not None:
             return mapping or {}
         message = f"the variables of host '{host}' are not a mapping"
         raise InventoryError([Diagnostic("inventory-tree", message, origin_of(values) or origin)])

@@ -109,7 +109,7 @@ def _word_spans(text: str) -> list[tuple[int, int]]:
 
 def _merge_args(options: SourceMap) -> None:
     """Move the options under `args` in `action: {module: …, args: {…}}` up one level, unless already set there."""
-    inner = options.get("args")
+    inner: Any = {} if options.get("args") in ("", []) else options.get("args")
     if not is_map(inner):
         return
     del options["args"]

@@ -43,6 +43,8 @@ class StaticImports:
         which the tasks inherit.
         """
         self._check_keywords(raw, use)
+        if use.args.get("apply") == {}:
+            del use.args["apply"]
         inner = context.inherit(values, values.get("vars"))
         if short == "import_role":
             return self._expand_role(raw, use, values, inner)
@@ -82,7 +84,7 @@ class StaticImports:
             if (tasks := self.workspace.read(path)) is None:
                 hint = "write [] in it if it is meant to have no tasks"
                 self.workspace.warn("empty-import", f"the imported file {name} is empty", origin, hint=hint)
-            return self.parse_list(tasks, inner, path, None)
+            return self.parse_list(tasks or None, inner, path, None)
         return []
 
     def _expand_role(

@@ -102,6 +102,7 @@ class Keyword:
             - "usual": the normal handling for the type applies (see `fields.read_field`).
             - "dropped": the value is ignored with a warning.
             - "fatal": it is an error, even if the task would be skipped.
+        unset: The empty values that count as if the keyword were not written, besides null.
         allows: The shortcuts that remain safe in a task that sets the keyword.
         harmless: A test on the value. If it passes, loop items may be sent ahead, regardless of `allows`.
     """
@@ -122,6 +123,7 @@ class Keyword:
     task_only: bool = False
     needs_playbook: bool = False
     bad_value: Literal["usual", "dropped", "fatal"] = "usual"
+    unset: tuple[Any, ...] = ()
     allows: frozenset[Shortcut] = frozenset()
     harmless: Callable[[Any], bool] = _never
 
@@ -130,9 +132,21 @@ class Keyword:
         """The attribute of `Task` or `Play` that holds the keyword's value."""
         return self.attribute or self.name
 
+    @property
+    def is_cancelled_if_unset(self) -> bool:
+        """Whether the keyword without a value cancels the inherited one (observed with ansible-core 2.22).
+
+        ansible-core does that for `no_log`, too, and so shows what the block was meant to hide.
+        """
+        return self.inherited and not self.adds and self.name != "no_log"
+
+    def is_set(self, value: Any) -> bool:
+        """Whether `value` sets the keyword."""
+        return value is not None and value not in self.unset
+
 
 TABLE: tuple[Keyword, ...] = (
-    Keyword("action", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
+    Keyword("action", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True, unset=({},),
             doc="The module to run with its arguments, in the long form."),
     Keyword("any_errors_fatal", Takes.BOOL, COMMON, When.TASK, inherited=True, allows=_ALL,
             doc="A failure on one host ends the play on all hosts."),
@@ -161,7 +175,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="Collections searched for short names."),
     Keyword("connection", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="How the host is reached: ssh, local, …"),
-    Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_ALL,
+    Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_ALL, unset=("", False),
             doc="When the debugger starts: always, never, on_failed, on_unreachable, on_skipped."),
     Keyword("delay", Takes.NUMBER, BLOCKS | TASKS, When.ITEM, allows=_ALL,
             doc="Seconds between retries of `until`."),
@@ -210,12 +224,12 @@ TABLE: tuple[Keyword, ...] = (
             doc="Default arguments of modules."),
     Keyword("moved", Takes.ANY, PLAYS, When.NEVER,
             doc="Renames hosts, stacks, addresses and keys in the ledger. Not in Ansible."),
-    Keyword("name", Takes.TEXT, COMMON, When.TASK, on_include=True, on_import=True, allows=_ALL,
+    Keyword("name", Takes.TEXT, COMMON, When.TASK, on_include=True, on_import=True, allows=_ALL, unset=("",),
             doc="The name shown in the output."),
     Keyword("no_log", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
             doc="Hide arguments and results from all output."),
     Keyword("notify", Takes.TEXTS, BLOCKS | TASKS, When.RESULT, inherited=True, allows=_ALL,
-            needs_playbook=True, task_only=True,
+            needs_playbook=True, task_only=True, unset=({},),
             doc="Handlers to run if the task changes something."),
     Keyword("order", Takes.TEXT, PLAYS, When.PLAY,
             doc="Order of the hosts: inventory, sorted, reverse_sorted, reverse_inventory, shuffle."),

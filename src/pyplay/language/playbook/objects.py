@@ -42,8 +42,8 @@ def read_keywords(
 ) -> dict[str, Any]:
     """Return the keywords of the YAML mapping `raw` by name, converted to the form that the model stores.
 
-    Keys without a value and keys that are not keywords of `kind` are ignored. Lists of tasks and roles are returned
-    unparsed. Errors are recorded in `workspace`.
+    Keys that are not keywords of `kind` are ignored. So are keys without a value, except that None cancels an inherited
+    value. Lists of tasks and roles are returned unparsed. Errors are recorded in `workspace`.
 
     Templates in tags are rendered with the variables that are available in `context` at parse time. If `tags_later` is
     true, they are left unrendered.
@@ -55,7 +55,11 @@ def read_keywords(
         row = table.get(synonyms.get(key, key))
         if row is not None and key in _OWN_KEYWORDS:
             workspace.own_keywords.append((row.name, raw.key_origins.get(key)))
-        if row is None or value is None:
+        if row is None:
+            continue
+        if not row.is_set(value):
+            if row.is_cancelled_if_unset and kind != keywords.PLAY:
+                values[row.name] = None
             continue
         if row.takes in _NESTED_TYPES:
             values[row.name] = value

@@ -52,7 +52,7 @@ class HandlerParser:
         workspace, imports, file = self._tasks.workspace, self._tasks.imports, context.file
         templated_before = imports.templated_count
         with workspace.recording_errors():
-            block = Block(tasks=self._tasks.parse_list(workspace.read(file), context, file, None), role=role)
+            block = Block(tasks=self._tasks.parse_list(workspace.read_role_file(file), context, file, None), role=role)
             role.handlers.append(block)
             has_fixed_names = all(task.name and not is_template(task.name) for task in tasks_of([block]))
             if has_fixed_names and imports.templated_count == templated_before:

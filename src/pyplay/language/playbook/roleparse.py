@@ -267,7 +267,7 @@ class RoleParser:
         meta: dict[str, Any] = {}
         with self.workspace.recording_errors():
             if file := role_file(self.workspace, path, "meta", "main"):
-                raw = self.workspace.read(file)
+                raw = self.workspace.read_role_file(file)
                 if is_map(raw):
                     meta.update(raw)
                 elif raw is not None:
@@ -275,7 +275,7 @@ class RoleParser:
                         "bad-meta", f"a role's meta must be a mapping, not {describe(raw)}", origin_of(raw)
                     )
             if file := role_file(self.workspace, path, "meta", "argument_specs"):
-                raw = self.workspace.read(file)
+                raw = self.workspace.read_role_file(file)
                 if is_map(raw):
                     meta["argument_specs"] = raw.get("argument_specs") or {}
             self._check_specs(meta.get("argument_specs"))
@@ -283,11 +283,11 @@ class RoleParser:
 
     def _check_specs(self, specs: Any) -> None:
         """Record an error unless `specs` maps entry points to specifications."""
-        if specs is not None and not is_map(specs):
+        if specs and not is_map(specs):
             message = f"'argument_specs' must be a mapping of entry points, not {describe(specs)}"
             self.workspace.error("bad-meta", message, origin_of(specs), hint="write 'main: {options: …}' below it")
         for entry, spec in specs.items() if is_map(specs) else ():
-            if spec is not None and not is_map(spec):
+            if spec and not is_map(spec):
                 message = f"the specification of '{entry}' must be a mapping, not {describe(spec)}"
                 self.workspace.error("bad-meta", message, origin_of(spec), hint="write 'options: …' below it")
 
@@ -306,7 +306,7 @@ class RoleParser:
             files = [file] if file else []
         for file in files:
             with self.workspace.recording_errors():
-                raw = self.workspace.read(file)
+                raw = self.workspace.read_role_file(file)
                 if isinstance(raw, SourceMap):
                     for warning in reserved_variables(raw):
                         self.workspace.services.warn(warning)
@@ -329,7 +329,7 @@ class RoleParser:
         )  # fmt: skip
 
     def _make_dependencies(self, role: Role, meta: Mapping[str, Any], context: Context) -> tuple[Role, ...]:
-        uses = self._parse_entries(meta.get("dependencies"), context, "dependencies", role.origin)
+        uses = self._parse_entries(meta.get("dependencies") or None, context, "dependencies", role.origin)
         parents = (role, *role.parents)
         return tuple(dependency for use in uses if (dependency := self.make(use, context, parents)) is not None)
 
@@ -350,7 +350,7 @@ class RoleParser:
             items += self._make_validation_tasks(role, use, meta, inner)
         if file is not None:
             with self.workspace.recording_errors():
-                items += self.tasks.parse_list(self.workspace.read(file), inner, file, None)
+                items += self.tasks.parse_list(self.workspace.read_role_file(file), inner, file, None)
         end = self._make_meta_task(role, inner, "role_complete")
         return [Block(tasks=items, role=role), Block(tasks=[end], role=role, ends_role=True)]
 
@@ -364,7 +364,7 @@ class RoleParser:
         if entry not in specs and entry.endswith((".yml", ".yaml", ".json")):
             entry = entry.rpartition(".")[0]
         spec: Any = specs.get(entry)
-        if not is_map(spec):
+        if not spec or not is_map(spec):
             return []
         description: str = spec.get("short_description") or ""
         name = f"Validating arguments against arg spec '{entry}'{f' - {description}' if description else ''}"

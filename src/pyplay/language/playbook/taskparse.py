@@ -156,7 +156,7 @@ class TaskParser:
     def _action_key(self, raw: SourceMap, kind: str) -> str | None:
         """Return the task key that names the module, recording an error for other unknown keys."""
         table = keywords.keywords_of(kind)
-        long_forms = [key for key in ("action", "local_action") if key in raw]
+        long_forms = [key for key in ("action", "local_action") if table[key].is_set(raw.get(key))]
         keys: list[Any] = list(raw)
         candidates = [
             key
@@ -373,8 +373,8 @@ class TaskParser:
             self.workspace.error("bad-value", "'apply' takes a mapping of keywords", origin_of(raw))
             return None
         known = [key for key in keywords.keywords_of(keywords.BLOCK) if key not in (*BLOCK_KEYS, *keywords.REPEATING)]
-        for key in raw:
-            if key not in known:
+        for key, value in raw.items():
+            if key not in known and (value or key not in BLOCK_KEYS):
                 report_unknown_keyword(self.workspace, raw, key, keywords.BLOCK, known=known)
         read_keywords(self.workspace, raw, keywords.BLOCK, context, tags_later=True)
         return raw

@@ -146,6 +146,10 @@ class Workspace:
             )
         return self._files[path]
 
+    def read_role_file(self, path: str) -> Any:
+        """Return the contents of a role's YAML file, or None for any empty value, such as `[]` in place of `{}`."""
+        return self.read(path) or None
+
     def find_file(self, path: str) -> str | None:
         """Return the normalised `path` if the file exists, otherwise None.
 

@@ -1,0 +1,65 @@
+"""The parser accepts the empty values that ansible-core accepts."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from empty_values import PLACES, REFUSED, accepted
+from empty_values import project as files_with
+
+from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.language.inventory.tree import parse_tree
+from pyplay.language.playbook.keywords import TABLE
+
+ACCEPTED = accepted()
+
+
+def test_each_place_has_the_answer_of_core():
+    assert ACCEPTED.keys() == PLACES.keys()
+
+
+@pytest.mark.parametrize("place", [place for place in PLACES if ACCEPTED.get(place)])
+def test_a_project_with_an_empty_value_is_loaded(project, place):
+    for value in ACCEPTED[place]:
+        files, _ = files_with(place, value)
+        if (place, value) in REFUSED:
+            with pytest.raises(PlaybookError):
+                project.load(files["site.yml"], files)
+        else:
+            assert project.load(files["site.yml"], files), value
+
+
+@pytest.mark.parametrize("value", [None, "", [], {}, False, 0], ids=repr)
+def test_any_empty_value_gives_a_host_no_variables(value):
+    fragment = parse_tree({"all": {"hosts": {"a": value}}}, "hosts.yml", pytest.fail)
+    assert list(fragment.hosts) == ["a"]
+
+
+@pytest.mark.parametrize("key", ["hosts", "vars", "children"])
+def test_an_empty_string_is_an_empty_section_of_a_group(key):
+    fragment = parse_tree({"g": {key: ""}}, "hosts.yml", pytest.fail)
+    assert (list(fragment.hosts), list(fragment.groups)) == ([], ["g"])
+
+
+@pytest.mark.parametrize(
+    ("text", "loop"),
+    [("- ping:\n  loop:", None), ("- block: [ping: ]\n  loop:", None), ("- ping:\n  loop:\n  with_items: [1]", [1])],
+)
+def test_a_bare_loop_is_no_loop(project, text, loop):
+    (task,) = project.tasks(text)
+    assert (task.action, task.loop) == ("ping", loop)
+
+
+@pytest.mark.parametrize("row", [row for row in TABLE if row.is_cancelled_if_unset], ids=lambda row: row.name)
+def test_a_keyword_without_a_value_cancels_the_inherited_one(project, row):
+    block = {"block": [{"ping": None, row.name: None}, {"ping": None}], row.name: "{{ outer }}"}
+    cancelled, inherited, plain = (
+        getattr(task, row.field) for task in project.tasks(json.dumps([block, {"ping": None}]))
+    )
+    assert cancelled == plain != inherited
+
+
+def test_no_log_without_a_value_still_hides(project):
+    (task,) = project.tasks("- block: [{ping: , no_log: }]\n  no_log: true")
+    assert task.no_log is True
