@@ -13,8 +13,8 @@ ORACLE_BIN = $(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin)
 OLD_ORACLE = .venvs/old-oracle
 OLD_ORACLE_BIN = $(or $(PYPLAY_OLD_ORACLE),$(CURDIR)/$(OLD_ORACLE)/bin)
 LAB_DIR ?= /var/tmp/lab
-# The seed that samples large tables: the last commit that has changed Python code. With SAMPLE= all cases run, heavy ones too.
-SAMPLE ?= $(or $(shell git log -1 --abbrev=8 --format=%h -- '*.py' 2>/dev/null),0)
+# The number of commits decides which cases of the large tables have their turn. With SAMPLE= all cases run, heavy ones too.
+SAMPLE ?= $(or $(shell git rev-list --count HEAD 2>/dev/null),0)
 SAMPLED = $(if $(SAMPLE),--sample=$(SAMPLE))
 HERE = not lab and not tools and not selinux
 # One worker more than cores, since many long tests wait.
@@ -97,6 +97,11 @@ search:
 # Adds what this machine has compared with ansible-core to tests/parity/agreed.txt.
 agreed:
 	. .venvs/environment && LC_ALL=C sort -u -o tests/parity/agreed.txt tests/parity/agreed.txt "$$PYPLAY_AGREED"
+
+# Records the sampled cases of COMMIT, which must have passed CI on main. Every other case runs in each sample.
+.PHONY: landed
+landed: $(VENV)/.installed-dev
+	. .venvs/environment && $(BIN)/python tests/support/record_landed.py $(COMMIT)
 
 # COUNT small changes to the source, chosen by SEED, and those of them that no test notices. It needs .ci/setup.
 mutants: $(VENV)/.installed-all

@@ -41,7 +41,9 @@ def bench(tmp_path) -> Bench:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--sample", metavar="SEED", help="run a sample of each costly table, and nothing that is `heavy`")
+    parser.addoption(
+        "--sample", metavar="COMMITS", type=int, help="sample the costly tables as after that many commits; no `heavy`"
+    )
     parser.addoption("--whole", action="store_true", help="with --sample, run all cases but those marked `sweep`")
     parser.addoption("--search", action="store_true", help="run only what a search tries, in the order of PYPLAY_SEED")
     parser.addoption("--complete", action="store_true", help="run nothing, and fail for a function that --passed lacks")
@@ -69,8 +71,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if config.getoption("complete"):
         _check_complete(items, passed)
     chosen = items
-    if seed := config.getoption("sample"):
-        chosen = selection.sampled(items, seed, whole=config.getoption("whole"))
+    if (commits := config.getoption("sample")) is not None:
+        chosen = selection.sampled(items, commits, whole=config.getoption("whole"))
     if config.getoption("search"):
         chosen = selection.searched(items, seeds.SEED)
     chosen = [item for item in chosen if item.nodeid not in passed or item.get_closest_marker("equipped")]
@@ -115,11 +117,11 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_terminal_summary(terminalreporter, config: pytest.Config):
-    """End with the seed, and with what the skipped tests need."""
+    """End with the sample, and with what the skipped tests need."""
     yield
-    if seed := config.getoption("sample"):
+    if (commits := config.getoption("sample")) is not None:
         terminalreporter.write_line(
-            f"{'Sweeps' if config.getoption('whole') else 'Tables'} were sampled with --sample={seed}"
+            f"{'Sweeps' if config.getoption('whole') else 'Tables'} were sampled with --sample={commits}"
         )
     if skipped := terminalreporter.stats.get("skipped"):
         terminalreporter.write_line(skips.summary([report.longrepr[2] for report in skipped]))

@@ -2,31 +2,32 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
 import sys
+from collections import Counter
 from pathlib import Path
 
 import pytest
-from selection import function_of, sample
+from selection import COMMITS_PER_TURN, MAX_COMMITS_SINCE_LANDED, function_of, is_due, read_landed
 
-ROWS = [f"t.py::test_x[{number}]" for number in range(400)]
-
-
-@pytest.mark.parametrize("share", [0, 0.001, 0.5, 1])
-def test_a_table_keeps_a_case(share):
-    assert sample("seed", dict.fromkeys(ROWS[:2], share))
+HERE = Path(__file__).parent
 
 
-def test_a_seed_chooses_its_own_share_of_the_cases():
-    one, again, other = (sample(seed, dict.fromkeys(ROWS, 0.1)) for seed in ("a", "a", "b"))
-    assert one == again != other
-    assert 20 < len(one) < 60
+@pytest.mark.parametrize("landing", [20, 64, 128, 199, 200])
+@pytest.mark.parametrize("step", [2, 32])
+def test_each_case_has_its_turn_however_many_commits_land_at_once(landing, step):
+    turns = {commits // COMMITS_PER_TURN for commits in range(1000, 1000 + step * COMMITS_PER_TURN, landing)}
+    for number in range(100):
+        assert sum(is_due(f"{number:x}", step, turn) for turn in turns) == 1
 
 
-def test_new_cases_do_not_change_which_others_run():
-    before, after = sample("a", dict.fromkeys(ROWS[200:], 0.1)), sample("a", dict.fromkeys(ROWS, 0.1))
-    assert after & set(ROWS[200:]) == before
+def test_the_record_of_landed_cases_is_recent():
+    """Otherwise ever more cases would count as new. A tree without a history has nothing to compare."""
+    count = subprocess.run("git rev-list --count HEAD", shell=True, cwd=HERE, capture_output=True, check=False).stdout
+    advice = "run `make landed COMMIT=...` with the newest commit of main that has passed CI"
+    assert int(count or 0) - read_landed()[0] <= MAX_COMMITS_SINCE_LANDED, advice
 
 
 TESTS = """
@@ -55,14 +56,18 @@ def test_another(row): pass
 @pytest.fixture
 def suite(tmp_path):
     """Return a function that runs `TESTS` under our conftest.py, and returns how that has ended and what has passed."""
-    here, passed = Path(__file__).parent, tmp_path / "passed"
-    shutil.copy(here / "conftest.py", tmp_path)
-    shutil.copy(here.parent / "pyproject.toml", tmp_path)
+    passed, support = tmp_path / "passed", tmp_path / "support"
+    shutil.copy(HERE / "conftest.py", tmp_path)
+    shutil.copy(HERE.parent / "pyproject.toml", tmp_path)
     (tmp_path / "test_x.py").write_text(TESTS)
+    support.mkdir()
+    for name in "selection.py", "case_digests.py", "record_landed.py":
+        shutil.copy(HERE / "support" / name, support)
+    (support / "landed_cases.txt").write_text("0 commits\n")
 
     def run(*words, **variables):
         argv = [sys.executable, "-m", "pytest", "-q", f"--passed={passed}", "test_x.py", *words]
-        environ = {"PYTHONPATH": f"{here}/support:{here.parent}/examples", **variables}
+        environ = {"PYTHONPATH": f"{support}:{HERE}/support:{HERE.parent}/examples", **variables}
         done = subprocess.run(argv, cwd=tmp_path, env=environ, capture_output=True, text=True, check=False)
         return done, [line.partition("::")[2] for line in passed.read_text().splitlines()]
 
@@ -78,7 +83,7 @@ def test_a_run_is_complete_once_every_function_that_is_not_heavy_has_passed(suit
     assert "NOT PASSED: test_x.py::test_costly" in done.stdout
 
     _, passed = suite("--sample=7")
-    assert len(passed) == len(set(passed)) < 50
+    assert len(passed) == len(set(passed)) == 83
     assert {"test_slow", "test_costly[server]"}.isdisjoint(passed)
     done, _ = suite("--complete")
     assert done.returncode == 0
@@ -105,3 +110,67 @@ def test_a_wrong_sample_marker_fails_its_test(suite, tmp_path, marker):
     done, _ = suite("--sample=7")
     assert done.returncode == 1
     assert "takes one whole number" in done.stdout
+
+
+TABLES = """
+import os, sys
+from pathlib import Path
+import pytest
+
+pytestmark = pytest.mark.long
+DATA = Path(__file__).with_name("data")
+NAMED = {f"n{number}": {"text": "old"} for number in range(9)}
+
+@pytest.mark.parametrize("row", [{"n": number, "in": {"a", "b", "c"}} for number in range(9)])
+def test_values(row): pass
+
+@pytest.mark.parametrize("name", NAMED)
+def test_named(name): pass
+
+@pytest.mark.parametrize("path", sorted(DATA.iterdir()), ids=lambda path: path.name)
+def test_paths(path): pass
+
+@pytest.mark.parametrize("stem", sorted(path.stem for path in DATA.iterdir()))
+def test_stems(stem): pass
+
+@pytest.mark.parametrize("row", [
+    lambda: "first",
+    lambda: "second",
+    [object(), sys.executable, __file__],
+], ids="abc")
+def test_code(row): pass
+
+@pytest.mark.parametrize("row", [os.urandom(8) for _ in range(9)], ids=range(9))
+def test_unstable(row): pass
+"""
+
+
+@pytest.mark.long
+@pytest.mark.needs("git")
+def test_new_and_changed_cases_run_until_they_are_recorded_as_landed(suite, tmp_path):
+    tests, data = tmp_path / "tests/test_y.py", tmp_path / "tests/data"
+    data.mkdir(parents=True)
+    tests.write_text(TABLES)
+    for number in range(9):
+        (data / f"d{number}.yml").write_text("old")
+    git = "git init -q && git add tests pyproject.toml && git -c user.name=a -c user.email=a@b commit -qm a"
+    subprocess.run(git, shell=True, cwd=tmp_path, env={"PATH": os.environ["PATH"]}, check=True)
+    subprocess.run([sys.executable, "support/record_landed.py", "HEAD"], cwd=tmp_path, check=True)
+
+    def sample():
+        done, _ = suite("--sample=0", "--collect-only", tests)
+        return {line.partition("::test_")[2] for line in done.stdout.splitlines() if "test_y.py::" in line}
+
+    before = sample()
+    counts = Counter(map(function_of, before))
+    assert len(counts) == 6
+    assert max(counts.values()) <= 2
+
+    edited = TABLES.replace('"second"', '"third"').replace('[{"n"', '[{"new": 1}, {"new": 2}] + [{"n"')
+    tests.write_text(edited + 'NAMED["n5"]["text"] = "new"\n')
+    (data / "d7.yml").write_text("new")
+    changed = {"values[row0]", "values[row1]", "named[n5]", "paths[d7.yml]", "stems[d7]", "code[b]"}
+    after = sample()
+    assert changed.isdisjoint(before - {"values[row0]"})
+    assert changed <= after
+    assert len(after - changed) <= len(before)

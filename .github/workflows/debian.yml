@@ -29,6 +29,8 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates git iproute2 make openssh-server python3-venv
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the number of commits rotates the samples
       - uses: mamba-org/setup-micromamba@v2
       - name: Install the Pythons of hosts and of ansible-core where the lab looks for them
         run: |

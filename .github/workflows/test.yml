@@ -27,6 +27,8 @@ jobs:
         python: ["3.11", "3.12", "3.13", "3.14", "3.15"]
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the number of commits rotates the samples
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}

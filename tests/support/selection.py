@@ -1,13 +1,22 @@
-"""Which tests a run takes, by their markers alone. Every function runs; a table whose cases are costly is sampled."""
+"""Which tests a run takes, by their markers alone. Every function runs; a table whose cases are costly is sampled.
+
+A sample has every case that is not in `LANDED`, and those of the others whose turn it is.
+"""
 
 from __future__ import annotations
 
 import hashlib
 from collections import Counter, defaultdict
+from pathlib import Path
+
+from case_digests import digest_of_id, digest_of_values
 
 COSTLY = ("long", "lab", "parity")
 SEARCHED = ("generated", "hypothesis", "sweep")  # hypothesis marks its tests itself
 USUAL_STEP = 32
+LANDED = Path(__file__).with_name("landed_cases.txt")
+COMMITS_PER_TURN = 200  # the most that land at once, so that no turn is skipped
+MAX_COMMITS_SINCE_LANDED = 2 * COMMITS_PER_TURN
 
 
 def function_of(node_id):
@@ -19,12 +28,6 @@ def draw(seed, node_id):
     return int.from_bytes(hashlib.sha256(f"{seed} {node_id}".encode()).digest()[:8]) / 2**64
 
 
-def sample(seed, shares):
-    """Return the ids that run, from {id: the chance that it does}. The lowest draw always does, so one is left."""
-    draws = {node_id: draw(seed, node_id) for node_id in shares}
-    return {min(draws, key=draws.get), *(node_id for node_id in draws if draws[node_id] < shares[node_id])}
-
-
 def step_of(item):
     """Return the number of the marker `sample`, or None if there is no such marker or number."""
     match getattr(item.get_closest_marker("sample"), "args", ()):
@@ -33,23 +36,57 @@ def step_of(item):
     return None
 
 
-def _share(item):
-    if step := step_of(item):
-        return 1 / step
-    if any(map(item.get_closest_marker, COSTLY)):
-        return 1 / USUAL_STEP
-    return 1
+def _step(item):
+    return step_of(item) or (USUAL_STEP if any(map(item.get_closest_marker, COSTLY)) else 1)
 
 
-def sampled(items, seed, *, whole=False):
-    """Return the items that `seed` chooses. With `whole`, only the sweeps are sampled, and the heavy tests run too."""
-    tables = defaultdict(dict)
+def tables(items):
+    """Return the cases of each function, without the heavy ones."""
+    by_function = defaultdict(list)
     for item in items:
         if not item.get_closest_marker("heavy"):
             markers = tuple(filter(item.get_closest_marker, COSTLY))  # separate runs take these
-            tables[function_of(item.nodeid), markers][item.nodeid] = _share(item)
-    chosen = {node_id for shares in tables.values() for node_id in sample(seed, shares)}
-    return [item for item in items if item.nodeid in chosen or (whole and not item.get_closest_marker("sweep"))]
+            by_function[function_of(item.nodeid), markers].append(item)
+    return list(by_function.values())
+
+
+def is_sampled(table):
+    return len(table) > 1 and any(_step(item) > 1 for item in table)
+
+
+def read_landed():
+    """Return the number of commits up to the one that `LANDED` describes, and the digests of that commit's cases."""
+    header, *lines = LANDED.read_text().splitlines()
+    return int(header.split()[0]), {digest for line in lines for digest in line.split()[1:]}
+
+
+def is_due(digest, step, turn):
+    """Whether a landed case runs in this turn. It does once in `step` turns, whatever happens to the other cases."""
+    return (int(digest, 16) + turn) % step == 0
+
+
+def _sample(table, turn, landed):
+    """Return the cases that are new, changed or due. If there is none, the cases take turns at being the only one."""
+    chosen = []
+    for item in table:
+        digest = digest_of_values(item)
+        if digest not in landed:
+            digest = digest_of_id(item)
+        if digest not in landed or is_due(digest, _step(item), turn):
+            chosen.append(item)
+    return chosen or [table[turn % len(table)]]
+
+
+def sampled(items, commits, *, whole=False):
+    """Return the items that run when the history has that many `commits`.
+
+    With `whole`, only the sweeps are sampled, and the heavy tests run too.
+    """
+    _, landed = read_landed()
+    chosen = set()
+    for table in tables(items):
+        chosen.update(_sample(table, commits // COMMITS_PER_TURN, landed) if is_sampled(table) else table)
+    return [item for item in items if item in chosen or (whole and not item.get_closest_marker("sweep"))]
 
 
 def searched(items, seed):
