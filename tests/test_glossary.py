@@ -6,6 +6,8 @@ import re
 import tokenize
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).parents[1]
 ITALIC = re.compile(r"(?<![\w*])\*([A-Za-z][A-Za-z -]*)\*(?![\w*])")
 CODE = re.compile(r"`[^`]*`")
@@ -31,6 +33,7 @@ def private_terms(source, words):
     return {term for term in terms if words.isdisjoint({term, term.removesuffix("s"), term.replace("ies", "y")})}
 
 
+@pytest.mark.long
 def test_every_term_is_in_a_glossary():
     words = glossary_words()
     files = [file for package in ("planning", "ledger") for file in (ROOT / "src/pyplay" / package).rglob("*.py")]

@@ -81,6 +81,7 @@ def test_imports_point_down() -> None:
             assert ORDER.index(other) > ORDER.index(package), f"{name} imports upward: {target}"
 
 
+@pytest.mark.long
 def test_there_are_no_import_cycles() -> None:
     """Imports inside functions and under TYPE_CHECKING count, too."""
     graph = {module_name(p): {t for t in imports_of(p) if t != module_name(p)} for p in FILES}

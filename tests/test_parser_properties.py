@@ -74,6 +74,7 @@ def test_spacing_and_comments_do_not_change_an_ini_inventory(hosts, space):
     assert parse_ini("\n; c\n\n".join(lines), "hosts").hosts == hosts
 
 
+@pytest.mark.long
 @seeded
 @given(
     st.lists(st.tuples(st.integers(0, 20), st.integers(0, 6), st.integers(1, 3)), min_size=1, max_size=3), st.booleans()
@@ -117,6 +118,7 @@ def test_any_pattern_selects_known_hosts_once_or_is_refused(text):
         assert sorted(names) == sorted(set(names) & set(HOSTS))
 
 
+@pytest.mark.long
 @seeded
 @given(st.dictionaries(NAMES, st.text("ab =#é'\xa0", max_size=6) | st.just("{{ a | b('c d') }}")))
 def test_key_value_pairs_come_back(values):
@@ -131,6 +133,7 @@ def test_any_key_value_text_is_read_or_refused(text):
         assert all(isinstance(value, str) for value in parse_kv(text).values())
 
 
+@pytest.mark.long
 @seeded
 @given(
     st.lists(st.tuples(st.sampled_from(["web", "db", "w*", "*", "* !web"]), NAMES), max_size=4),
@@ -143,6 +146,7 @@ def test_the_first_matching_ssh_setting_wins(scratch, blocks, line):
     assert unquoted(values.get("user", "")) == expected
 
 
+@pytest.mark.long
 @seeded
 @given(
     made_of(
@@ -173,6 +177,7 @@ def test_a_lock_is_read_as_it_was_written(scratch, roles, providers):
     assert not write_lock(scratch, [*providers, *roles])
 
 
+@pytest.mark.long
 @seeded
 @given(made_of("role ", "collection ", "provider ", "a.b ", "1.0.0 ", "h1:x ", "h2:x", "%", "%0A", "<<<<<<<"))
 def test_any_lock_is_read_or_refused_at_a_line(scratch, text):

@@ -250,6 +250,7 @@ def test_threads_may_ask_at_once() -> None:
     assert made == [[[]] * 8] * 50
 
 
+@pytest.mark.long
 def test_the_controllers_modules_use_it() -> None:
     package = Path(pyplay.__file__).parent
     files = [path for path in package.rglob("*.py") if not path.is_relative_to(package / "remote")]

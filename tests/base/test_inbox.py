@@ -12,6 +12,8 @@ import pytest
 from pyplay.base.inbox import Inbox
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("timeout", [-1, 0, 1e-6])
 def test_a_timeout_that_ends_before_the_wait_begins_still_ends_it(timeout):
     inbox = Inbox()
@@ -22,6 +24,7 @@ def test_a_timeout_that_ends_before_the_wait_begins_still_ends_it(timeout):
             inbox.get(timeout)
 
 
+@pytest.mark.long
 def test_the_items_of_each_thread_arrive_once_and_in_order():
     inbox = Inbox()
 

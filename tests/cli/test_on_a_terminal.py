@@ -158,6 +158,7 @@ def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: st
     assert "PLAY RECAP" in written
 
 
+@pytest.mark.long
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("key", "code", "message"),

@@ -88,6 +88,7 @@ def test_names_of_included_roles(pyplay: CommandLine) -> None:
     assert "['r'] ['r']" in done.out
 
 
+@pytest.mark.long
 def test_a_discovered_python_is_reported_again_after_facts_are_cleared(pyplay: CommandLine) -> None:
     done = pyplay.play(
         """

@@ -79,6 +79,7 @@ def test_a_missing_file_is_reported(pyplay) -> None:
     assert (done.code, "filters.yml does not exist" in done.err) == (0, True)
 
 
+@pytest.mark.long
 def test_a_blocked_module_is_not_reached_indirectly(pyplay) -> None:
     pyplay.write(
         {

@@ -32,12 +32,14 @@ def test_warnings_and_deprecations_can_be_turned_off(pyplay: CommandLine) -> Non
     assert "is itself a template" not in pyplay("p.yml", ANSIBLE_ACTION_WARNINGS="0").err
 
 
+@pytest.mark.long
 def test_templates_in_constants_stay_text(pyplay: CommandLine) -> None:
     pyplay.write({"p.yml": LOCAL + "  tasks:\n  - debug: {msg: \"{{ lookup('items', '<{{ 6 * 7 }}>') }}\"}\n"})
     assert '"<42>"' in pyplay("p.yml").out
     assert '"<{{ 6 * 7 }}>"' in pyplay("p.yml", ANSIBLE_ALLOW_EMBEDDED_TEMPLATES="no").out
 
 
+@pytest.mark.long
 def test_a_keyword_that_an_include_does_not_take(pyplay: CommandLine) -> None:
     pyplay.write({"p.yml": LOCAL + "  tasks:\n  - include_tasks: t.yml\n    async: 5\n", "t.yml": "- debug:\n"})
     assert pyplay("p.yml").code == 4
@@ -71,6 +73,8 @@ def test_vars_files_may_be_turned_off(pyplay: CommandLine) -> None:
     assert ('"none"' in done.out, "my.own.vars" in done.err) == (True, True)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("policy", "code", "told"), [("warn", 0, True), ("ignore", 0, False), ("error", 4, True)])
 def test_duplicate_keys_in_every_source_of_variables(
     pyplay: CommandLine,
@@ -144,6 +148,7 @@ def test_variables_of_roles_are_private_or_not(
     assert (done.code, f'"{listed} {imported} {included}"' in done.out) == (0, True)
 
 
+@pytest.mark.long
 def test_the_directory_of_async_status_files(pyplay: CommandLine) -> None:
     tasks = "  tasks:\n  - {command: echo hi, async: 30, poll: 0, register: r}\n"
     tasks += "  - {async_status: {jid: '{{ r.ansible_job_id }}'}, register: s, until: s.finished, retries: 100, delay: 0.1}\n"

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+import pytest
+
 if TYPE_CHECKING:
     from command_line import CommandLine
 
@@ -15,6 +17,7 @@ def test_a_group_with_a_later_parent_is_a_child_of_all_only_if_written_so(pyplay
     assert listing["all"]["children"] == ["ungrouped", "db", "site"]
 
 
+@pytest.mark.long
 def test_an_entry_point_with_its_extension_is_checked(pyplay: CommandLine) -> None:
     pyplay.write({
         "roles/r/meta/argument_specs.yml": "argument_specs: {x: {options: {size: {required: true}}}}",
@@ -25,6 +28,7 @@ def test_an_entry_point_with_its_extension_is_checked(pyplay: CommandLine) -> No
     assert (done.code, "size" in done.out) == (2, True)
 
 
+@pytest.mark.long
 def test_constructed_sees_groups_sources_and_cached_facts(pyplay) -> None:
     pyplay.write({
         "ansible.cfg": "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache\ninventory = inv\n",
@@ -54,6 +58,7 @@ def test_the_source_of_an_added_host_is_null_unless_the_task_sets_it(pyplay: Com
     assert done.code == 0, done.out
 
 
+@pytest.mark.long
 def test_only_the_fileglob_filter_takes_wildcards_in_directories(pyplay: CommandLine) -> None:
     pyplay.write({"sites/a/x.conf": ""})
     done = pyplay.play("""

@@ -60,6 +60,8 @@ def test_help_and_version_load_almost_nothing(option: str) -> None:
     assert not packages(names) & (heavy - ({"json"} if option == "--version" else set()))
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("option", ["--list-tasks", "--list-tags", "--list-hosts"])
 def test_a_listing_loads_no_template_engine_and_nothing_that_a_run_needs(tmp_path: Path, option: str) -> None:
     path = tmp_path / "site.yml"
@@ -72,12 +74,14 @@ def test_a_listing_loads_no_template_engine_and_nothing_that_a_run_needs(tmp_pat
     assert "pyplay.tasks.contract.messages" not in names
 
 
+@pytest.mark.long
 def test_a_listing_loads_the_template_engine_for_a_name_that_is_a_template(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text("- hosts: all\n  name: '{{ 1 + 1 }}'\n  tasks: []\n")
     assert "jinja2" in packages(imported("-i", "away.example.com,", "--list-tasks", str(path)))
 
 
+@pytest.mark.long
 def test_a_syntax_check_reads_option_tables_without_loading_shipping(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + "    - ansible.builtin.copy: {content: x, dest: /x}\n      when: x | default(true)\n")

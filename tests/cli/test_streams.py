@@ -80,6 +80,8 @@ def test_the_exit_code_is_kept_if_errors_cannot_be_written(
     assert run.returncode == code
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("words", ["{site}", "inventory -i h, --list", "doc ping", "config dump", "vault view {site}"])
 def test_a_deleted_current_directory_is_reported(site: Path, words: str) -> None:
     (site / "gone").mkdir()

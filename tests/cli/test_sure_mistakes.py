@@ -89,6 +89,7 @@ def test_a_variable_that_nothing_reads(pyplay: CommandLine) -> None:
     assert (said.count("warning"), "PYPLAY_FORK is not" in said, "'PYPLAY_FORKS'" in said) == (1, True, True)
 
 
+@pytest.mark.long
 def test_a_saved_plan_and_its_apply_warn_too(pyplay: CommandLine) -> None:
     loop = "debug: {msg: '{% for x in text %}{{ x }}{% endfor %}'}"
     once = """{debug: {}, run_once: true, when: "inventory_hostname == 'b'"}"""

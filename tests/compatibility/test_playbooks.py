@@ -16,6 +16,7 @@ def test_a_key_with_spaces_gives_the_group_with_dashes_too(pyplay):
     assert "joins the groups 'os Mint' and 'os-Mint'" in done.err
 
 
+@pytest.mark.long
 def test_the_text_false_in_run_once_means_every_host(pyplay):
     pyplay.write({"site.yml": "[{hosts: all, gather_facts: false, tasks: [{debug: {}, run_once: '{{ once }}'}]}]"})
     done = pyplay("-i", "a,b", "-c", "local", "site.yml", "-e", "once=false")
@@ -83,6 +84,7 @@ def test_the_manuals_advice_omits_only_null(bench, tmp_path, value, written):
     assert (tmp_path / "out").read_text() == written
 
 
+@pytest.mark.long
 def test_a_plan_shows_the_warning_before_the_change_is_approved(pyplay):
     task = "{lineinfile: {path: out, line: '{{ item }}', state: null}, loop: [a, b]}"
     pyplay.write({"site.yml": f"[{{hosts: localhost, gather_facts: false, tasks: [{task}]}}]", "out": ""})

@@ -172,6 +172,7 @@ def test_frozen_refuses_other_bytes_under_the_same_version(project: Project) -> 
     assert project.version("acme.app") == ""
 
 
+@pytest.mark.long
 def test_changed_files_are_found(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project("acme.app")
@@ -257,6 +258,8 @@ def test_a_run_imports_none_of_the_installer(tmp_path: Path) -> None:
     assert done.stdout.splitlines()[-1] == "[]", done.stderr
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["acme.web", "acme.app.web"])
 def test_the_help_for_a_missing_role_works_as_printed(project: Project, name: str) -> None:
     project.galaxy.add_role("acme.web", "1.0", role_archive(project.galaxy.root, "web"))

@@ -170,6 +170,7 @@ def test_a_broken_archive_is_called_by_its_name(project: InProcess) -> None:
     assert "mine.tar.gz is not a complete tar archive" in project("--role", "./mine.tar.gz,,other", code=1)
 
 
+@pytest.mark.long
 def test_force_is_not_advised_if_it_was_given(project: InProcess) -> None:
     project("--role", "acme.app,1.0.0", "--no-lock")
     (project.root / "top/meta").mkdir(parents=True)

@@ -47,6 +47,7 @@ def test_only_the_named_entries_and_what_they_need_are_upgraded(project):
         assert [line.partition(" ->")[0] for line in output.splitlines() if " -> " in line] == expected
 
 
+@pytest.mark.long
 def test_a_name_needs_upgrade_and_must_be_known(project):
     assert "neither required nor locked" in project("-r", "requirements.yml", "-U", "acme.wbe", code=1)
     with pytest.raises(click.UsageError, match="add --upgrade"):

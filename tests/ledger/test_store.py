@@ -168,6 +168,8 @@ def test_push_takes_only_a_whole_and_current_pull(ledger: Ledger, tmp_path: Path
     assert pulled(ledger)[1:] == others[1:]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 def test_a_migration_is_atomic_and_an_older_pyplay_is_refused(ledger: Ledger) -> None:
     ledger.write(Transaction(put=[ENTRY]))
     database, step = ledger.database, "CREATE TABLE later (data {bytes})"

@@ -170,6 +170,8 @@ def test_a_new_password_is_stored_with_its_lock(module: RunModule, family: Calla
     assert len((top / "log").read_text().splitlines()) == 4  # one call makes the user, and one stores each password
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("settings", "mode"), [("", 0o755), ("UMASK 027", 0o750), ("HOME_MODE 0710\nUMASK 077", 0o710)]
 )
@@ -196,6 +198,7 @@ def test_only_force_replaces_an_ssh_key(module: RunModule, family: Callable[[str
     assert outcomes == [(False, True), (True, True), (True, False)]
 
 
+@pytest.mark.long
 def test_busybox_never_spoils_an_account(module: RunModule, family: Callable[[str], Path]) -> None:
     top = family("busybox")
     (top / "etc/shadow").write_text("root:!:19000::::::\n")

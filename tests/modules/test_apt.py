@@ -63,6 +63,8 @@ def test_a_new_source_loses_its_comment(load: Any) -> None:
     assert changes == {"b.list": ["deb file:/p stable main"]}
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("name", "action"), [("demo=1.*", "install demo=1.5"), ("demo=1.0*", ""), ("demo=1.0", "")])
 def test_a_version_pattern_asks_for_its_newest_match(module: RunModule, programs: Path, name: str, action: str) -> None:
     table = r"     2.0 500\n     1.5 500\n *** 1.0 100\n"

@@ -221,6 +221,7 @@ def test_options_for_an_existing_clone(module, tmp_path: Path) -> None:
     assert git("-C", dest, "rev-list", "--count", "HEAD") == "1"
 
 
+@pytest.mark.long
 def test_a_commit_without_a_signature_is_not_checked_out(site):
     """Report 75609 of ansible/ansible."""
     site.git("main")

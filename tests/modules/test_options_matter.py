@@ -117,6 +117,7 @@ def words(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
         yield words
 
 
+@pytest.mark.long
 @pytest.mark.sample(4)
 @pytest.mark.parametrize("row", WEB_ROWS, ids=lambda row: f"{row.base.module}: {row.option}")
 def test_leaving_it_out_changes_what_is_asked_of_a_server(

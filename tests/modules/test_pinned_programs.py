@@ -152,12 +152,16 @@ def test_a_users_directory_does_not_seem_to_belong_to_root(module: RunModule, si
     assert set(owners.read_text().split()) == {str(NOBODY)}
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 def test_a_wrong_source_leaves_no_directory(module: RunModule, site: Site) -> None:
     options = site.options(site.lair / "app", 3)
     assert module(site.module, **options)["failed"]
     assert not list(site.lair.iterdir()) or site.module == "synchronize"
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 def test_a_planted_link_is_refused(module: RunModule, site: Site) -> None:
     (site.lair / "app").symlink_to(site.hall)
     os.lchown(site.lair / "app", NOBODY, NOBODY)
@@ -219,6 +223,8 @@ def test_an_attacker_swaps_all_the_time(module: RunModule, site: Site) -> None:
             assert content(site.hall) == before
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.skipif(not shutil.which("useradd"), reason="needs useradd")
 @pytest.mark.parametrize("swaps", [False, True])
 def test_a_home_is_not_made_through_a_swapped_directory(place: Path, *, swaps: bool) -> None:

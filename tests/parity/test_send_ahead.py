@@ -69,6 +69,7 @@ def files(directory: Path) -> dict[str, tuple[int, bytes]]:
     return found
 
 
+@pytest.mark.long
 @pytest.mark.sample(11)
 @pytest.mark.parametrize("name", CHOSEN)
 def test_a_case_is_the_same_with_and_without_look_ahead(name: str, variables: str, tmp_path: Path) -> None:

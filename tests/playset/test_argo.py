@@ -102,6 +102,8 @@ def rendered(site, generator, name="{{path.basename}}"):
     return sorted(site.reconcile().applications)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("glob", ["apps/*/c.yaml", "apps/**/c.yaml", "apps/**.yaml", "*.yaml", "apps/t*i/c.*"])
 def test_a_glob_for_files_matches_what_git_lists(site, glob):
     site.commit(dict.fromkeys(("apps/c.yaml", "apps/web/c.yaml", "apps/team/api/c.yaml", "other/c.json"), "{}"))
@@ -109,6 +111,7 @@ def test_a_glob_for_files_matches_what_git_lists(site, glob):
     assert rendered(site, {"git": {"repoURL": "repo", "files": [{"path": glob}]}}) == listed != []
 
 
+@pytest.mark.long
 def test_stars_in_directories_stay_on_one_level_and_a_prefixed_path_is_a_text(site):
     site.commit({"web/a/x": "", "db/x": ""})
     git = {"repoURL": "repo", "directories": [{"path": "**"}], "pathParamPrefix": "app"}

@@ -87,6 +87,7 @@ def answer(request):
     return 200, [] if is_later_page else FORGE[request.path.partition("?")[0]], {}
 
 
+@pytest.mark.long
 @pytest.mark.sample(4)
 @pytest.mark.parametrize("is_go", [False, True])
 @pytest.mark.parametrize("kind", EXAMPLES)

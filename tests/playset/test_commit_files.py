@@ -44,6 +44,8 @@ FOUND = {
 }  # fmt: skip
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("links", "patterns", "expected"), FOUND.values(), ids=FOUND)
 def test_what_a_generator_finds(site, links, patterns, expected):
     commit(site, FILES, links)
@@ -80,6 +82,7 @@ def snapshot(site, root="deploy"):
     return directory
 
 
+@pytest.mark.long
 def test_a_snapshot_has_what_its_links_lead_to_and_changes_with_that(site):
     files = {"deploy/site.yml": "[]", "deploy/a.bat": "x\n", "vars/all.yml": "port: 1", "bin/run": "#!/bin/sh"}
     links = {"deploy/group_vars": "../vars", "deploy/run": "../bin/run", "deploy/same": "site.yml", "live": "deploy"}

@@ -121,6 +121,8 @@ def test_repositories_are_listed_and_filtered(ask, provider):
             ask("scm", provider, organization=organization)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("provider", APIS)
 def test_pull_requests_are_listed_and_filtered(ask, provider):
     assert ask("pull_request", provider, labels=["preview"]) == [

@@ -80,6 +80,7 @@ def test_a_plugin_program_gets_the_request_and_the_token(site):
     assert sets == [{"token": "abc", "got": {"applicationSetName": "shop", **given}, "generator": given}]
 
 
+@pytest.mark.long
 def test_git_directories_and_files(site):
     site.commit(
         {

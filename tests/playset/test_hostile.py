@@ -163,6 +163,7 @@ def test_a_hostile_tree_is_refused(site, names, depth, message):
         site.reconcile()
 
 
+@pytest.mark.long
 def test_a_tag_cannot_pass_for_a_branch(site):
     site.commit({"c.yml": "a: tag"})
     site.git("tag", "main")

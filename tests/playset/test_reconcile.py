@@ -61,6 +61,7 @@ def test_a_step_may_be_empty_if_it_says_so(site):
     assert actions(site) == {"1": "create"}
 
 
+@pytest.mark.long
 def test_the_documented_example_fits_the_schema():
     page = (Path(__file__).parents[2] / "docs/reference/playset-file.md").read_text()
     text = re.search(r"```yaml\n(.*?)```", page, re.DOTALL)[1]

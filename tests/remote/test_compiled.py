@@ -151,12 +151,14 @@ def test_bytecode_and_source_give_the_same_results(tmp_path: Path) -> None:
     assert json.dumps(with_code, sort_keys=True) == json.dumps(with_source, sort_keys=True)
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("_keeping")
 def test_a_far_host_gets_the_short_source_at_once(tmp_path: Path) -> None:
     write_module(tmp_path, "theirs.py", THEIRS)
     assert call_on(sys.executable, tmp_path, ("theirs", {}, {}), kind=FarConnection)[0]["source"] is True
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("_keeping")
 def test_source_is_sent_if_bytecode_cannot_be_cached(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write_module(tmp_path, "theirs.py", THEIRS)

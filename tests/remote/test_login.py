@@ -52,12 +52,15 @@ def test_what_a_profile_writes_is_no_reason_to_run_it_again(home, program, line,
     assert starts(home) <= most
 
 
+@pytest.mark.long
 def test_logins_that_share_a_home_leave_each_other_alone(home) -> None:
     logins = [log_in(home, LOCKS), log_in(home, LOCKS)]
     assert not any(login.has_changed(1) for login in logins * 10)
     assert starts(home) == 4
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", ["init", "cat"])
 def test_an_unreported_new_program_is_noticed_beside_a_lock(home, name) -> None:
     login = log_in(home, f"{LOCKS}; cat ~/data/value")
@@ -68,6 +71,7 @@ def test_an_unreported_new_program_is_noticed_beside_a_lock(home, name) -> None:
     assert login.has_changed(2)
 
 
+@pytest.mark.long
 def test_a_change_during_a_trace_is_noticed(home) -> None:
     (home / "env").touch()
     login = log_in(home, "", ". ~/env; set +x; . ~/data/value 2>/dev/null")

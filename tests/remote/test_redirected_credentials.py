@@ -95,6 +95,7 @@ def test_which_urls_share_credentials(source, target, expected):
     assert urls.may_share_credentials(source, target) is expected
 
 
+@pytest.mark.long
 def test_checksums_on_another_server_are_fetched_without_the_credentials(origins, bench, tmp_path):
     first, second = origins
     result = bench.run(

@@ -115,11 +115,13 @@ def test_a_call_ends_when_its_child_does_and_what_it_started_lives_on(tmp_path: 
     assert drive(until(mark.exists, 6))
 
 
+@pytest.mark.long
 def test_output_of_any_size_arrives(tmp_path: Path) -> None:
     text = HEAD + "sys.stderr.write('e' * 3000000); print(json.dumps({'x': 'y' * 5000000}))\n"
     assert len(run_module(tmp_path, text)["x"]) == 5000000
 
 
+@pytest.mark.long
 def test_arguments_of_any_size_arrive(tmp_path: Path) -> None:
     big = "z" * 5000000
     assert run_module(tmp_path, SHOW + "print(json.dumps({'n': len(args['x'])}))", {"x": big}) == {"n": 5000000}
@@ -256,6 +258,7 @@ def test_lines_are_shown_while_the_module_runs(tmp_path: Path) -> None:
     assert lines == ["at work: ü"]
 
 
+@pytest.mark.long
 def test_two_versions_of_one_part_do_not_meet(tmp_path: Path) -> None:
     for version in ("one", "two"):
         write_module(tmp_path / version / "module_utils", "thing.py", f"NAME = {version!r}\n")

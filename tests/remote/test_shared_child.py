@@ -174,6 +174,7 @@ def test_the_answer_of_a_call_that_ends_its_process_is_complete(tmp_path: Path) 
     drive(go())
 
 
+@pytest.mark.long
 def test_a_traceback_starts_at_the_frames_of_the_module(tmp_path: Path) -> None:
     async def go() -> list[bytes]:
         told: list[bytes] = []
@@ -241,6 +242,7 @@ def test_a_hanging_call_blocks_no_other_and_can_be_ended(tmp_path: Path) -> None
     drive(go(), 120)
 
 
+@pytest.mark.long
 def test_a_shared_child_that_was_killed_while_it_waited_is_replaced(tmp_path: Path) -> None:
     async def go() -> None:
         module = probe(tmp_path)
@@ -270,6 +272,7 @@ def test_the_shared_child_ends_with_the_runner(tmp_path: Path, how: str) -> None
     drive(go())
 
 
+@pytest.mark.long
 def test_content_that_was_not_read_to_its_end_does_not_reach_the_next_call(tmp_path: Path) -> None:
     text = PROBE.replace("import os", "from pyplay.remote.module_utils import channel\nimport os", 1)
 

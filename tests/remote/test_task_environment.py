@@ -14,6 +14,8 @@ def output(pyplay, line, environment, *words):
     return (pyplay.root / "out").read_text().strip()
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("interpreter", ["python3", "/usr/bin/env python3", "{root}/my bin/python3"])
 def test_it_chooses_the_interpreter(pyplay, interpreter):
     pyplay.write({"my bin/python3": f'#!/bin/sh\nCHOSEN=$PYENV_VERSION exec "{sys.executable}" "$@"\n'})
@@ -23,10 +25,12 @@ def test_it_chooses_the_interpreter(pyplay, interpreter):
     assert output(pyplay, 'echo "$CHOSEN"', environment, "-e", setting) == "it's mine"
 
 
+@pytest.mark.long
 def test_a_locale_that_is_not_installed_is_replaced(pyplay):
     assert output(pyplay, "printf é | wc -m", {"LC_ALL": "xx_XX.UTF-8"}) == "1"
 
 
+@pytest.mark.long
 def test_null_is_written_out(pyplay):
     assert output(pyplay, "echo $VALUE", {"VALUE": None}) == "None"
 

@@ -189,12 +189,14 @@ def test_a_message_that_cuts_a_value_shows_no_start_of_a_secret(pyplay, value):
     assert (done.code, f"{MASK}…" in done.out + done.err, "sesame" in done.out + done.err) == (2, True, False), done
 
 
+@pytest.mark.long
 def test_a_registered_diff_is_not_shown_by_a_later_task(pyplay):
     write(pyplay, f"{{{ROTATE}, register: edit}}", "debug: {var: edit}")
     done = pyplay("site.yml", "--diff", "-e", "word=sesame-new")
     assert ('"before_header"' in done.out, "sesame" in done.out, done.err.count(HOW_TO_REVEAL)) == (True, False, 1)
 
 
+@pytest.mark.long
 def test_a_plain_run_hides_the_line_of_an_earlier_task_with_no_log(pyplay):
     write(pyplay, "{lineinfile: {path: env, line: A=sesame}, no_log: true}", "lineinfile: {path: env, line: B=2}")
     text = pyplay("site.yml", "--diff").out

@@ -40,6 +40,7 @@ def _applied(before: list[str], diff: list[str]) -> list[str]:
     return result + before[at:]
 
 
+@pytest.mark.long
 @given(TEXTS, TEXTS, st.integers(0, 4))
 def test_an_abandoned_diff_is_one_change_that_produces_the_other_text(
     before: list[str], after: list[str], context: int

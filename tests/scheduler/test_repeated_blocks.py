@@ -35,6 +35,8 @@ def failures(done):
     return re.findall(r"failed=(\d+) .* rescued=(\d+) +ignored=(\d+)", done.out)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("strategy", STRATEGIES)
 def test_each_item_has_its_condition_rescue_and_always(pyplay, run, strategy):
     done = run(
@@ -56,6 +58,8 @@ def test_each_item_has_its_condition_rescue_and_always(pyplay, run, strategy):
     assert "TASK [Second (item=y)]" in done.out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("strategy", STRATEGIES)
 def test_only_the_hosts_that_need_it_begin_again_and_no_failure_is_counted(pyplay, run, strategy):
     done = run(
@@ -76,6 +80,7 @@ def test_only_the_hosts_that_need_it_begin_again_and_no_failure_is_counted(pypla
     assert pyplay("status", "-i", "a,b", "--exit-code").code == 0
 
 
+@pytest.mark.long
 def test_a_handler_that_succeeds_in_a_later_attempt_is_no_longer_pending(pyplay, run):
     play = f"handlers: [{{name: H, retries: 2, delay: 0, block: [{TRY}]}}]"
     failing = "- {command: 'true', notify: H}\n- meta: flush_handlers\n- fail:"
@@ -83,6 +88,7 @@ def test_a_handler_that_succeeds_in_a_later_attempt_is_no_longer_pending(pyplay,
     assert "pending" not in run("- debug:", play=play).err
 
 
+@pytest.mark.long
 def test_rescue_follows_the_last_attempt_and_knows_its_failure(pyplay, run):
     done = run(
         f"""
@@ -97,6 +103,7 @@ def test_rescue_follows_the_last_attempt_and_knows_its_failure(pyplay, run):
     assert failures(done) == [("0", "0", "0"), ("0", "1", "0")]
 
 
+@pytest.mark.long
 def test_until_reads_what_the_attempt_has_registered(pyplay, run):
     done = run(
         f"""
@@ -113,6 +120,7 @@ def test_until_reads_what_the_attempt_has_registered(pyplay, run):
     assert "TASK [Last (item=1, attempt 2 of 3)]" in done.out
 
 
+@pytest.mark.long
 def test_a_host_that_uses_up_its_attempts_ends_the_others_under_any_errors_fatal(pyplay, run):
     tasks = f"- {{retries: 1, delay: 0, block: [{TRY}]}}\n- shell: '{{{{ note }}}} after'"
     done = run(tasks, play="any_errors_fatal: true")
@@ -121,6 +129,7 @@ def test_a_host_that_uses_up_its_attempts_ends_the_others_under_any_errors_fatal
     assert logs(pyplay) == ["try after", "try try try after"]
 
 
+@pytest.mark.long
 def test_a_failure_under_run_once_repeats_the_block_on_all_its_hosts(pyplay, run):
     done = run(
         """
@@ -134,11 +143,13 @@ def test_a_failure_under_run_once_repeats_the_block_on_all_its_hosts(pyplay, run
     assert (done.code, logs(pyplay)) == (0, ["once once each", "each"])
 
 
+@pytest.mark.long
 def test_an_inner_rescue_handles_a_failure_before_the_block_is_retried(pyplay, run):
     done = run(f"- {{retries: 2, delay: 0, block: [{{block: [{TRY}], rescue: [shell: '{{{{ note }}}} rescue']}}]}}")
     assert (logs(pyplay), failures(done)[1]) == (["try", "try rescue"], ("0", "1", "0"))
 
 
+@pytest.mark.long
 def test_an_unreachable_host_is_not_retried(run):
     closed = "{ansible_connection: ssh, ansible_host: 127.0.0.1, ansible_port: 1}"
     done = run(f"- {{retries: 2, delay: 0, block: [ping: ], vars: {closed}}}")
@@ -146,6 +157,7 @@ def test_an_unreachable_host_is_not_retried(run):
     assert "(attempt" not in done.out
 
 
+@pytest.mark.long
 def test_break_when_and_pause_come_between_the_items(pyplay, run):
     done = run(
         f"""
@@ -159,6 +171,7 @@ def test_break_when_and_pause_come_between_the_items(pyplay, run):
     assert re.findall(r"TASK \[block: pause \(item=(\d)", done.out) == ["2", "3"]
 
 
+@pytest.mark.long
 def test_tags_select_and_list_the_tasks_in_the_block(pyplay, run):
     tasks = """
         - loop: [x]
@@ -175,6 +188,7 @@ def test_tags_select_and_list_the_tasks_in_the_block(pyplay, run):
     assert "matches no task" not in done.err
 
 
+@pytest.mark.long
 @pytest.mark.sample(4)
 @pytest.mark.parametrize("strategy", STRATEGIES)
 @pytest.mark.parametrize("lists", [("yz", "xyz"), ("xyz", "zyx"), ("xyx", "yxxy")])
@@ -190,6 +204,7 @@ def test_a_handler_that_would_never_hear_its_topic_is_refused(run):
     assert "'listen' cannot work" in done.err
 
 
+@pytest.mark.long
 def test_a_retried_block_keeps_no_orphan_of_another_include(pyplay, run):
     pyplay.write({"made.yml": f"- copy: {{dest: '{pyplay.root}/made', content: x}}"})
     for include in ("- include_tasks: made.yml\n", ""):
@@ -197,6 +212,7 @@ def test_a_retried_block_keeps_no_orphan_of_another_include(pyplay, run):
         assert (pyplay.root / "made").exists() == bool(include)
 
 
+@pytest.mark.long
 def test_an_attempt_cannot_switch_the_next_one_off(pyplay, run):
     done = run(
         f"- {{when: tried is undefined, block: [{{retries: 1, delay: 0, block: [{{{TRY}, register: tried}}]}}]}}"
@@ -204,6 +220,7 @@ def test_an_attempt_cannot_switch_the_next_one_off(pyplay, run):
     assert (done.code, logs(pyplay)) == (2, ["try", "try try"])
 
 
+@pytest.mark.long
 def test_an_error_in_until_is_final(pyplay, run):
     done = run("- {until: typo.rc == 0, delay: 0, block: [shell: '{{ note }} x']}")
     assert (done.code, logs(pyplay)) == (2, ["x", "x"])
@@ -255,6 +272,7 @@ def test_doctor_gives_the_forms_for_ansible(pyplay, run):
     assert re.search("retries on a block.*includes itself from `rescue`", words)
 
 
+@pytest.mark.long
 def test_resume_begins_a_block_again_whose_attempts_are_used_up(pyplay, run):
     done = run(
         """
@@ -277,6 +295,7 @@ def test_resume_begins_a_block_again_whose_attempts_are_used_up(pyplay, run):
 APPLY = ["apply", "--auto-approve"]
 
 
+@pytest.mark.long
 def test_a_plan_shows_a_retried_block_once_and_its_apply_repeats_it(pyplay, run):
     tasks = f"""
         - retries: 3
@@ -295,6 +314,8 @@ def test_a_plan_shows_a_retried_block_once_and_its_apply_repeats_it(pyplay, run)
     assert [*pyplay.root.glob("?.before"), *pyplay.root.glob("?.after")] == []
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("is_ready", [False, True])
 def test_an_apply_waits_for_what_the_plan_has_not_found(pyplay, run, is_ready):
     tasks = f"""
@@ -315,6 +336,7 @@ def test_an_apply_waits_for_what_the_plan_has_not_found(pyplay, run, is_ready):
     assert (pyplay.root / "size").read_text() == "2 2"
 
 
+@pytest.mark.long
 def test_an_attempt_of_an_apply_runs_its_lookups_afresh(pyplay, run):
     tasks = f"""
         - until: lines | int >= 2
@@ -328,6 +350,7 @@ def test_an_attempt_of_an_apply_runs_its_lookups_afresh(pyplay, run):
     assert (done.code, logs(pyplay)[1]) == (0, "x x x"), done
 
 
+@pytest.mark.long
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("when", "items", "left"), [("true", "[x]", ["x"]), ("path is not exists", "[x, y]", ["x", "y"])]

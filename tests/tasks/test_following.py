@@ -121,6 +121,7 @@ def test_public_roles_reach_the_workers(made: list[Run], tmp_path: Path) -> None
     assert run.round(9, "a")["a"].result["msg"] == 2
 
 
+@pytest.mark.long
 def test_secrets_that_a_worker_decrypts_reach_the_controller(made: list[Run], tmp_path: Path) -> None:
     from pyplay.base.source.vault import Secret  # noqa: PLC0415  # for this test alone
 

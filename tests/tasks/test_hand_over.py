@@ -68,6 +68,8 @@ def test_without_a_core_the_run_is_refused_before_any_host_is_touched(pyplay) ->
     assert "pipx install" in done.err
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "tasks",
     [
@@ -86,6 +88,8 @@ def test_no_host_chooses_the_program(pyplay, tasks) -> None:
     assert "liar" in tasks or "its value is untrusted" in done.out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("name", "problem"), [("absent", "is not a program"), ("links/ansible-playbook", "is a link to pyplay")]
 )

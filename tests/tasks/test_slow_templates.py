@@ -81,6 +81,8 @@ def stoppable(text: str) -> tuple[Callable[[], Any], Callable[[], Awaitable[None
     return call, lambda: asyncio.wait_for(ended(), 20)
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("text", ENDLESS.values(), ids=ENDLESS)
 def test_an_endless_template_leaves_the_loop_and_is_stopped(text: str) -> None:
     call, ended = stoppable(text)
@@ -97,6 +99,7 @@ def test_an_endless_template_leaves_the_loop_and_is_stopped(text: str) -> None:
     assert longest < 2
 
 
+@pytest.mark.long
 def test_a_cancelled_task_stops_its_thread() -> None:
     call, ended = stoppable(ENDLESS["exponential pattern"])
 
@@ -122,6 +125,7 @@ def test_a_slow_rendering_that_would_not_be_repeated_goes_on_until_the_limit() -
         without_blocking(render, ENDLESS["loops"], repeatable=False)
 
 
+@pytest.mark.long
 def test_waiting_does_not_count_as_computing() -> None:
     assert watched(lambda evaluator: evaluator.in_thread(time.sleep, 0.3), limit=0.1)[0] is None
 

@@ -142,6 +142,7 @@ module.exit_json(size=module.params["size"], other=AnsibleModule({"state": {}}).
 """
 
 
+@pytest.mark.long
 def test_ansible_module_runs_the_hooks_of_its_subclasses(tmp_path):
     write_module(tmp_path, "hooks.py", MODULE + HOOKS)
     result = call("hooks", {}, [tmp_path])

@@ -313,6 +313,7 @@ def test_loop_control_gives_index_and_neighbours(bench: Bench) -> None:
     assert (first["ansible_loop_var"], first["ansible_index_var"], first["ix"], first["it"]) == ("it", "ix", 0, "a")
 
 
+@pytest.mark.long
 def test_a_module_result_keeps_a_key_that_has_the_name_of_a_loop_variable(bench: Bench) -> None:
     found = bench.run("command: echo 1\nloop: [a]\nloop_control: {loop_var: cmd, index_var: stdout}").result["results"][
         0

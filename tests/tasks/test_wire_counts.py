@@ -77,6 +77,7 @@ def test_one_python_starts(trace: list[str]) -> None:
     assert len(programs) == 1
 
 
+@pytest.mark.long
 def test_tasks_whose_modules_share_a_process_are_not_forked(trace: list[str]) -> None:
     runner = runner_of(trace)
     forks = [match for line in trace if (match := FORK.match(line)) and match[1] == runner]

@@ -30,6 +30,7 @@ def test_paths_and_urls_stay(text):
     assert location(text) == text
 
 
+@pytest.mark.long
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("text", ["password='sesame", "password=open sesame", "pasword=sesame"])
 def test_a_malformed_string_is_refused_without_its_password(pyplay, text):

@@ -102,6 +102,7 @@ def test_quoted_words_come_back(words: list[str]) -> None:
     assert [shlex.split(part)[0] for part in split_args(text)] == words
 
 
+@pytest.mark.long
 @given(st.text(max_size=40))
 def test_any_text_is_split_or_refused(text: str) -> None:
     try:

@@ -71,6 +71,7 @@ def test_every_definition_is_listed_with_its_line(places):
     assert places("side")[0]["reason"] == "the groups are equally deep, and web sorts after prod"
 
 
+@pytest.mark.long
 def test_the_values_are_those_that_a_run_sees(pyplay, places):
     explained = [place["value"] for place in places("level", "site.yml")]
     run = pyplay("-i", "hosts", "site.yml")
@@ -79,6 +80,7 @@ def test_the_values_are_those_that_a_run_sees(pyplay, places):
     assert explained == ["vars_files", "task", "vars_files", "vars_files+"]  # `set_fact` sees the first value again
 
 
+@pytest.mark.long
 def test_what_only_a_run_knows_is_named_and_no_lookup_runs(pyplay, places):
     (place,) = places("url")
     assert place["value"] == "http://(known only in a run).example.org/(known only in a run)"
@@ -89,6 +91,7 @@ def test_what_only_a_run_knows_is_named_and_no_lookup_runs(pyplay, places):
     assert not (pyplay.root / "ran").exists()
 
 
+@pytest.mark.long
 def test_files_that_a_fact_selects(places):
     either = places("package", "site.yml")[-1]
     assert (either["state"], {one["value"] for one in either["definitions"]}) == ("unknown", {"deb", "rpm"})

@@ -68,6 +68,7 @@ def test_both_registries_with_opentofus_settings_and_any_content_type(project, r
     assert registry.site.asked[0].headers["Authorization"] == "Bearer t"
 
 
+@pytest.mark.long
 def test_only_opentofus_registry_may_lack_keys(project, registry):
     registry.add("1.0.0", OWN, OTHER, **NO_KEYS)
     entry = "{address: acme/demo, clients: opentofu}"

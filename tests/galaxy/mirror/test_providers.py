@@ -239,6 +239,7 @@ def test_a_registry_is_found_and_its_archives_are_checked(origin: OriginRegistry
     assert len(paths) == len(set(paths))  # the list of checksums and its signature serve both platforms
 
 
+@pytest.mark.long
 def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistry) -> None:
     origin.add("1.0.0", LINUX)
     del origin.site.answers["/.well-known/terraform.json"]
@@ -390,6 +391,7 @@ def test_an_invalid_constraint_is_refused(text: str) -> None:
         Constraint(text)
 
 
+@pytest.mark.long
 @given(st.text(max_size=30))
 def test_any_text_is_a_constraint_or_an_error(text: str) -> None:
     try:
@@ -606,6 +608,7 @@ def test_a_killed_build_leaves_a_complete_site_and_can_be_resumed(origin: Origin
     assert layout.find_problems() == []
 
 
+@pytest.mark.long
 def test_what_is_published_keeps_its_content(site: TlsSite, tmp_path: Path) -> None:
     publish(site, tmp_path, "1.0.0")
     build(tmp_path / "m", tmp_path, mirror(site))

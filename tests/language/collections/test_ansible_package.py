@@ -35,6 +35,8 @@ def test_version_and_doctor_say_so(installed):
     assert f"{installed.root}/{SITE}" in installed("doctor", "site.yml").out
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("files", "site"),
     [

@@ -92,6 +92,7 @@ def test_a_port_is_split_off(text: str, name: str, port: int | None) -> None:
     assert split_port(text) == (name, port)
 
 
+@pytest.mark.long
 @given(
     begin=st.integers(0, 300),
     count=st.integers(0, 40),

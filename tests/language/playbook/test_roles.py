@@ -23,6 +23,8 @@ def names(roles: list[Role]) -> list[str]:
     return [r.name for r in roles]
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("action", ["import_role", "include_role"])
 def test_a_role_s_name_may_be_written_like_an_item_of_roles(pyplay, action: str) -> None:
     tasks = f"[{action}: {{name: {{role: r, word: yes-it-ran}}}}, {action}: {{name: {{name: r, when: false}}}}]"

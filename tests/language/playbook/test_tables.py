@@ -36,6 +36,7 @@ def test_a_row_is_declared_once() -> None:
     assert not [name for name in with_action if "\nTRAITS = " in (ROOT / "modules" / f"{name}.py").read_text()]
 
 
+@pytest.mark.long
 def test_only_the_rows_that_are_asked_for_are_read() -> None:
     script = (
         "from pyplay.language.playbook import action_table, builtin, loader; builtin.is_builtin(builtin.resolve_action('apt'));"

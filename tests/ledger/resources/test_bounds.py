@@ -41,6 +41,7 @@ def test_a_large_archive_and_many_packages_pass() -> None:
     assert resources_of([made(f"a-package-{n}:amd64", kind="package", implied=n >= 2500) for n in range(5000)])
 
 
+@pytest.mark.long
 def test_a_host_cannot_refer_to_stored_content() -> None:
     [resource] = resources_of([made("/a", kept={"content": "@digest", "edits": ["@digest"]})])
     assert resource.kept == {}

@@ -123,6 +123,7 @@ def test_protection_outlasts_its_task(pyplay: Any) -> None:
     assert [(pyplay.root / name).exists() for name in ("data", "left")] == [False, True]
 
 
+@pytest.mark.long
 def test_conditions_on_reads_and_values_show_place_operands_and_message(pyplay: Any) -> None:
     checks = {
         "image.architecture == 'x86_64'": "image.architecture is 'arm64'",

@@ -229,6 +229,8 @@ def test_a_read_through_a_link_to_a_changing_file_hides_nothing(pyplay):
     assert "? T" in entries(pyplay("plan", *WORDS))
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.skipif(sys.platform != "linux", reason="plans a user of Linux")
 @pytest.mark.parametrize(("name", "is_listed"), [("pyplay-new", True), ("pyplay-new-2", False)])
 def test_a_command_that_names_a_new_user_hides_nothing(pyplay, name, is_listed):
@@ -305,6 +307,7 @@ def test_a_file_is_not_shown_as_right_by_a_value_that_the_plan_changes(pyplay):
     assert "Plan for 1 host: 2 to update." in done.out
 
 
+@pytest.mark.long
 def test_touch_is_listed_unless_it_preserves_the_times(pyplay):
     write_tasks(
         pyplay,

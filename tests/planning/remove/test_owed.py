@@ -22,6 +22,7 @@ def row(pyplay):
     return only
 
 
+@pytest.mark.long
 def test_a_restored_file_counts_as_changed_until_it_is_loaded(pyplay):
     pyplay.write({"site.yml": PLAY + RULES})
     assert [pyplay(*APPLY, "-e", f"port={port}").code for port in "12"] == [0, 0]
@@ -46,6 +47,7 @@ def test_a_file_that_was_put_back_by_hand_is_still_loaded(pyplay):
     assert [(pyplay.root / name).read_text() for name in ("loaded", "running")] == ["121", "121"]
 
 
+@pytest.mark.long
 def test_a_command_that_was_cut_off_is_named_until_it_has_run(pyplay):
     stop = "[ -e migrated ] || { touch migrated; kill -TERM $(cat pid); sleep 20; }"
     pyplay.write({"site.yml": PLAY + f"    - {{name: Migrate, shell: '{stop}'}}\n"})
@@ -58,6 +60,7 @@ def test_a_command_that_was_cut_off_is_named_until_it_has_run(pyplay):
     assert "cut off" not in pyplay("plan", "-i", "web1,", "site.yml").out
 
 
+@pytest.mark.long
 def test_a_whole_undo_ends_the_failure_and_the_handler_of_its_run(pyplay):
     task = '    - {copy: {dest: "{{ playbook_dir }}/conf", content: "{{ word }}"}, notify: Restart}\n'
     pyplay.write({"site.yml": PLAY + task + "  handlers:\n    - {name: Restart, shell: grep good conf >running}\n"})
@@ -70,6 +73,8 @@ def test_a_whole_undo_ends_the_failure_and_the_handler_of_its_run(pyplay):
     assert pyplay("status", "-i", "web1,", "--exit-code").code == 0
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("earlier_task", ["", "    - command: 'true'\n"])
 def test_a_run_that_passes_a_host_by_ends_no_failure(pyplay, earlier_task):
     tasks = "    - {meta: end_host, when: away is defined}\n    - command: 'false'\n"
@@ -78,6 +83,7 @@ def test_a_run_that_passes_a_host_by_ends_no_failure(pyplay, earlier_task):
     assert row(pyplay)["state"] == ("incomplete" if earlier_task else "failed")
 
 
+@pytest.mark.long
 def test_an_apply_finds_the_files_of_a_role_as_a_run_does(pyplay):
     pyplay.write({
         "site.yml": PLAY + "    - import_role: {name: app}\n",
@@ -89,6 +95,7 @@ def test_an_apply_finds_the_files_of_a_role_as_a_run_does(pyplay):
     assert (pyplay.root / "conf").read_text() == "found"
 
 
+@pytest.mark.long
 def test_a_hidden_resource_is_named_by_its_task_and_a_plain_one_by_itself(pyplay):
     tasks = """\
     - {name: Keys, copy: {dest: "{{ playbook_dir }}/{{ item }}", content: x}, loop: [alice, robert], no_log: true}
@@ -102,6 +109,7 @@ def test_a_hidden_resource_is_named_by_its_task_and_a_plain_one_by_itself(pyplay
     assert not any(word in applied + undone for word in ("(secret-", "alice", "robert"))
 
 
+@pytest.mark.long
 def test_a_change_that_was_never_loaded_is_not_owed_after_its_undo(pyplay):
     rules, load = RULES.splitlines(keepends=True)
     pyplay.write({"site.yml": PLAY + rules + "    - {shell: '[ {{ port }} = 1 ]', changed_when: false}\n" + load})
@@ -111,6 +119,7 @@ def test_a_change_that_was_never_loaded_is_not_owed_after_its_undo(pyplay):
     assert row(pyplay)["states"] == ["reverted"]
 
 
+@pytest.mark.long
 def test_a_release_that_its_successor_has_overwritten_is_no_drift(pyplay):
     pyplay.write({"site.yml": PLAY + "    - unarchive: {src: '{{ n }}.tar', dest: '{{ playbook_dir }}/home'}\n"})
     for number in (1, 2):
@@ -138,6 +147,7 @@ def pack_releases(pyplay, size):
             archive.add(pyplay.root / "program", "program")
 
 
+@pytest.mark.long
 def test_the_prune_of_an_old_release_repeats_no_migration(pyplay):
     pack_releases(pyplay, 1)
     pyplay.write(
@@ -148,6 +158,7 @@ def test_the_prune_of_an_old_release_repeats_no_migration(pyplay):
     assert not (pyplay.root / "app1").exists()
 
 
+@pytest.mark.long
 def test_a_file_that_is_pruned_from_a_tree_is_owed_although_another_was_loaded(pyplay):
     tree = RULES.replace('rules", content: "{{ port }}"', 'tree/", src: source/').replace("rules >>", "tree/* >")
     pyplay.write({"site.yml": PLAY + tree, "source/a": "a", "source/b": "b"})
@@ -158,6 +169,7 @@ def test_a_file_that_is_pruned_from_a_tree_is_owed_although_another_was_loaded(p
     assert not (pyplay.root / "tree/b").exists()
 
 
+@pytest.mark.long
 def test_an_undo_keeps_the_working_release_if_the_pruned_one_cannot_come_back(pyplay):
     pack_releases(pyplay, 1_100_000)
     pyplay.write({"site.yml": PLAY + RELEASE})
@@ -168,6 +180,7 @@ def test_an_undo_keeps_the_working_release_if_the_pruned_one_cannot_come_back(py
     assert (pyplay.root / "current/program").read_text()[0] == "2"
 
 
+@pytest.mark.long
 def test_the_undo_of_a_destroy_owes_what_was_owed_before(pyplay):
     pyplay.write({"site.yml": PLAY + RULES})
     assert [pyplay(*APPLY, "-e", f"port={port}").code for port in "12"] == [0, 0]
@@ -176,6 +189,7 @@ def test_the_undo_of_a_destroy_owes_what_was_owed_before(pyplay):
     assert (pyplay.root / "loaded").read_text() == "121"
 
 
+@pytest.mark.long
 def test_undone_lines_are_no_drift_of_their_file(pyplay):
     line = '    - lineinfile: {path: "{{ playbook_dir }}/conf", line: LINE, mode: "0644"}\n'
     pyplay.write({"site.yml": PLAY + line.replace("LINE", "a"), "conf": "theirs\n"})
@@ -186,6 +200,7 @@ def test_undone_lines_are_no_drift_of_their_file(pyplay):
     assert (drift := pyplay("drift", "-i", "web1,")).code == 0, drift.out
 
 
+@pytest.mark.long
 def test_an_undo_tells_commands_under_no_log_apart_by_their_place(pyplay):
     pyplay.write(
         {

@@ -83,6 +83,7 @@ def test_each_removal_is_named():
     assert lines[1:] == [f"- path /{host}  [Task]  ← {host}" for host in WEB]
 
 
+@pytest.mark.long
 def test_a_long_new_file_folds_around_the_odd_line():
     def lines_of(host):
         text = [f"+line {number}" for number in range(60)]

@@ -98,6 +98,7 @@ def test_a_run_that_could_not_start_shows_only_for_its_inventory(site) -> None:
     assert "/live</title>" in site.pyplay("status", "-i", "live", "--format", "html").out
 
 
+@pytest.mark.long
 def test_a_pending_handler_of_format_1_runs_and_is_cleared(site, state) -> None:
     site.write(play({"debug": {}}))
     name = f"{name_digest(str(site.root / 'site.yml'))}-{name_digest('a ')}-{name_key('restart')}"

@@ -292,6 +292,8 @@ def test_the_note_of_a_failed_command_has_its_last_line_of_stderr(pyplay, status
     assert "hunter" not in table
 
 
+@pytest.mark.long
+@pytest.mark.sample(1)
 @pytest.mark.usefixtures("has_run")
 @pytest.mark.parametrize(
     ("plays", "words", "expected"),
@@ -516,6 +518,7 @@ def test_a_host_that_drift_cannot_reach_is_unreachable_until_it_can(pyplay, rows
     assert states(rows(*RUN)) == {"a": "ok"}
 
 
+@pytest.mark.long
 def test_drift_outside_a_clone_of_a_local_checkout_is_in_the_row_of_its_playbook(pyplay):
     task = {"copy": {"dest": f"{pyplay.root}/file", "content": "a"}}
     playbook = json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}])

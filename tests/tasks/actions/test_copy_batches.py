@@ -90,6 +90,7 @@ def test_only_a_copy_without_subdirectories_follows_links_on_the_host(bench, tmp
     assert [(tmp_path / name).read_text() for name in ("there/f0", "outside")] == ["new", outside]
 
 
+@pytest.mark.long
 def test_a_relative_source_that_ends_in_a_dot_means_its_contents(pyplay):
     pyplay.write({"files/t/x": ""})
     pyplay.play("""

@@ -73,6 +73,7 @@ def test_a_file_is_found_in_files_and_may_keep_its_mode(bench: Bench, tmp_path: 
     assert (diff["after"], diff["after_header"]) == ("x", str(source))
 
 
+@pytest.mark.long
 def test_preserving_the_mode_of_content_gives_that_of_a_temporary_file(bench: Bench, there: Path) -> None:
     for _ in range(2):
         assert bench.run(f"copy: {{content: x, dest: {there}/f, mode: preserve}}").changed
@@ -215,6 +216,7 @@ def test_fetch_flat_and_missing(bench: Bench, tmp_path: Path, there: Path) -> No
     assert not (tmp_path / "x").exists()
 
 
+@pytest.mark.long
 def test_fetch_reads_a_large_file_off_the_event_loop(
     bench: Bench, there: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -290,6 +292,7 @@ def test_a_script_is_part_of_a_shell_line(bench: Bench, tmp_path: Path) -> None:
     assert bench.run(f"script: s.sh < {tmp_path}/answers").result["stdout_lines"] == ["ran", "yes"]
 
 
+@pytest.mark.long
 def test_script_obeys_executable_chdir_and_creates(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "s").write_text("pwd")
     assert bench.run(f"script: {{cmd: s, executable: sh, chdir: {tmp_path}}}").result["stdout_lines"] == [str(tmp_path)]
@@ -363,6 +366,7 @@ def test_wait_for_connection(bench: Bench) -> None:
     assert 0 <= result["elapsed"] <= time.monotonic() - started
 
 
+@pytest.mark.long
 def test_a_program_or_directory_that_is_missing_fails_with_rc(bench: Bench) -> None:
     result = bench.run("command: no-such-program-here").result
     assert (result["failed"], result["rc"], result["cmd"]) == (True, 2, ["no-such-program-here"])

@@ -81,6 +81,7 @@ def test_ssh_arguments_are_passed_on_request(bench: Bench) -> None:
     assert "-J jump --out-format" in found
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("rsync")
 def test_a_local_host_and_its_own_delegate_copy_within_themselves(bench: Bench) -> None:
     assert words(bench, "synchronize: {src: /a, dest: /b}") == f"{HEAD}{TAIL}/a /b"
@@ -108,6 +109,7 @@ def test_what_synchronize_refuses(bench: Bench, text: str, variables: dict[str, 
     assert bench.run(text).result["failed"] is True
 
 
+@pytest.mark.long
 @pytest.mark.skipif(shutil.which("patch") is None, reason="patch is not installed")
 def test_a_patch_file_on_the_controller(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "files").mkdir()

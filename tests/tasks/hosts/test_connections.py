@@ -322,6 +322,7 @@ def test_a_host_that_times_out_alone_is_not_tried_again(network: Network, error:
     work(network, what)
 
 
+@pytest.mark.long
 def test_other_errors_are_not_retried_under_load(network: Network) -> None:
     async def what(connections: Connections) -> None:
         network.trouble = [None] * MIN_WINDOW + [RunnerError("there is no Python")]

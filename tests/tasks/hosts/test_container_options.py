@@ -233,6 +233,7 @@ def test_rsync_takes_no_token(bench: Bench) -> None:
     assert "synchronize cannot log in to the engine with a token" in found.result["msg"]
 
 
+@pytest.mark.long
 def test_a_container_that_is_gone_is_unreachable(bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     stand_in(tmp_path / "bin", "docker", ["exec", "-i", "h1"], fault="Error: No such container: h1")
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)

@@ -162,6 +162,7 @@ def test_a_pipeline_is_sent_at_once_and_runs_in_order(tmp_path: Path) -> None:
     drive(scene())
 
 
+@pytest.mark.long
 def test_a_file_that_an_item_writes_on_the_controller_is_seen_by_the_next(tmp_path: Path) -> None:
     """As on a host that shares a disk with the controller, or is the controller."""
     for name in ("0", "1", "2"):

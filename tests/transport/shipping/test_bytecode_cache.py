@@ -46,6 +46,7 @@ def test_a_value_is_made_once_for_each_key(tmp_path: Path) -> None:
     assert names == [f"{name}.{sys.implementation.cache_tag}.opt-pyplay.pyc" for name in "ab"]
 
 
+@pytest.mark.long
 def test_a_damaged_cache_file_is_made_again(tmp_path: Path) -> None:
     make = Maker()
     cached(tmp_path / "a.py", "one", make)

@@ -104,6 +104,7 @@ def test_custom_prompts_are_answered(tmp_path: Path) -> None:
     assert become(options).endswith("hello")
 
 
+@pytest.mark.long
 def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
     with pytest.raises(BecomeError, match=r"no answer within 0\.2 s"):
         become(BecomeOptions(exe=sudo(tmp_path, "sleep 9\n"), timeout=0.2), seconds=30)
@@ -265,6 +266,7 @@ def test_a_runner_runs_behind_sudo(tmp_path: Path) -> None:
     drive(go())
 
 
+@pytest.mark.long
 def test_a_runner_runs_behind_a_terminal(tmp_path: Path) -> None:
     body = 'tty -s || { echo "sudo: sorry, you must have a tty to run sudo" >&2; exit 1; }\n' + GRANT
     (tmp_path / "lib").mkdir()

@@ -128,6 +128,7 @@ def test_engine_messages_before_the_program_starts_are_not_output(programs: Path
     assert over(docker(), lambda connection: output(connection, ["echo", "mine"])) == (0, b"mine\n", b"")
 
 
+@pytest.mark.long
 def test_a_container_without_python_is_named_with_the_hint(programs: Path) -> None:
     async def check(connection: Connection) -> None:
         await RunnerClient.start(connection, host="h1", address="web1")

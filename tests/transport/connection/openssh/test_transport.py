@@ -79,6 +79,7 @@ def told_of_processes() -> list[bytes]:
     return texts
 
 
+@pytest.mark.long
 def test_a_runner_runs_over_it(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):

@@ -433,6 +433,7 @@ def test_a_jump_host_whose_sshd_is_down_counts_as_no_answer(tmp_path: Path) -> N
         drive(go(closed.getsockname()[1]))
 
 
+@pytest.mark.long
 def test_a_jump_host_is_shared_whatever_else_differs(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path, 6) as (fleet, connector):
@@ -696,6 +697,7 @@ def test_a_default_key_with_a_passphrase_is_named(tmp_path: Path, monkeypatch: p
     refused(tmp_path, r"tried: ~/\.ssh/id_ed25519 .it has a passphrase: add it", {"private_key_file": None})
 
 
+@pytest.mark.long
 @pytest.mark.needs("ssh-agent")
 def test_an_encrypted_key_is_used_through_the_agent(
     tmp_path: Path, agent: str, monkeypatch: pytest.MonkeyPatch
