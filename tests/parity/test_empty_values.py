@@ -21,7 +21,7 @@ CASES = [
     ("file of role defaults", "[]"),
     ("meta.dependencies", "{}"),
     ("argument_specs.main", "{}"),
-    ("entry in file of group_vars", "null"),
+    ("file of group_vars", "[]"),
     ("inventory.host", "[]"),
     ("inventory.vars", "''"),
 ]

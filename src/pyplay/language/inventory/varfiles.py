@@ -17,7 +17,6 @@ from pyplay.base.source import inputs
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.paths import suffix
 from pyplay.base.source.reserved import reserved_variables
-from pyplay.base.source.shapes import is_list
 from pyplay.base.source.text import SourceMap, origin_of
 
 if TYPE_CHECKING:
@@ -43,7 +42,7 @@ def load_vars_file(
     from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers need it only for such files
 
     data = load_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
-    if not data or (is_list(data) and not any(data)):
+    if not data:
         return SourceMap((), Origin(path))
     if not isinstance(data, SourceMap):
         raise PlaybookError.of(
