@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from empty_values import project
-from projects import differences, needs_oracle, play, run_both
+from projects import differences, needs_oracle, run_both
 
 pytestmark = [pytest.mark.parity, needs_oracle]
 
@@ -32,20 +32,3 @@ def test_an_empty_value_means_what_it_means_to_core(tmp_path, place, value):
     files, arguments = project(place, value)
     core, ours = run_both(files, tmp_path, *arguments)
     assert (core.code, differences(core, ours)) == (0, [])
-
-
-def test_a_keyword_without_a_value_cancels_the_inherited_one(tmp_path):
-    around = {"check_mode": True, "delegate_to": "b", "notify": "h", "run_once": True, "ignore_errors": True}
-    unset, task = dict.fromkeys(around), {"command": "echo", "changed_when": True}
-    inner = [
-        task | unset,
-        {"block": [task], **unset},
-        {"import_tasks": "t.yml", **unset},
-        {"include_tasks": {"file": "t.yml", "apply": unset}, "run_once": None},
-        {"fail": None, **unset},
-    ]
-    handlers = [{"name": "h", "debug": None}]
-    site = play({"block": inner, **around}, hosts="a,b", handlers=handlers, check_mode=True, force_handlers=True)
-    files = {"site.yml": [site], "t.yml": [task], "inventory.ini": "a\nb\n[all:vars]\nansible_connection=local\n"}
-    core, ours = run_both(files, tmp_path)
-    assert (core.code, differences(core, ours)) == (2, [])

@@ -10,7 +10,6 @@ from empty_values import project as files_with
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.language.inventory.tree import parse_tree
-from pyplay.language.playbook.keywords import TABLE
 
 ACCEPTED = accepted()
 
@@ -51,15 +50,9 @@ def test_a_bare_loop_is_no_loop(project, text, loop):
     assert (task.action, task.loop) == ("ping", loop)
 
 
-@pytest.mark.parametrize("row", [row for row in TABLE if row.is_cancelled_if_unset], ids=lambda row: row.name)
-def test_a_keyword_without_a_value_cancels_the_inherited_one(project, row):
-    block = {"block": [{"ping": None, row.name: None}, {"ping": None}], row.name: "{{ outer }}"}
-    cancelled, inherited, plain = (
-        getattr(task, row.field) for task in project.tasks(json.dumps([block, {"ping": None}]))
-    )
-    assert cancelled == plain != inherited
-
-
-def test_no_log_without_a_value_still_hides(project):
-    (task,) = project.tasks("- block: [{ping: , no_log: }]\n  no_log: true")
-    assert task.no_log is True
+@pytest.mark.parametrize("keyword", ["become", "check_mode", "delegate_to", "no_log"])
+def test_a_keyword_without_a_value_inherits_with_a_warning(project, keyword):
+    block = {"block": [{"ping": None, keyword: None}], keyword: "{{ outer }}"}
+    inheriting, _ = project.tasks(json.dumps([block, {"ping": None, keyword: None}]))
+    assert getattr(inheriting, keyword) == "{{ outer }}"
+    assert [warning.code for warning in project.warnings] == ["empty-keyword"]

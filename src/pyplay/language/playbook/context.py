@@ -88,9 +88,7 @@ class Context:
             row = INHERITED.get(name)
             if row is None:
                 continue
-            if value is None:
-                fields.pop(row.field, None)
-            elif row.name == "collections":  # a search path: the innermost is searched first
+            if row.name == "collections":  # a search path: the innermost is searched first
                 fields[row.field] = accumulate(value, fields.get(row.field, ()))
             elif row.adds:
                 fields[row.field] = accumulate(fields.get(row.field, ()), value)

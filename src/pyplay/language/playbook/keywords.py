@@ -132,14 +132,6 @@ class Keyword:
         """The attribute of `Task` or `Play` that holds the keyword's value."""
         return self.attribute or self.name
 
-    @property
-    def is_cancelled_if_unset(self) -> bool:
-        """Whether the keyword without a value cancels the inherited one (observed with ansible-core 2.22).
-
-        ansible-core does that for `no_log`, too, and so shows what the block was meant to hide.
-        """
-        return self.inherited and not self.adds and self.name != "no_log"
-
     def is_set(self, value: Any) -> bool:
         """Whether `value` sets the keyword."""
         return value is not None and value not in self.unset

@@ -42,8 +42,8 @@ def read_keywords(
 ) -> dict[str, Any]:
     """Return the keywords of the YAML mapping `raw` by name, converted to the form that the model stores.
 
-    Keys that are not keywords of `kind` are ignored. So are keys without a value, except that None cancels an inherited
-    value. Lists of tasks and roles are returned unparsed. Errors are recorded in `workspace`.
+    Keys without a value and keys that are not keywords of `kind` are ignored. Lists of tasks and roles are returned
+    unparsed. Errors are recorded in `workspace`.
 
     Templates in tags are rendered with the variables that are available in `context` at parse time. If `tags_later` is
     true, they are left unrendered.
@@ -58,8 +58,10 @@ def read_keywords(
         if row is None:
             continue
         if not row.is_set(value):
-            if row.is_cancelled_if_unset and kind != keywords.PLAY:
-                values[row.name] = None
+            if row.inherited and not row.adds and context.fields.get(row.field):
+                message = f"'{key}' has no value, so the inherited value applies; ansible-core would drop that value"
+                hint = "delete the line to inherit, or give the keyword a value"
+                workspace.warn("empty-keyword", message, raw.key_origins.get(key), hint=hint)
             continue
         if row.takes in _NESTED_TYPES:
             values[row.name] = value
