@@ -24,6 +24,7 @@ from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import (
     conclude,
     confirm,
+    current_rollouts,
     end_command,
     lock_scopes,
     open_command,
@@ -41,11 +42,14 @@ from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
 from pyplay.planning.record.protection import RULE, check_removals, refuse
+from pyplay.planning.record.rollouts import latest_rollouts
+from pyplay.planning.remove.common.batches import Schedule, batch_notes, combined
 from pyplay.planning.remove.common.dispositions import describe
 from pyplay.planning.remove.common.selection import Selection, count_left, left_note, reopened, with_commands
 from pyplay.planning.remove.common.stack_notes import stack_notes
 from pyplay.planning.remove.common.staying import PlannedResources, decide
 from pyplay.planning.remove.execute.actions import with_actions
+from pyplay.planning.remove.execute.in_batches import in_batches
 from pyplay.planning.remove.execute.notifying import RemovalHandlers, naming_handlers, with_all_handlers
 from pyplay.planning.remove.execute.probing import probe
 from pyplay.planning.remove.execute.remover import FAILED, Remover
@@ -74,13 +78,15 @@ def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:
                 for line in (_nothing_to_destroy(stack), *notes):
                     remover.print_line(line)
                 return history.ended(report_unsettled(remover, stack))
-            probed = probe(remover, remover.spare_shared(removals), diff=request.diff)
+            schedule = _schedule(remover, stack)
+            probed = probe(remover, _spared(remover, removals, schedule), diff=request.diff)
             probed = with_actions(with_all_handlers(probed) if request.only else naming_handlers(probed))
             selection = Selection(ledger, stack, request.only)
             probed = selection.without_new_claims(probed)
+            notes += batch_notes(schedule.batches(probed), "destroy")
             code = confirm(remover, _orphans(remover, stack, probed, notes), "destroy", ask=not auto_approve)
             if code is None:
-                code = _carry_out_destroy(remover, probed, stack, auto_approve=auto_approve)
+                code = _carry_out_destroy(remover, probed, stack, schedule, auto_approve=auto_approve)
             code = code or _report_not_reverted(remover, selection.not_reverted(probed, force=request.force_removal))
             unsettled_code = report_unsettled(remover, stack)
             return end_command(history, code or unsettled_code)
@@ -134,6 +140,17 @@ def _destroying(remover: Remover, stack: str, owner: str, *, locks: bool) -> Gen
         yield removals
 
 
+def _schedule(remover: Remover, stack: str) -> Schedule:
+    """Return the batches of the plays of `stack`, according to its playbook if that can be read, and to the ledger."""
+    current = current_rollouts(remover.project, lambda: remover.project.request.playbooks)
+    return Schedule(combined(current or (), latest_rollouts(remover.ledger, stack)))
+
+
+def _spared(remover: Remover, removals: Sequence[Removal], schedule: Schedule) -> Sequence[Removal]:
+    """Return `removals`, changed to keep what other hosts or other names of a machine still need."""
+    return remover.spare_replicated(remover.spare_shared(removals), lambda: schedule)
+
+
 def _orphans(remover: Remover, stack: str, removals: Sequence[Removal], notes: Sequence[str]) -> Orphans:
     """Return what a destroy shows: its probed `removals`, and `notes`."""
     ledger, listed = remover.ledger, {removal.key for removal in removals}
@@ -167,29 +184,33 @@ def _nothing_to_destroy(stack: str) -> str:
     return f"Nothing to destroy: the ledger has no resources for the stack {stack}."
 
 
-def _carry_out_destroy(remover: Remover, removals: Sequence[Removal], stack: str, *, auto_approve: bool) -> int:
+def _carry_out_destroy(
+    remover: Remover, removals: Sequence[Removal], stack: str, schedule: Schedule, *, auto_approve: bool
+) -> int:
     """Carry out the probed `removals` of a destroy, drop their hosts' pending handlers, and return the exit code."""
     if not removals:
         return 0
     handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
     request = remover.project.request
     with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as remover.guard:
+        if remover.guard.choice != WARN:  # a lockout can be taken back, but the work of handlers cannot
+            around = handlers.around
+        elif request.only:
+            around = partial(handlers.around, find_playbooks=lambda: request.playbooks)
+        else:
+            around = handlers.around_destroy
         with remover.as_run(stack, "destroy", removals):
-            if remover.guard.choice != WARN:  # a lockout can be taken back, but the work of handlers cannot
-                handlers_code = handlers.around(removals)
-            elif request.only:
-                handlers_code = handlers.around(removals, lambda: request.playbooks)
-            else:
-                handlers_code = handlers.around_destroy(removals)
+            in_batches(remover, schedule.batches(removals), around)
+            handlers.report_pending()
         trim(remover.ledger, stack, remover.project.settings.undo_runs)
         code = conclude(remover, removals, "destroy")
         if not code and not request.only:
-            handlers.drop_all(hosts)
-        handlers.report_debts(hosts)
+            handlers.debts.drop_all(hosts)
+        handlers.debts.report(hosts)
         read_after_removals(remover, stack)
     if not code:
         check_drift_again(remover.project, remover.console, remover.ledger, stack, hosts)
-    return code or handlers_code
+    return code or handlers.code
 
 
 def _explain_absent_resource(removal: Removal) -> Removal:
@@ -220,9 +241,11 @@ def plan_destroy(project: Project, console: Console) -> Plan:
         project.check_limit()
         stack, remover = stack_of(project), Remover(project, console, ledger)
         with _destroying(remover, stack, project_of(project), locks=False) as decided:
-            removals = probe(remover, remover.spare_shared(decided), diff=True)
+            schedule = _schedule(remover, stack)
+            removals = probe(remover, _spared(remover, decided, schedule), diff=True)
         notes = [] if ledger.scopes(stack) else [_nothing_to_destroy(stack)]
         notes += stack_notes(project, ledger, stack, decided)
+        notes += batch_notes(schedule.batches(removals), "destroy")
         orphans = _orphans(remover, stack, with_actions(naming_handlers(removals)), notes)
         basis = Basis(
             lineage=ledger.lineage(),
@@ -245,10 +268,11 @@ def apply_destroy(project: Project, console: Console, plan: Plan, basis: Basis, 
         _refuse(stale_reasons(plan, ledger, trusts_unchanged=False))
         remover = Remover(project, console, ledger)
         with _destroying(remover, basis.stack, basis.project, locks=True) as decided:
-            current = with_actions(probe(remover, remover.spare_shared(decided)))
+            schedule = _schedule(remover, basis.stack)
+            current = with_actions(probe(remover, _spared(remover, decided, schedule)))
             _refuse(_differences(plan.orphans.removals, current))
             _refuse(outdated_removals(plan, ledger))
-            code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack, auto_approve=auto_approve)
+            code = _carry_out_destroy(remover, plan.orphans.removals, basis.stack, schedule, auto_approve=auto_approve)
             return code or report_unsettled(remover, basis.stack)
 
 

@@ -9,7 +9,7 @@ from pyplay.base.dataclass import replace
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.remove.execute.notifying import quiet_console
+from pyplay.planning.remove.execute.partial_runs import quiet_console
 from pyplay.scheduler.context import Observer
 
 if TYPE_CHECKING:

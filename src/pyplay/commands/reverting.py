@@ -12,6 +12,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT
@@ -21,10 +22,13 @@ from pyplay.ledger.model import CONTROLLER
 from pyplay.planning.model.removals import Orphans, Removal, by_scope
 from pyplay.planning.record.opening import locks_of, open_ledger
 from pyplay.planning.record.recovery import recover
+from pyplay.planning.remove.common.batches import playbook_rollouts
 from pyplay.planning.remove.common.dispositions import describe
+from pyplay.planning.remove.execute.notifying import with_playbooks
 from pyplay.planning.remove.execute.remover import FAILED, NOTHING, Remover
 from pyplay.planning.remove.undo.undoing import has_reported_change, not_undone
 from pyplay.planning.render.approval import check_can_ask, is_approved
+from pyplay.planning.render.host_names import host_groups
 from pyplay.planning.render.plan_text import pluralize
 from pyplay.planning.render.removals_document import orphans_document
 from pyplay.planning.render.removals_text import cause_lines, totals_text, write_removals
@@ -43,6 +47,7 @@ if TYPE_CHECKING:
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.run.request import Caller, RunRequest
+    from pyplay.scheduler.rollout import Rollout
 
 
 _DECLINED = 1
@@ -65,6 +70,15 @@ def open_command(
         except LockedError as error:
             notes = (f"with --limit, the {command} can go on for the hosts that are not locked",)
             raise LockedError([replace(each, notes=notes) for each in error.diagnostics]) from error
+
+
+def current_rollouts(project: Project, find_playbooks: Callable[[], Sequence[str]]) -> list[Rollout] | None:
+    """Return the rollouts that the playbooks have now, or None if those cannot be read."""
+    try:
+        current = with_playbooks(project, find_playbooks())
+        return playbook_rollouts(current, [play for _, plays in current.load_plays() for play in plays])
+    except AuthorError:
+        return None
 
 
 def end_command(history: Remembering, code: int) -> int:
@@ -109,11 +123,16 @@ def lock_scopes(
 
 
 def confirm(
-    remover: Remover, orphans: Orphans, operation: str, *, ask: bool, runs_handlers: bool = False
+    remover: Remover, orphans: Orphans, operation: str, *, ask: bool, other_work: str = "", refusal: str = ""
 ) -> int | None:
-    """Show `orphans`. Return None if their removals are to be carried out, and otherwise the exit code."""
+    """Show `orphans`. Return None if their removals are to be carried out, and otherwise the exit code.
+
+    `other_work` names what there is to do besides removals. With a `refusal`, nothing may be done.
+    """
     project, console, removals = remover.project, remover.console, orphans.removals
-    document = orphans_document(orphans, partial(mask_value, mask=project.secrets.mask), partial(diff_text, safe=str))
+    hide = partial(mask_value, mask=project.secrets.mask)
+    document = orphans_document(orphans, hide, partial(diff_text, safe=str))
+    document |= host_groups(by_scope(removals), project.inventory, hide)
     write_removals(console.output, document)
     if project.secret_files.has_hidden:
         console.output.line(HOW_TO_REVEAL)
@@ -121,14 +140,17 @@ def confirm(
         console.output.line(line)
     has_only_unknown_hosts = remover.unknown_hosts and not removals
     idle = "not possible without these hosts" if has_only_unknown_hosts else "nothing to do"
-    totals = totals_text(document) or ("only handlers to run" if runs_handlers else idle)
+    totals = totals_text(document) or (f"only {other_work} to run" if other_work else idle)
+    if refusal:
+        console.output.line(refusal)
+        return FAILED
     console.output.line(f"{operation.capitalize()}: {totals}.")
     if left := not_undone(removals) if operation == "undo" else ():
         console.output.line(
             f"The undo is incomplete: it leaves {pluralize(len(left), 'change')}, and exits with {FAILED}."
         )
     is_incomplete = left or _has_undecryptable(removals)
-    if project.request.check or not (removals or runs_handlers):
+    if project.request.check or not (removals or other_work):
         return FAILED if is_incomplete or orphans.has_failures or has_only_unknown_hosts else 0
     return _DECLINED if ask and not is_approved(console) else None
 

@@ -19,11 +19,13 @@ from pyplay.commands.restarts import repeat_restarts
 from pyplay.commands.reverting import (
     conclude,
     confirm,
+    current_rollouts,
     end_command,
     lock_scopes,
     open_command,
     report_unsettled,
     settle_applies,
+    unsettled,
 )
 from pyplay.commands.undo_choice import (
     check_can_be_undone,
@@ -34,18 +36,23 @@ from pyplay.commands.undo_choice import (
 )
 from pyplay.ledger.location import root_of
 from pyplay.ledger.moves import move_change
-from pyplay.ledger.runs import RunRecord, moves_since
+from pyplay.ledger.runs import RunRecord, amend, moves_since
 from pyplay.planning.calls.login_guard import LoginGuard
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.record.debts import loaded_tasks
 from pyplay.planning.record.opening import open_ledger
 from pyplay.planning.record.protection import check_removals, refuse
-from pyplay.planning.record.undone_runs import record_undone
+from pyplay.planning.record.rollouts import rollouts_of
+from pyplay.planning.record.undone_runs import record_undone, undone_hosts
+from pyplay.planning.remove.common.batches import combined, playbook_rollouts
 from pyplay.planning.remove.common.dispositions import keep_needed
+from pyplay.planning.remove.common.selection import PRE_POST_OPTION
 from pyplay.planning.remove.execute.actions import with_actions
 from pyplay.planning.remove.execute.notifying import RemovalHandlers, with_all_handlers
 from pyplay.planning.remove.execute.probing import probe
+from pyplay.planning.remove.execute.rehearsal import Rehearsal
 from pyplay.planning.remove.execute.remover import Remover
+from pyplay.planning.remove.execute.rollback import Rollback
 from pyplay.planning.remove.undo.renames import also_claimed_at, earlier_addresses
 from pyplay.planning.remove.undo.undoing import RunUndo, not_undone
 from pyplay.report.shown import join_names
@@ -54,19 +61,32 @@ from pyplay.run.request import RunRequest
 from pyplay.run.resume.pending_handlers import task_key
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.ledger.model import Key, LedgerEntry
     from pyplay.run.request import Caller
+    from pyplay.scheduler.rollout import Rollout
     from pyplay.scheduler.run import LoadedPlaybook
 
 
 _UNTRIED = "Bringing a resource back may still fail on the host. The undo then goes on with the others."
 
 
-def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, run_handlers: bool = False) -> int:
-    """Undo the changes of the run `name`, and return the exit code. Raises AuthorError."""
+def undo(
+    name: str,
+    request: RunRequest,
+    caller: Caller,
+    *,
+    auto_approve: bool,
+    run_handlers: bool = False,
+    drains: bool = False,
+) -> int:
+    """Undo the changes of the run `name`, and return the exit code. Raises AuthorError.
+
+    With `drains`, the handlers run, and so do the `pre_tasks` and `post_tasks` of rolling plays.
+    """
+    run_handlers = run_handlers or drains
     if run_handlers and not request.playbooks:
         request = replace(request, playbooks=_playbooks_of(name, request, caller))
     with open_command(request, caller, "undo", name, auto_approve=auto_approve) as (project, console, ledger, history):
@@ -75,7 +95,9 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             check_own_run(project, ledger, run, stack)
         playbooks = list(project.load_plays()) if run_handlers else []
         settle_applies(project, ledger, stack, waits=not request.check)
-        run = check_can_be_undone(ledger, run.name, is_last=name == "last")  # it may have ended meanwhile
+        # A run that has failed before its first change may still have drained a host.
+        needs_changes = name == "last" and not (drains and run.unfinished)
+        run = check_can_be_undone(ledger, run.name, is_last=needs_changes)  # it may have ended meanwhile
         moves = moves_since(ledger, run.name)  # it is undone under the new names
         changes = RunUndo(ledger, run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         guard = LoginGuard(project, console, "undo", auto_approve=auto_approve)
@@ -85,8 +107,8 @@ def undo(name: str, request: RunRequest, caller: Caller, *, auto_approve: bool, 
             guard,
             lock_scopes(remover, scopes, changes.claims_to_lock, stack, "undo", takes=not request.check) as covered,
         ):
-            check_can_be_undone(ledger, run.name, is_last=False)  # it may have been trimmed
-            undoing = Undoing(remover, run, stack, changes, covered, playbooks=playbooks)
+            run = check_can_be_undone(ledger, run.name, is_last=False)  # another undo may have come between
+            undoing = Undoing(remover, run, stack, changes, covered, playbooks=playbooks, drains=drains)
             code = undoing.confirm(ask=not auto_approve)
             if code is None:
                 return end_command(history, undoing.carry_out())
@@ -106,10 +128,14 @@ class Undoing:
         scopes: Sequence[str],
         *,
         playbooks: Sequence[LoadedPlaybook],
+        drains: bool = False,
     ) -> None:
         self._remover, self._run, self._stack, self._changes, self._playbooks = remover, run, stack, changes, playbooks
         request = remover.project.request
-        removals = _undo_removals(remover, changes, scopes, with_data=request.with_data)
+        self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.covers(claim)]
+        # The hosts that an earlier undo has completed. `--with-data` may remove what that has left in place.
+        self._completed = set(() if request.with_data else undone_hosts(remover.ledger, run))
+        removals = _undo_removals(remover, changes, scopes, self._completed, with_data=request.with_data)
         remover.print_line(f"Run {run.name} of {stack}, by {run.who}.")
         removals = remover.spare_shared(removals)
         probed = changes.completed(probe(remover, removals, diff=request.diff))
@@ -118,23 +144,51 @@ class Undoing:
         due = {each.key: each.handlers for each in put_back}
         probed = [replace(each, handlers=due.get(each.key, each.handlers)) for each in with_all_handlers(probed)]
         self._removals = with_actions(probed, undoing=True)
-        self._claims = [claim for scope in scopes for claim in changes.claims_in(scope) if remover.covers(claim)]
         self._handlers = RemovalHandlers(remover, stack, playbooks)
         self._handlers.put_back = put_back
-        self._handlers.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
+        self._handlers.debts.loaded = loaded_tasks(remover.ledger, stack, since=run.name)
         if run.loaded is None:  # it has not watched for that, so any command may have loaded an earlier change
-            self._handlers.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
+            self._handlers.debts.loaded |= {task_key(claim.address) for claim in changes.claims_before_commands()}
         self._owe_loads_to_earlier_tasks()
-        self._pending = self._handlers.take_over(self._claims)
+        self._handlers.runs.undone = self._claims
+        pending = self._handlers.pending_for(self._claims)
+        self._pending = sorted({task.host for task in pending})
+        self._has_batches = True  # false if neither the ledger nor the playbook says which those are
+        self._rollback = Rollback(
+            remover, self._handlers, run, self._rollouts(), removals=self._removals, pending=pending, drains=drains
+        )
+        idle = self._completed.difference(self._pending)
         actions = [each for scope in scopes for each in changes.actions_in(scope) if remover.covers(each.claim)]
+        actions = self._rollback.without_repeated(each for each in actions if each.claim.host not in idle)
         self._shown = (*self._removals, *(actions if self._pending or not run.undone else ()))
+
+    def _rollouts(self) -> list[Rollout]:
+        """Return how the plays of the run went through their hosts, or would do now."""
+        remover = self._remover
+        if remover.guard and remover.guard.undoing:  # a lockout is undone at once, while the connections are open
+            return []
+        recorded = rollouts_of(remover.ledger, self._run)
+        if self._playbooks:
+            return combined(recorded, playbook_rollouts(remover.project, self._handlers.runs.plays))
+        if self._run.rollouts is not None or len({claim.host for claim in self._claims}) < 2:
+            return recorded
+        current = current_rollouts(remover.project, self._find_playbooks)
+        self._has_batches = current is not None
+        return current or []
+
+    @property
+    def _other_work(self) -> str:
+        """What there is to run even without a removal."""
+        if self._playbooks and self._pending:
+            return "handlers"
+        return "pre_tasks and post_tasks" if self._rollback.drained else ""
 
     def _owe_loads_to_earlier_tasks(self) -> None:
         """See to it that a reverted change is loaded again, even if the next apply takes its task's rename back."""
         handlers = self._handlers
         renamed = earlier_addresses(self._run.name, self._removals, self._changes.claims_before)
-        earlier = {address: olds for address, olds in renamed.items() if task_key(address) in handlers.loaded}
-        handlers.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
+        earlier = {address: olds for address, olds in renamed.items() if task_key(address) in handlers.debts.loaded}
+        handlers.debts.loaded |= {task_key(old) for olds in earlier.values() for old in olds}
         handlers.put_back = [also_claimed_at(each, earlier) for each in handlers.put_back]
         self._removals = [also_claimed_at(each, earlier) for each in self._removals]
 
@@ -151,6 +205,11 @@ class Undoing:
         yield from interrupted_before(self._remover.ledger, self._run)
         yield from unrecorded_after(self._remover.ledger, self._run, {claim.host for claim in self._claims})
         yield from self._cut_off_lines()
+        if completed := sorted(self._completed.intersection(claim.host for claim in self._claims)):
+            yield f"An earlier undo has already rolled back {join_names(completed)}."
+        if not self._has_batches:
+            yield "Warning: the run recorded no batches, and its playbook cannot be read. All hosts change at once."
+        yield from self._rollback.notes()
         if self._pending:
             when = "they run now" if self._playbooks else "--run-handlers or the next apply runs them"
             yield f"The run or an earlier undo has left handlers pending on {join_names(self._pending)}; {when}."
@@ -159,9 +218,16 @@ class Undoing:
 
     def confirm(self, *, ask: bool) -> int | None:
         """Show the undo. Return None if it is to be carried out, and otherwise the exit code."""
-        notes = tuple(self._notes(ask=ask))
-        orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
-        return confirm(self._remover, orphans, "undo", ask=ask, runs_handlers=bool(self._playbooks and self._pending))
+        notes, refusal = list(self._notes(ask=ask)), ""
+        if self._playbooks:
+            rehearsal = Rehearsal(self._handlers.runs, self._rollback.due_handlers, self._rollback.drained)
+            rehearsal.run()
+            notes += rehearsal.lines()
+            if rehearsal.errors:
+                option = PRE_POST_OPTION if self._rollback.drained else "--run-handlers"
+                refusal = f"Nothing was undone. Pass missing variables with -e, or repeat the undo without {option}."
+        orphans = Orphans(removals=self._shown, prunes=True, notes=tuple(notes), defers_handlers=not self._playbooks)
+        return confirm(self._remover, orphans, "undo", ask=ask, other_work=self._other_work, refusal=refusal)
 
     def _find_playbooks(self) -> Sequence[str]:
         """Return the playbooks that --run-handlers would open. Raises AuthorError."""
@@ -171,17 +237,21 @@ class Undoing:
     def carry_out(self) -> int:
         """Revert the changes, run or store their handlers, and return the exit code."""
         remover, stack, changes = self._remover, self._stack, self._changes
-        hosts = {claim.host for claim in self._claims}
-        with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=self._pending):
-            handlers_code = self._handlers.around(self._removals, self._find_playbooks)
+        hosts = {claim.host for claim in self._claims} - self._completed.difference(self._pending)
+        more_hosts = set(self._pending).union(*self._rollback.drained.values())
+        with remover.as_run(stack, "undo", self._shown, self._run.name, more_hosts=more_hosts):
+            try:
+                self._rollback.carry_out(self._find_playbooks)
+            finally:
+                self._record_completed()
             shown = repeat_restarts(remover, self._playbooks, self._shown)
             remover.report_left(not_undone(shown))
             if self._run.loaded is not None:
-                self._handlers.end_unloaded()
-            self._handlers.report_debts(hosts)
+                self._handlers.debts.end_unloaded((*remover.done, *self._handlers.put_back))
+            self._handlers.debts.report(hosts)
         for line in self._cut_off_lines():
             remover.print_line(line)
-        code = conclude(remover, shown, "undo", ran_handlers=bool(self._playbooks and self._pending))
+        code = conclude(remover, shown, "undo", ran_handlers=bool(self._other_work))
         unsettled_code = report_unsettled(remover, stack, self._run.name)
         claims = (claim for scope in changes.scopes for claim in changes.claims_in(scope))
         if not (remover.code or unsettled_code or not_undone(self._removals)) and all(map(remover.covers, claims)):
@@ -189,7 +259,19 @@ class Undoing:
         read_after_removals(remover, stack)
         if not code:
             check_drift_again(remover.project, remover.console, remover.ledger, stack, hosts)
-        return code or unsettled_code or handlers_code
+        return code or unsettled_code or self._handlers.code
+
+    def _record_completed(self) -> None:
+        """Record the hosts on which no removal is left, so that a repeated undo leaves them alone."""
+        remover = self._remover
+        if remover.guard and remover.guard.undoing:  # that covers only some of a host's machines
+            return
+        left = (*remover.missed(self._removals), *not_undone(self._removals))
+        unknown = (entry.claims[0] for entry in unsettled(remover.project, remover.ledger, self._stack))
+        incomplete = {claim.host for claim in (*unknown, *(claim for removal in left for claim in removal.claims))}
+        if completed := {claim.host for claim in self._claims} - incomplete - self._completed:
+            hosts = completed.union(undone_hosts(remover.ledger, self._run))
+            amend(remover.ledger, self._run.name, undone_hosts=sorted(hosts))
 
 
 def _playbooks_of(name: str, request: RunRequest, caller: Caller) -> list[str]:
@@ -204,14 +286,22 @@ def _playbooks_of(name: str, request: RunRequest, caller: Caller) -> list[str]:
     return list(map(os.path.relpath, paths))
 
 
-def _undo_removals(remover: Remover, changes: RunUndo, scopes: Iterable[str], *, with_data: bool) -> list[Removal]:
-    """Return the removals that undo `changes` in `scopes`, not yet probed. Raises ProtectedError."""
+def _undo_removals(
+    remover: Remover, changes: RunUndo, scopes: Iterable[str], completed: Collection[str], *, with_data: bool
+) -> list[Removal]:
+    """Return the removals that undo `changes` in `scopes`, not yet probed. Raises ProtectedError.
+
+    The hosts that an earlier undo has `completed` have none.
+    """
     removals: list[Removal] = []
     errors: list[Diagnostic] = []
     for scope in scopes:
+        claims = changes.claims_in(scope)
+        if claims and all(claim.host in completed for claim in claims):
+            continue
         entries = remover.ledger.entries(scope)
         decided = changes.decide(scope, entries, remover.rule, with_data=with_data)
-        decided = [removal for removal in decided if remover.covers(removal.claim)]
+        decided = [each for each in decided if remover.covers(each.claim) and each.claim.host not in completed]
         removed = [removal for removal in decided if removal.disposition is Disposition.REMOVE]
         objections = list(check_removals(removed, entries, "undo"))
         if objections and remover.guard and remover.guard.undoing:  # a refusal would cost the login

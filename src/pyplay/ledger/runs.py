@@ -38,6 +38,10 @@ class RunRecord:
         replaced: Whether it has replaced a resource that cannot come back.
         suspects: For an apply that has failed, the `Claim.order` of the orphans whose removal was approved, but which
             are still on the hosts that failed.
+        rollouts: For each play, the fields of its `scheduler.rollout.Rollout`. None before release 0.9.
+        unfinished: By play, the hosts that the run, or an undo of it, has started and not finished. A rolling play may
+            have left them drained.
+        undone_hosts: The hosts on which an undo has rolled back all that it can.
     """
 
     name: str
@@ -58,6 +62,9 @@ class RunRecord:
     trimmed: bool = False
     replaced: bool = False
     suspects: Sequence[int] = ()
+    rollouts: Sequence[Mapping[str, Any]] | None = None
+    unfinished: Mapping[str, Sequence[str]] = field(default_factory=dict[str, Any])
+    undone_hosts: Sequence[str] = ()
 
     @property
     def reverts(self) -> bool:

@@ -16,6 +16,7 @@ from pyplay.scheduler.failed_hosts import without
 from pyplay.scheduler.hidden_values import BlockSecrecy
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.render import Renderer
+from pyplay.scheduler.rollout import Rollout
 from pyplay.scheduler.state import Phase
 
 if TYPE_CHECKING:
@@ -47,6 +48,7 @@ class Batch:
         play_hosts: Sequence[str] = (),
         vars_files: VarsFiles | None = None,
         forces_handlers: bool = False,
+        rollout: Rollout | None = None,
     ) -> None:
         self.context, self.play, self.hosts, self.handlers = context, play, tuple(hosts), handlers
         self.renderer = Renderer(context.variables, play)
@@ -60,6 +62,7 @@ class Batch:
         self.aborted = False  # set when max_fail_percentage is exceeded; the whole run stops
         self.play_hosts = tuple(play_hosts)  # the play's hosts across all batches; empty means just this batch
         self.vars_files = vars_files
+        self.rollout = rollout or Rollout()
         self._published_hosts: Sequence[str] | None = None
         # Hosts whose failure was not rescued. Some of them may still run an `always` section or handlers.
         self._unrescued: set[str] = set()

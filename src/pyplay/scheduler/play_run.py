@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -23,23 +22,18 @@ from pyplay.scheduler.batch import Batch
 from pyplay.scheduler.failed_hosts import without
 from pyplay.scheduler.handlers import Handlers
 from pyplay.scheduler.render import Renderer, flattened, host_pattern
+from pyplay.scheduler.rollout import order_hosts, rollout_of
 from pyplay.scheduler.selection import force_handlers, select
 from pyplay.scheduler.strategy.registry import find_strategy
 from pyplay.scheduler.vars_files import VarsFiles
 from pyplay.tasks.contract.events import PlayOutcome, PlayStart
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Sequence
 
-    from pyplay.base.diagnostics.model import Origin
     from pyplay.language.playbook.model import Play, Task
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.strategy.base import BaseStrategy
-
-ORDERS = ("inventory", "reverse_inventory", "sorted", "reverse_sorted", "shuffle")
-"""The valid values of `order`."""
-
-_PERCENT = r"\s*(\d+(?:\.\d+)?)\s*%\s*"
 
 
 @dataclass(slots=True)
@@ -68,7 +62,7 @@ class StartAt:
 _OMITTABLE_KEYWORDS = ("name", "gather_facts", "max_fail_percentage", "strategy", "order", "force_handlers")
 
 
-def _without_omitted(play: Play, renderer: Renderer) -> Play:
+def without_omitted(play: Play, renderer: Renderer) -> Play:
     """Return `play` with the keywords that render to `omit` reset to their defaults."""
     templates = [
         name for name in _OMITTABLE_KEYWORDS if isinstance(raw := getattr(play, name), str) and is_template(raw)
@@ -113,7 +107,7 @@ class PlayRun:
     def _run(self) -> bool:
         """Run the play, and return whether the run continues with the next play."""
         context = self.context
-        self.play = play = _without_omitted(self.play, Renderer(context.variables, self.play))
+        self.play = play = without_omitted(self.play, Renderer(context.variables, self.play))
         renderer = Renderer(context.variables, play)
         context.recorder.write("", "play_start", {})
         self._prompt(renderer)
@@ -139,8 +133,7 @@ class PlayRun:
         blocks, handlers = self._selected(forced=forced), compile_handlers(play)
         tag_changes = context.loader.tag_changes
         context.recorder.write("", "play", {"ansible_play_hosts_all": list(matched)})
-        serial = [part for raw in play.serial for part in flattened(renderer.keyword(raw, "serial"))]
-        renderer.number(play.max_fail_percentage, "max_fail_percentage")  # fail on a bad value before any task runs
+        rollout = rollout_of(play, in_order, renderer, context.settings)
         check = None
         if play.validate_argspec is not None:
             from pyplay.scheduler.argspec import argspec_task  # noqa: PLC0415
@@ -148,7 +141,7 @@ class PlayRun:
             check = argspec_task(play, renderer, context.loader, context.read_file)
         present = set(matched)  # the order of a resumed run may name hosts that are gone
         active_hosts: Sequence[str] = ()
-        for places in batches(in_order, serial, play.origin):
+        for places in rollout.batches():
             if not (batch_hosts := [host for host in places if host in present]):
                 continue
             if not context.may_leave(active_hosts):
@@ -170,6 +163,7 @@ class PlayRun:
                 play_hosts=hosts,
                 vars_files=files,
                 forces_handlers=forced,
+                rollout=rollout,
             )
             context.observer.batch_made(batch)
             if not self._run_batch(batch, renderer, check):
@@ -281,49 +275,3 @@ class PlayRun:
             self.context.reporter.warn,
             self.context.find_strategy_plugin,
         )
-
-
-def order_hosts(hosts: Sequence[str], order: Any) -> list[str]:
-    """Return `hosts` sorted as the play's `order` keyword demands. `hosts` must be in inventory order.
-
-    Raises PlaybookError for an unknown order.
-    """
-    if order in (None, "inventory"):
-        return list(hosts)
-    if order == "reverse_inventory":
-        return list(reversed(hosts))
-    if order in ("sorted", "reverse_sorted"):
-        return sorted(hosts, reverse=order == "reverse_sorted")
-    if order == "shuffle":
-        return inputs.random_source("order", hosts).sample(hosts, len(hosts))
-    raise PlaybookError.of("bad-order", f"unknown order: {order}", origin_of(order), help="one of " + ", ".join(ORDERS))
-
-
-def batches(hosts: Sequence[str], serial: Sequence[Any], origin: Origin | None = None) -> Iterator[list[str]]:
-    """Split `hosts` into batches. `serial` holds the rendered sizes, as numbers or as percentages of all hosts.
-
-    The last size repeats: `[1, 2]` splits five hosts into batches of 1, 2 and 2. A size of 0 or less takes all
-    remaining hosts, and so does an empty `serial`.
-    Raises PlaybookError for an invalid size.
-    """
-    sizes = [batch_size(size, len(hosts), origin) for size in serial]
-    start, number = 0, 0
-    while start < len(hosts):
-        size = sizes[min(number, len(sizes) - 1)] if sizes else 0
-        end = start + size if size > 0 else len(hosts)
-        yield list(hosts[start:end])
-        start, number = end, number + 1
-
-
-def batch_size(size: Any, total: int, origin: Origin | None = None) -> int:
-    """Convert a `serial` value to a host count. Percentages are rounded down, to at least one host."""
-    if isinstance(size, int):
-        return int(size)
-    text = str(size)
-    if percent := re.fullmatch(_PERCENT, text):
-        return max(1, int(total * float(percent[1]) / 100))
-    try:
-        return int(text)
-    except ValueError:
-        message = f"serial is neither a number nor a percentage: {text}"
-        raise PlaybookError.of("bad-serial", message, origin_of(size) or origin) from None

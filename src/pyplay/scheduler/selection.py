@@ -42,7 +42,12 @@ def _select_items(items: Iterable[Task | Block], is_selected: Callable[[Task], b
 
 def is_flush(task: Task) -> bool:
     """Whether `task` is one of the implicit handler flushes that `compile_play` inserts between a play's sections."""
-    return task.implicit and task.kind is TaskKind.META and task.args.get("_raw_params") == "flush_handlers"
+    return task.implicit and flushes_handlers(task)
+
+
+def flushes_handlers(task: Task) -> bool:
+    """Whether `task` is a `meta: flush_handlers`, whether implicit or not."""
+    return task.kind is TaskKind.META and task.args.get("_raw_params") == "flush_handlers"
 
 
 def force_handlers(blocks: Sequence[Block]) -> list[Block]:

@@ -12,6 +12,11 @@ from pyplay.cli.tools.ledger_options import REVERT_OPTIONS
 
 @click.command(cls=o.Command)
 @o.option("--run-handlers", is_flag=True, help="Run the handlers of the undone changes now, not in the next apply.")
+@o.option(
+    "--run-pre-post-tasks",
+    is_flag=True,
+    help="Run a rolling play's pre_tasks and post_tasks, such as a drain, around each batch. Implies --run-handlers.",
+)
 @o.shared(*REVERT_OPTIONS)
 @click.argument("run", metavar="RUN")
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
@@ -29,4 +34,5 @@ def command(**params: Any) -> int:
         o.caller(params),
         auto_approve=params["auto_approve"],
         run_handlers=params["run_handlers"],
+        drains=params["run_pre_post_tasks"],
     )

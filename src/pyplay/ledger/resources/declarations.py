@@ -88,6 +88,12 @@ class Declaration:
     created: Mapping[str, str] = field(default_factory=dict[str, str])
     undo: Any = None
     by_id: Any = None
+    replicated: bool | None = None
+
+    @property
+    def is_replicated(self) -> bool:
+        """Whether the servers on several hosts may share the resources. That is assumed for all that has a server."""
+        return bool(self.endpoint and not self.by_id) if self.replicated is None else self.replicated
 
     def tracks_ids(self, args: ModuleOptions) -> bool:
         """Whether a call with `args` manages resources that have ids (see `cloud.py`)."""
@@ -296,6 +302,7 @@ _SHAPES: dict[str, tuple[Callable[[Any], bool], str]] = {
     **dict.fromkeys(("absent", "actions"), (_are_values, "options with lists of values, such as {state: [absent]}")),
     "needs": (_are_needs, "kinds of resource with options, such as {postgresql_role: owner}"),
     "created": (_are_patterns, "keys of the result with regular expressions, such as {msg: added}"),
+    "replicated": (lambda value: isinstance(value, bool), "true or false"),
     "undo": (is_undo_table, SHAPE),
     "by_id": (cloud.is_by_id_table, cloud.SHAPE),
 }

@@ -204,22 +204,26 @@ pyplay_resources:
     kind: docker_project
     identity: [project_name|project_src]
     endpoint: &docker [docker_host|docker_url]
+    replicated: false
     actions: {state: [restarted]}
   community.docker.docker_container:
     kind: docker_container
     identity: [name]
     endpoint: *docker
+    replicated: false
     attributes: [image, state=started]
-  community.docker.docker_image: {kind: docker_image, identity: [name, tag], endpoint: *docker}
+  community.docker.docker_image: {kind: docker_image, identity: [name, tag], endpoint: *docker, replicated: false}
   community.docker.docker_network:
     kind: docker_network
     identity: [name|network_name]
     endpoint: *docker
+    replicated: false
     attributes: [driver]
   community.docker.docker_volume:
     kind: docker_volume
     identity: [volume_name|name]
     endpoint: *docker
+    replicated: false
     attributes: [driver]
 
   community.postgresql.postgresql_db:
@@ -286,6 +290,7 @@ pyplay_resources:
     kind: mysql_variable
     identity: [variable]
     endpoint: *mysql
+    replicated: false
     actions: {value: [""]}
   ansible.mysql.mysql_db: *mysql_db
   ansible.mysql.mysql_user: *mysql_user

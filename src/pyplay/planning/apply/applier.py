@@ -123,6 +123,7 @@ class Applier(Observer):
         self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
         self.contradicted: dict[str, TaskResult] = {}
         self.unshown: defaultdict[str, list[str]] = defaultdict(list)
+        self._removal_handlers: set[tuple[str, int]] = set()  # by host and id, the handlers that a prune has notified
         self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)  # by host and address: steps that ran
         self._items_run: defaultdict[tuple[str, str], set[int]] = defaultdict(set)  # by host and address
@@ -225,6 +226,15 @@ class Applier(Observer):
         """Record the handlers that were notified by a task that the plan could not predict."""
         self.unplanned.notified(result, handlers)
 
+    def expect_handlers(self, host: str, handlers: Sequence[Task]) -> None:
+        """Let `handlers` run on `host`. The plan has shown them with the removal that notifies them, not as steps."""
+        self.unplanned.allow(host, handlers)
+        self._removal_handlers.update((host, handler.id) for handler in handlers)
+
+    def note_removals(self) -> None:
+        """Note that a prune is about to change a host."""
+        self._has_acted = True
+
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Note what a result says about its host, and count its steps."""
         if not result.in_doubt:  # it is known whether the task has run
@@ -301,7 +311,7 @@ class Applier(Observer):
     def _note_unshown_changes(self, task: Task, result: TaskResult) -> None:
         """Add a line to `unshown` for each change in `result` that the plan did not show."""
         steps = steps_of(result)
-        if result.check_mode:
+        if result.check_mode or (result.host, task.id) in self._removal_handlers:
             return
         is_unplanned = any(step.open_ended for step in steps)
         for step in steps:

@@ -1,15 +1,15 @@
 """Apply a plan: run its playbooks, record the changes in the ledger, remove old resources, and print a summary.
 
-`apply_plan` does those in order. `ApplyProgress` saves the pending handlers and other debts as the run goes on, so that
-the next apply can run them. A host that stops at a contradiction makes the exit code `CONTRADICTED`.
+`apply_plan` does those in order. A host that stops at a contradiction makes the exit code `CONTRADICTED`.
 
 Removals come last, and only after tasks that have succeeded, so that a failed apply leaves the old resources in place.
-If only the last handlers have failed, a prune goes ahead and runs them again (see `failures`).
+If only the last handlers have failed, a prune goes ahead and runs them again (see `failures`). A rolling play
+prunes some orphans in each host's own batch (see `batch_prune`).
 """
 
 from __future__ import annotations
 
-from contextlib import contextmanager, nullcontext
+from contextlib import nullcontext
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -23,20 +23,20 @@ from pyplay.ledger.resources.model import Change
 from pyplay.ledger.runs import amend
 from pyplay.planning.apply.applier import Applier, ReplacementProgress
 from pyplay.planning.apply.apply_mode import ApplyMode
-from pyplay.planning.apply.debts import ApplyDebts
-from pyplay.planning.apply.failures import Failures
+from pyplay.planning.apply.batch_prune import BatchPrune
+from pyplay.planning.apply.progress import ApplyProgress, pruned_hosts, replaced_later
 from pyplay.planning.apply.task_checks import CAUSED_BY_PLAYBOOK
 from pyplay.planning.apply.with_ledger import ApplyRecording, record_apply
 from pyplay.planning.model.approvals import Approvals
-from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import by_scope
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import loads_among
-from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, stored_handlers
 from pyplay.planning.record.task_reads import ReadLoggingMode
+from pyplay.planning.remove.common.batches import RemovalBatch, Schedule
 from pyplay.planning.remove.common.order import in_order
+from pyplay.planning.remove.execute.in_batches import in_batches
 from pyplay.planning.remove.execute.remover import FAILED, Remover
 from pyplay.planning.remove.prune_plan import restricting_option
 from pyplay.planning.remove.pruning import TaskOutcome, name_suspects, prune, recheck_orphans
@@ -44,15 +44,11 @@ from pyplay.planning.render.contradictions import CONTRADICTION
 from pyplay.planning.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.planning.render.secret_diffs import note_secret_files
 from pyplay.report.shown import one_line
-from pyplay.run.resume.pending_handlers import handler_key
-from pyplay.run.resume.unfinished import unfinished_hosts
-from pyplay.run.stack_names import playbook_name
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Sequence
+    from collections.abc import Collection, Iterator, Sequence
 
-    from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.locks import Locks
     from pyplay.ledger.model import Key
     from pyplay.ledger.store.sql import Ledger
@@ -62,13 +58,8 @@ if TYPE_CHECKING:
     from pyplay.planning.record.recorded_runs import Recording
     from pyplay.run.console import Console
     from pyplay.run.project import Project
-    from pyplay.run.resume.pending_handlers import ByHost
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.iterator import PlayIterator
     from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import Round, TaskResult
+    from pyplay.tasks.contract.messages import TaskResult
 
 
 CONTRADICTED = 6
@@ -107,6 +98,7 @@ def apply_plan(
         ledger_view = recording.recorder.ledger_view if recording else None
         mode = ApplyMode(plan, options, project.loader.tasks.values(), ledger_view)
         progress.begin(recording)
+        pruner = Remover(project, console, recording.ledger, guard) if recording else None
         if recording is not None:  # the apply has a ledger
             _prepare_recorder(recording, project, plan, progress)
 
@@ -118,7 +110,7 @@ def apply_plan(
                     playbooks,
                     project.caller.zygote,
                     mode=ReadLoggingMode(mode) if recording else mode,
-                    observer=progress,
+                    observer=BatchPrune(progress, applier, pruner, recording) if pruner and recording else progress,
                     keeps_workers=recording is not None,
                     observing=recording.observing if recording else nullcontext,
                     tracking=progress.tracking,
@@ -153,10 +145,9 @@ def apply_plan(
         progress.end_includes(finished=[host for host in plan.hosts if has_run_all_tasks and host not in retried])
         is_whole_run = has_run_all_tasks and not restricting_option(project)  # such as `--tags`
         progress.end(finished=plan.hosts if is_whole_run else (), keeping_handlers=retried)
-        if recording is not None:
-            new_remover = partial(Remover, project, console, recording.ledger, guard)
+        if recording is not None and pruner is not None:
             outcome = _outcome_of_tasks(applier, progress, code, retried)
-            code = _end_recording(new_remover, playbooks, recording, applier, outcome)
+            code = _end_recording(pruner, playbooks, recording, applier, outcome)
             AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
             recording.unread_trees.record(progress.succeeded if is_whole_run else (), project.secrets.mask)
         if has_run_all_tasks and code != INTERRUPTED:
@@ -201,9 +192,9 @@ def _hosts_to_retry(applier: Applier, progress: ApplyProgress, guard: LoginGuard
     # Every unfinished host must have run all its tasks, and have failed only in the handlers after them.
     if code != FAILED or not failed <= progress.failures.after_all_tasks:
         return ()
-    if not failed <= _pruned_hosts(plan):  # a failed host has nothing to prune, so no orphan is the cause
+    if not failed <= pruned_hosts(plan):  # a failed host has nothing to prune, so no orphan is the cause
         return ()
-    if _replaced_later(plan):  # `create_before_destroy` asks for an apply without any failure
+    if replaced_later(plan):  # `create_before_destroy` asks for an apply without any failure
         return ()
     # A failed host has also missed a planned change of a task, or cannot be expected to answer any more.
     if any(applier.has_missed_changes(host, of_handlers=False) or not guard.may_read(host) for host in failed):
@@ -224,18 +215,17 @@ def _outcome_of_tasks(applier: Applier, progress: ApplyProgress, code: int, retr
 
 
 def _end_recording(
-    new_remover: Callable[[], Remover],
+    pruner: Remover,
     playbooks: Sequence[LoadedPlaybook],
     recording: ApplyRecording,
     applier: Applier,
     outcome: TaskOutcome,
 ) -> int:
     """Remove the replaced resources and then the orphans, and record how that leaves the rest. Return the exit code."""
-    replacer = new_remover()
-    pruner = new_remover()
+    replacer = Remover(pruner.project, pruner.console, pruner.ledger, pruner.guard)
     reading = recording.last_reading
     if any(applier.plan.replacements):
-        code = _remove_old_resources(replacer, applier, recording.stack, recording.run, code=outcome.code)
+        code = _remove_old_resources(replacer, applier, recording, code=outcome.code)
         outcome = replace(outcome, code=code)
     code = prune(pruner, playbooks, recording, applier.plan.orphans, outcome)
     # The rest comes last, because a removal refuses an entry that has changed since the plan.
@@ -284,7 +274,8 @@ def _summary_lines(applier: Applier, code: int) -> Iterator[str]:
     heading = "Applied" if is_complete else "Applied apart from that"
     counts = _format_counts(applier, code)
     if counts == NO_CHANGES and code == 0 and applier.plan.orphans.has_work:
-        yield f"{heading}: {counts} by tasks. The prune follows."
+        is_in_batches = any(removal.rolling_play for removal in applier.plan.orphans.removals)
+        yield f"{heading}: {counts} by tasks." + ("" if is_in_batches else " The prune follows.")
     else:
         yield f"{heading}: {counts}."
 
@@ -352,13 +343,13 @@ def _format_task_names(steps: Sequence[Step], failed: Sequence[Step] = ()) -> st
     return f"{shown} and {pluralize(len(others), 'more task')}" if others else shown
 
 
-def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
+def _remove_old_resources(remover: Remover, applier: Applier, recording: Recording, *, code: int) -> int:
     """Remove the old resources of `create_before_destroy` tasks, and return the final exit code.
 
-    `run` is the apply's name in the ledger, and `code` is the exit code of its tasks. If any task failed on a host,
-    that host keeps its old resources. This holds even if the failure was rescued, because the rescue may have switched
-    back to the old resources.
+    `code` is the exit code of the apply's tasks. If any task failed on a host, that host keeps its old resources. This
+    holds even if the failure was rescued, because the rescue may have switched back to the old resources.
     """
+    run = recording.run
     replacing = applier.replacing or ReplacementProgress()
     _taint_missed(remover.ledger, applier.plan, replacing)
     due_removals: list[Removal] = []
@@ -382,8 +373,14 @@ def _remove_old_resources(remover: Remover, applier: Applier, stack: str, run: s
     if not due_removals:
         return code
     ordered = [removal for group in by_scope(due_removals).values() for removal in in_order(group)]
-    with remover.as_run(stack, "prune", ordered):
-        remover.carry_out(list(recheck_orphans(remover, ordered, run)))
+
+    def carry_out(batch: RemovalBatch) -> Collection[str]:
+        remover.carry_out(batch.removals)
+        return ()
+
+    with remover.as_run(recording.stack, "prune", ordered):
+        valid = list(recheck_orphans(remover, ordered, run))
+        in_batches(remover, Schedule(recording.rollouts()).batches(valid), carry_out)
     remover.print_line(f"Old resources: {remover.totals}.")
     return remover.code
 
@@ -408,141 +405,3 @@ def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) ->
 def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Transaction:
     entries = ledger.entries(scope)
     return Transaction(put=[replace(entry, tainted=True) for key, entry in entries.items() if key in keys])
-
-
-class ApplyProgress(PendingNotifications):
-    """Keeps the pending handlers of an apply, and reports them and the progress of the hosts to the history.
-
-    The next apply runs the pending handlers, and `pyplay status` shows them and the hosts. A plain run keeps the same
-    records in `run.resume.journal`, along with its checkpoint. An apply cannot be resumed, so it needs no checkpoint.
-
-    Create this object before the apply can fail, so that an early error counts for the apply's hosts.
-    """
-
-    def __init__(
-        self,
-        project: Project,
-        console: Console,
-        playbooks: Sequence[LoadedPlaybook],
-        observer: Observer,
-        plan: Plan,
-    ) -> None:
-        super().__init__(observer, plan.owed, self._store, on_run=self._has_run, warn=console.warn)
-        self.playbooks = playbooks
-        self._project = project
-        self._console = console
-        self._plan = plan
-        # `unfinished_hosts` reads how far the run has got from `playbooks` and these three.
-        self.plays: list[tuple[Play, Sequence[str]]] = []
-        self.batch: Batch | None = None
-        self.batched: set[str] = set()  # the hosts of the current play that have been in a batch
-        self.unfinished: set[str] = set()  # the hosts that have failed, or have not come to their end
-        self.succeeded: list[str] = []  # the planned hosts that have come through all their tasks
-        self.failures = Failures(plan)
-        self._history = console.history() if console.history else None
-        if self._history is not None:
-            self._history.intend()
-            # The history counts hosts with later removals as finished only at `removals_ended`.
-            self._history.attempts.held.update(_pruned_hosts(plan), _replaced_later(plan))
-
-    def begin(self, recording: Recording | None) -> None:
-        """Take over the pending handlers. Without a ledger, they are kept where plain runs keep theirs."""
-        ledger = recording.ledger if recording else None
-        stack = recording.stack if recording else ""
-        self._stored = stored_handlers(self._project, self._console, ledger, stack)
-        self._stored.adopt(self._plan.owed)
-        self._debts = ApplyDebts(self._project, self._plan, recording, self._stored) if recording else None
-
-    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Save what the hosts are owed before `task` is sent."""
-        if self._debts is not None:
-            self._debts.sending(task, (host for work in rounds for host in work.hosts))
-        return super().rounds(iterator, task, rounds)
-
-    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Note a failure, and update what the host is owed."""
-        self.failures.result_received(self.plays[-1][0], iterator, result)
-        super().result_received(iterator, task, result)
-        if self._debts is not None:
-            self._debts.result_received(task, result)
-
-    def interrupted(self, stopped: Sequence[StoppedTask]) -> None:
-        """Save which tasks are cut off. After a signal, the process ends with the run."""
-        super().interrupted(stopped)
-        if self._debts is not None:
-            self._debts.interrupted(stopped)
-            self.end(finished=())
-
-    def end(self, finished: Collection[str], keeping_handlers: Collection[str] = ()) -> None:
-        """Save what the hosts are still owed. Those that are `finished` have run all tasks of the playbook."""
-        if self._debts is not None:
-            # A host that is `passed_by` has left a play early, through `end_host` or the like.
-            self._debts.end([host for host in finished if host not in self.passed_by])
-        self.write([host for host in finished if host not in keeping_handlers])
-
-    def mended(self, hosts: Collection[str]) -> None:
-        """Record that the failed handlers of `hosts` have succeeded after the prune."""
-        self.unfinished.difference_update(hosts)
-        self.succeeded += hosts
-        if self._history is not None:
-            self._history.mended(hosts)
-            self._history.concluded(self.unfinished)
-
-    def removals_ended(self) -> None:
-        """Record that the hosts with removals have succeeded, unless a removal has failed."""
-        if self._history is not None:
-            self._history.attempts.release()
-
-    @contextmanager
-    def tracking(self, context: RunContext) -> Generator[RunContext]:
-        """After the scheduler's run, record the hosts that it has left unfinished."""
-        yield context
-        self.unfinished = set(unfinished_hosts(self, context))
-        self.succeeded = [host for host, _ in planned_hosts(self._plan) if host not in self.unfinished]
-        if self._history is not None:
-            self._history.concluded(self.unfinished)
-
-    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
-        """Remember the play and its playbook."""
-        self.write()
-        path = next(name for name, plays in self.playbooks if _contains(plays, play))
-        self._stored.playbook = playbook_name(self._project, path)
-        self.plays.append((play, hosts))
-        self.batch = None
-        self.batched = set()
-        super().play_began(play, hosts)
-
-    def batch_made(self, batch: object) -> None:
-        """Remember the batch, and record its hosts."""
-        super().batch_made(batch)
-        self.batch = self._batch
-        self.batched.update(self._batch.hosts)
-        if self._history is not None:
-            self._history.hosts_began(self._batch.play.id, self._batch.hosts)
-
-    def add(self, host: str, handlers: Iterable[Task], address: str) -> None:
-        """Record that `handlers` are pending, and learn their names."""
-        labels = {handler_key(handler): str(handler.label) for handler in handlers}
-        self._stored.labels.update(labels)
-        self.add_keys(host, labels, address)
-
-    def _store(self, pending: ByHost) -> None:
-        if pending and self.batch is not None:
-            self._stored.labels.update(handler_labels(self.batch))
-        self._stored.save(pending)
-
-    def _has_run(self, host: str, handler: Task) -> None:
-        self._stored.has_run(host, handler_key(handler))
-
-
-def _pruned_hosts(plan: Plan) -> set[str]:
-    return {removal.claim.host for removal in plan.orphans.removals if plan.orphans.prunes and removal.changes}
-
-
-def _replaced_later(plan: Plan) -> set[str]:
-    """Return the hosts with old resources that go only after all tasks."""
-    return {host for host, _, each in plan.replacements if each.removals and not each.removes_first}
-
-
-def _contains(plays: Iterable[Play], play: Play) -> bool:
-    return any(other.id == play.id for other in plays)

@@ -8,9 +8,9 @@ These are:
 - a task that runs again, because its block is retried;
 - a task that uses a variable which a failure has kept from being set, such as the clean-up in a `rescue`.
 
-They are exempt from the comparison with the plan. So are the handlers that they notify, and the tasks that read the
-variables they set. All other tasks on the host are still checked, and so are all commands to a network device (see
-`device_commands`).
+They are exempt from the comparison with the plan. So are the handlers that they or a prune notify, and the tasks that
+read the variables they set. All other tasks on the host are still checked, and so are all commands to a network device
+(see `device_commands`).
 
 `UnplannedTasks` tracks those tasks and variables in the controller, and sends them to the worker in an
 `UncheckedRound`. There, `PlanExemption` decides about one task.
@@ -160,7 +160,11 @@ class UnplannedTasks:
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Let the handlers of an unchecked task run, whether or not the plan has them."""
         if _ran_unchecked(result):
-            self._prefixes.setdefault(result.host, set()).update(_prefix(handler.address) for handler in handlers)
+            self.allow(result.host, handlers)
+
+    def allow(self, host: str, handlers: Sequence[Task]) -> None:
+        """Let `handlers` run unchecked on `host`."""
+        self._prefixes.setdefault(host, set()).update(_prefix(handler.address) for handler in handlers)
 
 
 def _prefix(address: str) -> str:

@@ -19,7 +19,14 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.ledger.documents import MACHINE
-from pyplay.planning.calls.direct_mode import ANSWER, DirectCall, DirectMode, as_options, on_locked_out_machines
+from pyplay.planning.calls.direct_mode import (
+    ANSWER,
+    DirectCall,
+    DirectMode,
+    as_options,
+    on_locked_out_machines,
+    on_open_machines,
+)
 from pyplay.planning.calls.routes import EXECUTOR
 from pyplay.run.opening import open_quietly
 from pyplay.run.runs import run_playbooks
@@ -32,8 +39,9 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import JsonObject
     from pyplay.executor.zygote import Zygote
-    from pyplay.language.playbook.model import Task
+    from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.store.sql import Ledger
+    from pyplay.planning.calls.lasting_runs import LastingRun
     from pyplay.planning.calls.login_guard import LoginGuard
     from pyplay.run.console import Console
     from pyplay.run.project import Project
@@ -60,6 +68,7 @@ def call_hosts(
     on_answer: Callable[[str, Any], None] | None = None,
     zygote: Zygote | None = None,
     guard: LoginGuard | None = None,
+    throttle: int = 0,
 ) -> dict[str, Any]:
     """Run each host's direct call in a worker, and return the results by host.
 
@@ -68,6 +77,7 @@ def call_hosts(
 
     Hosts outside the inventory are reached with the variables that `ledger` has for them. `on_answer` is called
     with the host's name and result as each direct call ends. Calls that change their hosts run under a `guard`.
+    `throttle` limits the number of hosts at a time, as the keyword does.
 
     Raises AuthorError as a run does, and KeyboardInterrupt.
     """
@@ -80,7 +90,7 @@ def call_hosts(
     answers: dict[str, Any] = {}
     run = partial(guard.run_playbooks if guard else run_playbooks, zygote=zygote if len(by_executor) == 1 else None)
     for calls in by_executor.values():
-        answers |= _call_on_one_executor(project, ledger, calls, on_answer, run)
+        answers |= _call_on_one_executor(project, ledger, calls, on_answer, run, throttle=throttle)
     return {name: answers[name] for name in direct_calls}
 
 
@@ -99,6 +109,32 @@ def _call_locked_out(
             for name in machines:
                 on_answer(name, answers[name])
     return answers
+
+
+def call_in_play(
+    run: LastingRun,
+    play: Play,
+    hosts: Mapping[str, str],
+    direct_calls: Mapping[str, DirectCall],
+    *,
+    on_answer: Callable[[str, Any], None],
+    throttle: int = 0,
+) -> None:
+    """Like `call_hosts`, but in the middle of `play`, over the connections that `run` has open.
+
+    `hosts` has, for each machine, the host whose worker makes the call. No task of the play may be running.
+    """
+    by_host: dict[str, dict[str, tuple[str, DirectCall]]] = {}
+    for machine, call in direct_calls.items():
+        by_host.setdefault(hosts[machine], {})[machine] = machine, call
+    modes = {host: DirectMode({host: partial(on_open_machines, calls)}) for host, calls in by_host.items()}
+    rounds = [run.round_for(host, play, mode) for host, mode in modes.items()]
+    size = throttle or len(rounds)
+    for start in range(0, len(rounds), size):
+        for host, result in run.answers(rounds[start : start + size]):
+            failure = DirectCallFailure(str(result.get("msg")).removeprefix("Task failed: "))
+            for machine, answer in (result.get(ANSWER) or dict.fromkeys(by_host[host], failure)).items():
+                on_answer(machine, answer)
 
 
 def follow_recorded_way(
@@ -142,12 +178,14 @@ def _call_on_one_executor(
     direct_calls: Mapping[str, DirectCall],
     on_answer: Callable[[str, Any], None] | None,
     run: Callable[..., int],
+    *,
+    throttle: int,
 ) -> dict[str, Any]:
     direct_project, console = _quiet_project(project)
     names = {_add_host(direct_project, ledger, name): name for name in direct_calls}  # by name in the inventory
     follow_recorded_way(direct_project, ledger, direct_calls, copy_of=project)
     basedir = project.directories[0] if project.request.playbooks and project.directories else project.directory
-    plays = direct_project.loader.load_text(_dummy_playbook(names), AD_HOC, basedir=basedir)
+    plays = direct_project.loader.load_text(_dummy_playbook(names, throttle), AD_HOC, basedir=basedir)
     collector = _AnswerCollector(names, on_answer)
     mode = DirectMode({host: direct_calls[name] for host, name in names.items()})
     if run(direct_project, console, [("", plays)], mode=mode, observer=collector) == INTERRUPTED:
@@ -155,13 +193,14 @@ def _call_on_one_executor(
     return {name: collector.answers.get(name, DirectCallFailure("the host did not answer")) for name in direct_calls}
 
 
-def _dummy_playbook(hosts: Iterable[str]) -> str:
+def _dummy_playbook(hosts: Iterable[str], throttle: int) -> str:
     """Return the text of a playbook with one task for `hosts`. Its keywords override the user's settings."""
     task: dict[str, Any] = {
         "name": "Check or remove resources",
         "ansible.builtin.ping": {},
         "tags": "always",
         "timeout": 0,
+        "throttle": throttle,
         "debugger": "never",
     }
     play = {

@@ -159,6 +159,11 @@ class LoginGuard(ExitStack):
         return LastingRun(project, workers)
 
     @property
+    def latest_run(self) -> LastingRun:
+        """The run that was started last. Its workers are there until the next `check`."""
+        return self._runs[-1]
+
+    @property
     def opens_connections(self) -> bool:
         """Whether the guard may log in on its own account."""
         return self.choice != IGNORE and not self.undoing

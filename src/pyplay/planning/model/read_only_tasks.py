@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.planning.model import traits
 from pyplay.tasks.keywords import flag
@@ -93,6 +94,18 @@ def is_reading_command(task: Task, args: ModuleOptions) -> bool:
         traits.never_changed(task)
         and unknown_in(args) is None
         and only_reads(traits_of(task.resolved_action).name, args)
+    )
+
+
+def is_reading_command_task(task: Task, settings: Settings) -> bool:
+    """Whether a plan would run `task` for its result, as far as that can be told without rendering it."""
+    if is_declared(task, settings) or (traits.is_read(task) and traits_of(task.resolved_action).is_third_party):
+        return True
+    is_literal_reader = not any(map(is_template, task.args.values())) and is_reading_command(task, task.args)
+    return (
+        traits_of(task.resolved_action).runs_command
+        and traits.never_changed(task)
+        and (task.check_mode is False or is_literal_reader)
     )
 
 

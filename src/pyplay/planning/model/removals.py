@@ -77,6 +77,8 @@ class Decision:
         after: The recorded lifecycle actions that run after the removal.
         handlers: For each handler that the removal notifies: the host, the play's address if it is known, and
             the notification.
+        pending: In a prune, those notifications that stay pending, because their handlers are in a rolling play.
+        rolling_play: In a prune, the address of the rolling play that makes the removal in its host's batch, if any.
     """
 
     entry: LedgerEntry
@@ -96,6 +98,8 @@ class Decision:
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
     handlers: tuple[tuple[str, str, str], ...] = ()
+    pending: tuple[str, ...] = ()
+    rolling_play: str = ""
 
     @property
     def key(self) -> Key:

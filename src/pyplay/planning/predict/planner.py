@@ -28,6 +28,7 @@ from pyplay.run.resume.journal import names_set_by
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
+from pyplay.scheduler.selection import flushes_handlers
 from pyplay.scheduler.state import Frame, HostState, Phase, Position, give_up
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 
@@ -82,6 +83,8 @@ class Planner(Observer):
         """Record that the plan has reached the hosts of `batch`."""
         self._batch = cast("Batch", batch)
         self._waiting.difference_update(self._batch.hosts)
+        if self._trace is not None:
+            self._trace.add_batch(self._batch)
 
     def unreached_hosts(self, plays: Sequence[Play]) -> set[str]:
         """Return the hosts that had a batch or one of `plays` ahead of them when a failure ended the run."""
@@ -119,6 +122,8 @@ class Planner(Observer):
 
     def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
         """Return the `hosts` that are certain to reach a meta task. On the other hosts, the task is left undecided."""
+        if self._trace is not None and flushes_handlers(task):
+            self._trace.add_flush(hosts, task)
         uncertainties = {host: self._uncertainties.at(host, iterator.state(host)) for host in hosts}
         for host, uncertainty in uncertainties.items():
             if uncertainty is not None:

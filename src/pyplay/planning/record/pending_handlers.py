@@ -18,7 +18,7 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import Transaction
 from pyplay.planning.record.attachments import steps_of
-from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, name_digest, task_key
+from pyplay.run.resume.pending_handlers import PendingHandlers, handler_key, is_of_play, name_digest, task_key
 from pyplay.run.resume.pending_store import NOTIFY, StoredHandlers
 from pyplay.run.stack_names import declared_moves, playbooks_of_command
 from pyplay.tasks.contract.messages import TaskResult
@@ -82,11 +82,17 @@ class PendingNotifications(PendingHandlers):
     def _resolve_names(self, host: str) -> None:
         notified_keys = [key for key in self._carried_over.get(host, ()) if key.startswith(NOTIFY)]
         for key in notified_keys:
+            if self._is_for_later_play(self._carried_over[host][key]):
+                continue
             if handlers := self._batch.handlers.find(key.removeprefix(NOTIFY)):
                 notifier = self._carried_over[host].pop(key)
                 del self._pending[host][key]
                 self.carry_over(host, {handler_key(handler): notifier for handler in handlers})
                 self._unsaved_hosts.add(host)
+
+    def _is_for_later_play(self, notifier: str) -> bool:
+        plays = self._batch.context.loader.plays.values()
+        return any(play.id > self._batch.play.id and is_of_play(notifier, play.address) for play in plays)
 
 
 def handler_labels(batch: Batch) -> dict[str, str]:

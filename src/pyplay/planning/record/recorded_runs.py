@@ -32,6 +32,7 @@ from pyplay.planning.record.opening import (
     record_key,
 )
 from pyplay.planning.record.read_records import Renewals
+from pyplay.planning.record.rollouts import RolloutRecorder, latest_rollouts
 from pyplay.planning.record.sources import record_sources, sources_digest, sources_of
 from pyplay.planning.record.used_secrets import noting_secrets
 from pyplay.report.shown import one_line
@@ -44,6 +45,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.steps import Basis
     from pyplay.run.project import Project
     from pyplay.scheduler.context import Observer
+    from pyplay.scheduler.rollout import Rollout
 
 
 class Recording:
@@ -72,6 +74,7 @@ class Recording:
         self._document = new_run(stack, operation, project.run_id, **origin)
         self._project = project
         self._secrets = project.secrets
+        self._rollouts: RolloutRecorder | None = None  # set by `observing`
         self.ledger = ledger
         self.stack = stack
         self.run = self._document.name
@@ -90,11 +93,22 @@ class Recording:
     @contextmanager
     def observing(self, observer: Observer) -> Generator[Observer]:
         """Yield the observer that records the run, in place of `observer`."""
+        self._rollouts = RolloutRecorder(observer, self.ledger, self.run, self._secrets.mask)
         with (
-            noting_secrets(self._project, self.ledger, observer) as noting,
+            noting_secrets(self._project, self.ledger, self._rollouts) as noting,
             self.recorder.observing(noting) as combined,
         ):
             yield combined
+
+    def rollouts(self) -> list[Rollout]:
+        """Return the rollouts of the run's plays so far, followed by the latest ones of the stack's other plays."""
+        own = self._rollouts.rollouts if self._rollouts else {}
+        earlier = latest_rollouts(self.ledger, self.stack)
+        return [*own.values(), *(rollout for rollout in earlier if rollout.play not in own)]
+
+    def throttle_of(self, play: str) -> int:
+        """Return the `throttle` of the play at the address `play`, which has begun."""
+        return self._rollouts.rollouts[play].throttle if self._rollouts else 0
 
     def begin(self, actions: Iterable[str] = (), loaded: Iterable[str] | None = None) -> None:
         """Record that the run has begun. An apply passes the first value of `RunRecord.loaded`.
@@ -127,10 +141,12 @@ class Recording:
         With `wants_all`, the same write does what `want` does. A run without a plan knows its hosts only now.
         """
         recorder = self.recorder
-        closed = {"open_actions": None} if recorder.has_all_results else {}
+        fields = self._rollouts.fields if self._rollouts else {}
+        if recorder.has_all_results:
+            fields["open_actions"] = None
 
         def build_transaction() -> Transaction:  # another controller may trim the run at any time
-            ended = amended(self.ledger, self.run, ended=now(), seen=recorder.seen, changed=recorder.changed, **closed)
+            ended = amended(self.ledger, self.run, ended=now(), seen=recorder.seen, changed=recorder.changed, **fields)
             wanted = [self._wanted(self.recorder.seen.keys())] if wants_all else []
             return Transaction(put=[ended, *wanted, *adding_secrets(self.ledger, self._secrets)])
 

@@ -9,10 +9,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import RENEWALS, SUPERSEDED, update
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.runs import amend, read_runs
+from pyplay.ledger.moves import apply_moves
+from pyplay.ledger.runs import amend, moves_since, read_runs
 from pyplay.planning.record.read_records import restricted_to
 
 if TYPE_CHECKING:
+    from pyplay.ledger.runs import RunRecord
     from pyplay.ledger.store.sql import Ledger
 
 
@@ -29,6 +31,12 @@ def record_undone(ledger: Ledger, stack: str, name: str) -> None:
     runs = (run for run in reversed(read_runs(ledger)) if run.stack == stack and not run.reverts)
     for run in takewhile(lambda run: run.undone, runs):
         update(ledger, partial(_restoring_records, ledger, run.name))
+
+
+def undone_hosts(ledger: Ledger, run: RunRecord) -> list[str]:
+    """Return the hosts on which an undo of `run` is complete, by the names that they have now."""
+    moves = moves_since(ledger, run.name)
+    return [apply_moves(host, "host", moves) for host in run.undone_hosts]
 
 
 def _restoring_records(ledger: Ledger, run: str) -> Transaction:

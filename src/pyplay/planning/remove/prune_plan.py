@@ -28,6 +28,7 @@ from pyplay.planning.remove.execute.notifying import with_handlers
 from pyplay.planning.remove.execute.probing import probe
 from pyplay.planning.remove.execute.remover import Remover
 from pyplay.planning.remove.orphans.search import search_ledger
+from pyplay.planning.remove.rolling_prune import rolling_notes, with_rolling_plays
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -70,8 +71,11 @@ def with_removals(
     orphans, kept_for_doubt = _find_orphans(remover, plan, basis, trace)
     plan = _with_probed(remover, plan, basis, orphans)
     plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
-    removals = (*with_handlers(project, plays_by_host, plan.orphans.removals), *kept_for_doubt)
-    return replace(plan, orphans=replace(plan.orphans, removals=removals))
+    removals = with_handlers(project, plays_by_host, plan.orphans.removals)
+    if orphans.prunes:
+        removals = with_rolling_plays(remover, plan, trace, removals)
+    notes = (*plan.orphans.notes, *rolling_notes(removals))
+    return replace(plan, orphans=replace(plan.orphans, removals=(*removals, *kept_for_doubt), notes=notes))
 
 
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:

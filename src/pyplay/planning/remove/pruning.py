@@ -2,7 +2,7 @@
 
 That happens after the tasks of the apply, and only if they have succeeded: the old name of a renamed file must not go
 before the new one is there. Each orphan is checked against the ledger again, since an undecided task may have claimed
-it.
+it. The batches are those of the plays, and a rolling play may already have pruned some (see `rolling_prune`).
 
 There is one exception. A reload of nginx may fail just because the old and the new file are both there. If only
 handlers have failed, their hosts are first pruned of what an undo can bring back, and the handlers run again. The other
@@ -17,12 +17,14 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.runs import amend, read_run
 from pyplay.planning.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.planning.record.last_wanted import LastWanted
+from pyplay.planning.remove.common.batches import RemovalBatch, Schedule
 from pyplay.planning.remove.common.dispositions import describe
 from pyplay.planning.remove.common.needs import needs_of
-from pyplay.planning.remove.common.order import Graph
 from pyplay.planning.remove.common.selection import suspects_note, undo_command
+from pyplay.planning.remove.execute.in_batches import in_batches
 from pyplay.planning.remove.execute.notifying import RemovalHandlers
 from pyplay.planning.remove.orphans.memberships import is_still_revoked
+from pyplay.planning.remove.rolling_prune import reversible, with_pending
 from pyplay.report.shown import join_names
 
 if TYPE_CHECKING:
@@ -62,20 +64,40 @@ def prune(
 ) -> int:
     """Remove `orphans` after the `tasks` of an apply, run their handlers, and return the exit code.
 
-    Nothing is removed after a task has failed, and nothing on a host that is incomplete. Raises AuthorError.
+    Nothing is removed after a task has failed, and nothing on a host that is incomplete. `remover` is the one that has
+    pruned in the batches of rolling plays. Raises AuthorError.
     """
-    if tasks.code and not tasks.failed_handlers:
+    # What is left after the removals in the batches of rolling plays.
+    orphans = replace(orphans, removals=tuple(each for each in orphans.removals if not remover.has_completed(each)))
+    if remover.code or (tasks.code and not tasks.failed_handlers):
         if orphans.has_work:
-            remover.print_line("Nothing was pruned, because not all tasks were applied.")
+            cause = "not all tasks were applied" if tasks.code else "the prune of a batch failed"
+            remover.print_line(f"Nothing {'more ' if remover.done else ''}was pruned, because {cause}.")
             name_suspects(remover, orphans.removals, tasks.failed, recording.run)
-        return tasks.code
+        code = tasks.code
+    else:
+        code = _prune_after_plays(remover, playbooks, recording, orphans, tasks)
+    if remover.done or remover.has_run:
+        remover.print_line(f"Pruned: {remover.totals}.")
+    if remover.done and not (remover.guard and remover.guard.locked_out):
+        is_rolling = any(removal.rolling_play or removal.pending for removal in remover.done)
+        command = undo_command(remover.project.request, recording.run, drains=is_rolling)
+        remover.print_line(f"To take it back: {command}")
+    return code or remover.code
+
+
+def _prune_after_plays(
+    remover: Remover, playbooks: Sequence[LoadedPlaybook], recording: Recording, orphans: Orphans, tasks: TaskOutcome
+) -> int:
     orphans = _without_outdated(orphans, recording)
     # No host is to change. Without `--prune`, only the releases are recorded, which just drop claims.
     if not orphans.has_work and not orphans.has_failures:
         remover.record(
             removal for removal in orphans.removals if orphans.prunes or removal.disposition is Disposition.RELEASE
         )
-        return 0
+        if remover.done:
+            RemovalHandlers(remover, recording.stack, ()).debts.report(_changed_hosts(remover))
+        return tasks.code
     incomplete_by_scope = {
         removal.key.scope: removal.claim.host
         for removal in orphans.removals
@@ -85,51 +107,52 @@ def prune(
         remover.print_line(f"Nothing was pruned for {host}, because not all of its tasks were applied.")
     name_suspects(remover, orphans.removals, set(tasks.failed).intersection(tasks.incomplete), recording.run)
     due = [removal for removal in orphans.removals if removal.key.scope not in incomplete_by_scope]
-    removals = list(recheck_orphans(remover, due, recording.run))
+    rollouts = recording.rollouts()
+    rolling_plays = {rollout.play for rollout in rollouts if rollout.is_rolling}
+    removals = [with_pending(removal, rolling_plays) for removal in recheck_orphans(remover, due, recording.run)]
     with remover.as_run(recording.stack, "prune", removals):
         handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, tasks.answers)
+
+        def carry_out(removals: Sequence[Removal], earlier: ByHost) -> int:
+            batches = [RemovalBatch(removals=list(removals))] if earlier else Schedule(rollouts).batches(removals)
+            in_batches(remover, batches, lambda batch: handlers.around(batch, earlier))
+            return handlers.code
+
         if tasks.failed_handlers:
-            code = _prune_with_retry(remover, handlers, removals, tasks, recording.run)
+            code = _prune_with_retry(remover, carry_out, removals, tasks, recording.run)
         else:
-            code = handlers.around(removals)
-        handlers.report_debts({claim.host for removal in remover.done for claim in removal.claims})
-    remover.print_line(f"Pruned: {remover.totals}.")
-    if remover.done and not (remover.guard and remover.guard.locked_out):
-        remover.print_line(f"To take it back: {undo_command(remover.project.request, recording.run)}")
-    return code or remover.code
+            code = carry_out(removals, {})
+        handlers.report_pending()
+        handlers.debts.report(_changed_hosts(remover))
+    return code
+
+
+def _changed_hosts(remover: Remover) -> set[str]:
+    return {claim.host for removal in remover.done for claim in removal.claims}
 
 
 def _prune_with_retry(
-    remover: Remover, handlers: RemovalHandlers, removals: Sequence[Removal], tasks: TaskOutcome, run: str
+    remover: Remover,
+    carry_out: Callable[[Sequence[Removal], ByHost], int],
+    removals: Sequence[Removal],
+    tasks: TaskOutcome,
+    run: str,
 ) -> int:
     """Prune the hosts whose handlers have failed, and run those again. If they succeed, prune the rest."""
     hosts = sorted(tasks.failed_handlers)
-    first = _reversible([removal for removal in removals if removal.claim.host in hosts])
+    first = reversible([removal for removal in removals if removal.claim.host in hosts])
     first_keys = {removal.key for removal in first}
     rest = [removal for removal in removals if removal.key not in first_keys]
     if first:
         remover.print_line(f"Only handlers have failed, on {join_names(hosts)}. They run again after the prune.")
-        handlers.also_run(tasks.failed_handlers)
-        code = handlers.around(first)
+        code = carry_out(first, tasks.failed_handlers)
         if code == 0 and not remover.code and not remover.waiting_hosts:
             tasks.on_handlers_succeeded(hosts)
-            return handlers.around(rest)
+            return carry_out(rest, {})
     if any(removal.changes for removal in rest):
         remover.print_line("The other orphans stay until the handlers succeed.")
         name_suspects(remover, rest, hosts, run)
     return tasks.code
-
-
-def _reversible(removals: Sequence[Removal]) -> list[Removal]:
-    """Return those of `removals` that change a host, and that an undo takes back whole."""
-    changing = [removal for removal in removals if removal.changes]
-    # No undo brings back a `loss` or a directory's `contents`, or takes back the actions `before` and `after`.
-    irreversible = {each.key for each in changing if each.loss or each.contents or each.before or each.after}
-    graph = Graph(changing)
-    for removal in changing:
-        if removal.key in irreversible:
-            graph.hold_up(removal)  # a directory cannot go before such a file
-    return [removal for removal in changing if removal.key not in irreversible and not graph.waits_for(removal)]
 
 
 def name_suspects(remover: Remover, removals: Sequence[Removal], failed: Collection[str], run: str) -> None:

@@ -137,8 +137,12 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
     if removal.command:
         document["command"] = hide(removal.command)
     notified = list(dict.fromkeys(name for _host, _play, name in removal.handlers))
-    if notified:
-        document["handlers"] = hide(notified)
+    if running := [name for name in notified if name not in removal.pending]:
+        document["handlers"] = hide(running)
+    if removal.pending:
+        document["handlers_pending"] = hide(list(removal.pending))
+    if removal.rolling_play:
+        document["in_batch"] = True
     if removal.unnotified:
         document["handlers_not_run"] = hide(list(removal.unnotified))
     return document

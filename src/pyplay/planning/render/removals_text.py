@@ -60,6 +60,7 @@ _HANDLERS = (  # the key under which a removal lists them, their sign, their col
     ("handlers_pending", ".", "warn", "runs in the next apply"),
     ("handlers_not_run", ".", "warn", "is not run; the change may not take effect without it"),
 )
+_IN_BATCH = "runs in the host's batch"
 _MAX_CAUSES = 10
 _MAX_KINDS = 4
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
@@ -168,8 +169,9 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
         if count > _MAX_IMPLIED_PATHS:
             yield title("-", f"{count - _MAX_IMPLIED_PATHS} more paths; -v lists them", "", f"came with: {task}")
     for key, sign, colour, note in _HANDLERS:
-        for name in dict.fromkeys(name for removal in removals for name in removal.get(key, ())):
-            yield title(sign, f"handler: {name}", colour, note)
+        is_in_batch = {name: "in_batch" in removal for removal in removals for name in removal.get(key, ())}
+        for name, in_batch in is_in_batch.items():
+            yield title(sign, f"handler: {name}", colour, _IN_BATCH if in_batch and key == "handlers" else note)
 
 
 def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:

@@ -4,10 +4,12 @@ A handler is *pending* if it was notified but has not run. Say that a task chang
 before "Restart nginx". The next run finds the file right and notifies nothing, so the restart would be lost.
 
 A handler that is carried over runs at the first flush after the task that had notified it, so that it does not come
-before that task. If the host does not reach the task, the handler runs at the end of the play.
+before that task. If the host does not reach the task, the handler runs at the end of the play. In a rolling play, that
+would be after the host has returned to service, so it runs before the `post_tasks` (see `_restart_points`).
 
 A host's pending handlers are a mapping from the digest of each handler's name to the digest of the notifying task's
-address. After a removal, that is followed by the digests of the names of what has gone (see `with_removed`).
+address. After a removal, that is followed by the digests of the names of what has gone (see `with_removed`),
+and by that of the task's play if it is a rolling one (see `in_play`).
 """
 
 from __future__ import annotations
@@ -20,8 +22,11 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.language.playbook.model import Play, Task
+from pyplay.language.playbook.compile import compile_play
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.scheduler.selection import flushes_handlers
 from pyplay.scheduler.state import Phase
 
 if TYPE_CHECKING:
@@ -36,6 +41,7 @@ if TYPE_CHECKING:
 
 _MAX_REMOVED, _MAX_SEARCHED = 50, 4000
 _DIGEST_LENGTH = 16
+_PLAY = "play:"
 _ARGUMENT = "argument "  # marks the last part of a path, which counts only as the argument of a command
 
 
@@ -71,6 +77,16 @@ def with_removed(notifier: str, names: Sequence[str]) -> str:
     return " ".join((notifier, *map(name_digest, spellings)))
 
 
+def in_play(notifier: str, address: str) -> str:
+    """Add to the digest of a notifying task that of its play, so that no earlier play runs a handler of that name."""
+    return f"{notifier} {_PLAY}{name_digest(address)}"
+
+
+def is_of_play(notifier: str, address: str) -> bool:
+    """Whether `in_play` has added the play at `address` to `notifier`."""
+    return _PLAY + name_digest(address) in notifier.split(" ")
+
+
 def _fails_at_removed(notifier: str, result: TaskResult) -> bool:
     """Whether a failure names something that `with_removed` has added to `notifier`."""
     _, *removed = notifier.split(" ")
@@ -78,6 +94,24 @@ def _fails_at_removed(notifier: str, result: TaskResult) -> bool:
     command, *messages = (re.findall(r"[\w.@+/-]*\w", text) for text in texts)
     words = {*command, *(_ARGUMENT + word for word in command[1:]), *(word for each in messages for word in each)}
     return not set(removed).isdisjoint(name_digest(word.removesuffix(".service")) for word in words)
+
+
+def _restart_points(play: Play) -> dict[Task, set[str]]:
+    """Return the flushes at which `play` runs the handlers of its last tasks, each with the digests of later tasks.
+
+    One is the flush before `post_tasks`. A play that drains a host within `tasks` also has an explicit flush there. The
+    last of those counts, unless an include follows, whose tasks are not known yet.
+    """
+    tasks = tasks_of(compile_play(play))
+    start, end = tasks.index(play.flush_points[0]), tasks.index(play.flush_points[1])
+    positions = [end]
+    for position in reversed(range(start + 1, end)):
+        if tasks[position].kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
+            break
+        if flushes_handlers(tasks[position]):
+            positions.append(position)
+            break
+    return {tasks[position]: {task_key(task.address) for task in tasks[position:]} for position in positions}
 
 
 class PendingHandlers(ForwardingObserver):
@@ -112,6 +146,7 @@ class PendingHandlers(ForwardingObserver):
         self._reached_tasks: defaultdict[str, set[str]] = defaultdict(set)
         self._unsaved_hosts: set[str] = set()
         self._last_flush: Task | None = None
+        self._restart_points: dict[Task, set[str]] | None = None  # of the current play, once they are needed
         self._address = ""  # the address of the task whose result is being processed
         self._removed = ""  # if that is the handler of a removal, what `with_removed` has added; it is passed on
         self._waiting: set[str] = set()  # the hosts of the play whose batch has not begun
@@ -133,6 +168,13 @@ class PendingHandlers(ForwardingObserver):
         self._pending[host].update(handlers)
         self._left_over[host].update(handlers)
         self._earlier_notifiers[host].update(notifier.partition(" ")[0] for notifier in handlers.values())
+
+    def add_removed(self, host: str, handlers: Mapping[str, str], changed: Iterable[str]) -> None:
+        """Have `host` run the `handlers` of a removal in this run. They see the results in `changed` as changed."""
+        self.carry_over(host, handlers)
+        self._unsaved_hosts.add(host)
+        for name in changed:
+            self._earlier_changes.registered(host, name, had_changed=True)
 
     def add(self, host: str, handlers: Iterable[Task], address: str) -> None:
         """Record that the task at `address` has notified `handlers`."""
@@ -170,6 +212,7 @@ class PendingHandlers(ForwardingObserver):
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Remember the play's last flush, at which all remaining handlers of earlier runs are notified."""
         self._last_flush, self._waiting = play.flush_points[-1], set(hosts)
+        self._restart_points = None
         self._observer.play_began(play, hosts)
 
     def batch_made(self, batch: object) -> None:
@@ -203,10 +246,19 @@ class PendingHandlers(ForwardingObserver):
             named = {handler_key(handler): handler for handler in handlers if isinstance(handler, Task)}
             self._renumber(host, named)
             for name, notifier in list(self._carried_over[host].items()):
-                is_reached = notifier.partition(" ")[0] in self._reached_tasks[host]
-                if name in named and (task is self._last_flush or is_reached):
+                if name in named and self._is_due(host, notifier.partition(" ")[0], task):
                     self._notify_due(iterator, host, named[name])
                     del self._carried_over[host][name]
+
+    def _is_due(self, host: str, notifier: str, flush: Task) -> bool:
+        """Whether a handler of an earlier run is notified at `flush`. `notifier` is the digest of its task."""
+        if flush is self._last_flush or notifier in self._reached_tasks[host]:
+            return True
+        if not self._batch.rollout.is_rolling:
+            return False
+        if self._restart_points is None:
+            self._restart_points = _restart_points(self._batch.play)
+        return flush in self._restart_points and notifier not in self._restart_points[flush]
 
     def _notify_due(self, iterator: PlayIterator, host: str, handler: Task) -> None:
         iterator.notify((host,), (handler,))

@@ -5,23 +5,56 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
+from pyplay.language.playbook.sections import Section
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.profiles import Profiles, loads_variables, names_set_by
 from pyplay.scheduler.graph.units import is_include, members_of
 from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.language.playbook.loader import PlaybookLoader
     from pyplay.scheduler.graph.names import TaskNames
     from pyplay.scheduler.graph_run.analyses import PlayAnalyses
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Preparation:
+    """The tasks that set the variables of handlers when no other task runs, as in an undo.
+
+    Attributes:
+        tasks: The stable addresses of the built-in tasks that only read, and of the includes.
+        commands: Those of the commands whose results are needed.
+        variables: The names that those tasks and commands set.
+        unexpanded: How the addresses begin in the includes whose tasks are known only at run time.
+        made_up: The variables whose results the caller must supply, since their tasks would change a host.
+        skipped: For each variable that none of these tasks sets, the name of the task that would.
+        reads_other_hosts: Whether the variables of other hosts are needed.
+    """
+
+    tasks: Collection[str]
+    commands: Collection[str]
+    variables: Collection[str]
+    unexpanded: tuple[str, ...]
+    made_up: Collection[str]
+    skipped: Mapping[str, str]
+    reads_other_hosts: bool
+
+    def selects(self, task: Task, *, with_commands: bool) -> bool:
+        """Whether `task` runs."""
+        address = stable_address(task.address)
+        if address in self.tasks or (with_commands and address in self.commands):
+            return True
+        is_loader = _only_reads(task) and loads_variables(task) and address.startswith(self.unexpanded)
+        return is_loader or task.resolved_action.endswith(".gather_facts")
 
 
 class Targets:
@@ -39,7 +72,9 @@ class Targets:
         self._setters: defaultdict[str, list[Task]] = defaultdict(list)
         self._always: set[Task] = set()  # tasks that affect later tasks even without a dependency, such as meta tasks
         self._unexpanded: set[Task] = set()  # includes whose tasks are known only at run time
-        self._for_handlers: set[Task] = set()  # tasks that set what a handler reads
+        self._handlers: list[Task] = []
+        self._in_sections: dict[str, list[Task]] = {}  # by the play's address, its `pre_tasks` and `post_tasks`
+        self._reads: dict[Task, Collection[str]] = {}  # the variables that each task and handler reads
         for play in analyses.plays:
             self._add(play)
 
@@ -53,9 +88,7 @@ class Targets:
                 message = f"--target skips '{task.label}', whose tasks are known only at run time"
                 hint = "if it sets variables that a target reads, add it as a target"
                 warn(Diagnostic("target-include", message, task.origin, help=hint, severity=Severity.WARNING))
-        addresses = {
-            stable_address(each.address) for task in selected for each in (task, *self._enclosing_includes(task))
-        }
+        addresses = self._addresses(selected)
         include_prefixes = tuple(stable_address(task.address) + SEPARATOR for task in selected if is_include(task))
 
         def selects(task: Task) -> bool:
@@ -68,23 +101,70 @@ class Targets:
 
         return selects
 
-    def before_handlers(self) -> Callable[[Task], bool]:
-        """Return a predicate that selects the tasks which load handlers or set their variables, and change no host."""
+    def preparation(self, is_safe: Callable[[Task], bool], with_sections: Collection[str] = ()) -> Preparation:
+        """Return the tasks that load handlers or set their variables, and change no host.
+
+        Those are the built-in tasks that only read, and the commands that they need if `is_safe` accepts those. In the
+        plays at the addresses `with_sections`, the variables of `pre_tasks` and `post_tasks` are set, too.
+        """
+        in_sections = {task for play in with_sections for task in self._in_sections.get(play, ())}
+        readers = [*self._handlers, *in_sections]
+
+        def setters_for(task: Task) -> set[Task]:
+            """The sections run in full later, and so set their own variables."""
+            setters = {other for name in self._reads[task] for other in self._setters.get(name, ())}
+            return setters - in_sections if task in in_sections else setters
+
+        required = self._with_dependencies({other for task in readers for other in setters_for(task)})
         includes = {task for task in self._tasks if task.kind is TaskKind.INCLUDE_ROLE} | self._unexpanded
         conditions = {other for task in includes for other in self._needs[task]}
-        needed = self._with_dependencies(self._for_handlers | conditions | set(filter(_only_reads, self._always)))
-        selected = includes.union(filter(_only_reads, needed))
-        addresses = {
-            stable_address(each.address) for task in selected for each in (task, *self._enclosing_includes(task))
+        wanted = self._with_dependencies(required | conditions | set(filter(_only_reads, self._always)))
+        selected = includes.union(filter(_only_reads, wanted))
+
+        commands: set[Task] = set()
+        pending = [*readers, *(each for task in selected for each in (task, *self._enclosing_includes(task)))]
+        while pending:
+            others = setters_for(pending.pop()) - selected - commands
+            found = {task for task in others if not task.notify and is_safe(task)}
+            commands |= found
+            pending += found
+
+        made_up = {
+            task.register
+            for task in self._tasks
+            if isinstance(task.register, str)
+            and not (task in commands or task in in_sections)
+            and (task.notify or (with_sections and traits_of(task.resolved_action).may_manage))
         }
-        unexpanded = tuple(stable_address(task.address) + SEPARATOR for task in self._unexpanded)
+        running = self._without_doomed(selected | commands, required, made_up)
+        variables = {name for task in running for name in names_set_by(task)}
+        return Preparation(
+            tasks=self._addresses(running - commands),
+            commands=self._addresses(running & commands),
+            variables=variables,
+            unexpanded=tuple(stable_address(task.address) + SEPARATOR for task in self._unexpanded),
+            made_up=made_up,
+            skipped={name: tasks[-1].label for name, tasks in self._setters.items() if name not in variables},
+            reads_other_hosts=any("hostvars" in self._reads[task] for task in (*readers, *running)),
+        )
 
-        def selects(task: Task) -> bool:
-            address = stable_address(task.address)
-            is_loader = _only_reads(task) and loads_variables(task) and address.startswith(unexpanded)
-            return address in addresses or is_loader or task.resolved_action.endswith(".gather_facts")
+    def _without_doomed(self, tasks: set[Task], required: Collection[Task], made_up: Collection[str]) -> set[Task]:
+        """Return `tasks` without those that read the result of a task which does not run, unless `required`."""
+        running: set[Task] = set()
+        available = set(made_up)
+        missing: set[str] = set()
+        for task in self._tasks:
+            reads = {name for each in (task, *self._enclosing_includes(task)) for name in self._reads[each]}
+            if task in tasks and (task in required or reads.isdisjoint(missing - available)):
+                running.add(task)
+                available.update(names_set_by(task))
+            else:
+                missing.update(names_set_by(task))
+        return running
 
-        return selects
+    def _addresses(self, tasks: Iterable[Task]) -> set[str]:
+        """Return the stable addresses of `tasks`, and of the includes around them."""
+        return {stable_address(each.address) for task in tasks for each in (task, *self._enclosing_includes(task))}
 
     def _find(self, target: str) -> list[Task]:
         tasks = [task for names in self._names for task in names.find(target)]
@@ -151,8 +231,10 @@ class Targets:
         for task in tasks:
             reads = {name for topic in task.notify for each in handlers.find(topic) for name in profiles[each].reads}
             self._needs[task].update(other for name in reads for other in self._setters.get(name, ()))
-        reads = {name for handler in tasks_of([handlers.block]) for name in profiles[handler].reads}
-        self._for_handlers.update(other for name in reads for other in self._setters.get(name, ()))
+        self._handlers += tasks_of([handlers.block])
+        self._reads.update((task, profiles[task].reads) for task in (*tasks, *tasks_of([handlers.block])))
+        sections = Section([*play.pre_tasks, *play.post_tasks])
+        self._in_sections[play.address] = [task for task in tasks if task.address in sections]
 
 
 def _only_reads(task: Task) -> bool:

@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.removals import Orphans, Removal
     from pyplay.run.request import RunRequest
 
+PRE_POST_OPTION = "--run-pre-post-tasks"
 _LEDGER_OPTIONS = ("vault_id", "vault_password_file", "ask_vault_pass", "workspace")
 _HOST_OPTIONS = (
     "inventory", "module_path", "connection", "user", "private_key", "connection_password_file", "become_password_file",
@@ -166,10 +167,15 @@ def suspects_note(request: RunRequest, orphans: Sequence[LedgerEntry]) -> tuple[
     )
 
 
-def undo_command(request: RunRequest, run: str) -> str:
-    """Return the command that undoes `run` and runs its handlers. It uses the same ledger and hosts as `request`."""
+def undo_command(request: RunRequest, run: str, *, drains: bool) -> str:
+    """Return the command that undoes `run` and runs its handlers. It uses the same ledger and hosts as `request`.
+
+    With `drains`, it also runs the `pre_tasks` and `post_tasks` of rolling plays.
+    """
     options = _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS))
-    return shlex.join(("pyplay", "undo", run, *request.playbooks, "--run-handlers", *options))
+    return shlex.join(
+        ("pyplay", "undo", run, *request.playbooks, PRE_POST_OPTION if drains else "--run-handlers", *options)
+    )
 
 
 def _options(request: RunRequest, names: Iterable[str]) -> Iterator[str]:

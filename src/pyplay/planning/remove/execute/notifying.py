@@ -3,72 +3,53 @@
 The task may be deleted by then, so its claim stores the names that it notified. To run those handlers, the host's plays
 run once more without their tasks.
 
-    a prune           runs the handlers
+    a prune           runs the handlers; those of a rolling play run in the host's batch, or stay pending
     an undo           runs them with `--run-handlers`, and otherwise leaves them pending
     `destroy --only`  leaves them pending
     a whole destroy   only names them
 
 If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may mend that.
-
-Removals also leave debts. Say that a `command` task with `when: rules is changed` loads a firewall's rules. Once the
-file of rules is reverted, the host is owed that load, so the next apply reports the file's task as changed. Another
-debt is a service that keeps running without its unit file, and has yet to be stopped.
 """
 
 from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from contextlib import nullcontext, suppress
-from copy import copy, deepcopy
-from functools import cache, partial
-from typing import TYPE_CHECKING, cast
+from contextlib import suppress
+from copy import deepcopy
+from functools import cache
+from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_map
-from pyplay.language.inventory.patterns import HostNames
-from pyplay.language.playbook.addresses import SEPARATOR, stable_address
-from pyplay.ledger.claims import by_claimant
+from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.runs import amend
 from pyplay.planning.calls.direct_calls import follow_recorded_way
 from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.model.removals import Disposition, Removal, by_scope
-from pyplay.planning.model.steps import CONTROLLER
-from pyplay.planning.record.debts import end_unit_debts, load_debt, loaded_tasks, tasks_to_load
-from pyplay.planning.record.pending_handlers import PendingNotifications, handler_labels, notifications, stored_handlers
+from pyplay.planning.model.removals import Disposition, Removal
+from pyplay.planning.record.pending_handlers import PendingNotifications, stored_handlers
+from pyplay.planning.remove.common.batches import HostTask
 from pyplay.planning.remove.common.needs import is_unit_file, new_service_state
 from pyplay.planning.remove.common.order import Graph
-from pyplay.planning.remove.execute.by_module import MAX_REASON_LENGTH
-from pyplay.planning.render.removals_document import owed_document
-from pyplay.planning.render.removals_text import owed_lines
-from pyplay.report.names import ReporterChoice
-from pyplay.run.console import Console
-from pyplay.run.history.owed import Debt, Owing
+from pyplay.planning.remove.execute.debts import RemovalDebts
+from pyplay.planning.remove.execute.partial_runs import PartialRuns, quiet_console
 from pyplay.run.project import Project
-from pyplay.run.resume.pending_handlers import handler_key, task_key, with_removed
-from pyplay.run.runs import run_playbooks
-from pyplay.run.stack_names import playbook_name
-from pyplay.scheduler.context import Observer
+from pyplay.run.resume.pending_handlers import handler_key, in_play, task_key, with_removed
+from pyplay.run.resume.pending_store import NOTIFY
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-    from contextlib import AbstractContextManager
 
     from pyplay.base.diagnostics.model import Diagnostic
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.model import Claim, Key
     from pyplay.planning.record.recorded_runs import Recording
+    from pyplay.planning.remove.common.batches import RemovalBatch
     from pyplay.planning.remove.execute.remover import Remover
     from pyplay.run.resume.pending_handlers import ByHost
-    from pyplay.run.runs import Tracking
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.handlers import Handlers
-    from pyplay.scheduler.iterator import PlayIterator
+    from pyplay.scheduler.rollout import Rollout
     from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.contract.messages import TaskResult
 
     FindPlaybooks = Callable[[], Sequence[str]]
 
@@ -91,7 +72,7 @@ def _task_of(claim: Claim) -> tuple[str, str, str]:
     return claim.stack, claim.host, claim.address
 
 
-def _read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
+def read_by_handlers(removals: Sequence[Removal]) -> set[Key]:
     """Return what goes only after the handlers: the files of the lines that notify, and what those files need.
 
     A handler such as postmap must find its file empty, or the removed lines stay in force.
@@ -154,14 +135,14 @@ def with_all_handlers(removals: Iterable[Removal]) -> list[Removal]:
     return result
 
 
-class RemovalHandlers(Observer):
-    """Carries out removals together with their handlers, and records the debts that they leave.
+class RemovalHandlers:
+    """Carries out batches of removals together with their handlers, and records the `debts` that they leave.
 
     The handlers are those of `playbooks`. Without playbooks, they are left pending. A prune also passes the `recording`
     of its apply, and the apply's `answers` to `vars_prompt`, by the play's address and the variable.
 
     Attributes:
-        loaded: The `task_key` of each task whose changes another task loads, as with `when: rules is changed`.
+        code: The exit code of the handlers so far.
         put_back: The removals that somebody has already made by hand. The service may not have been reloaded since,
             so they notify their handlers, too.
     """
@@ -175,65 +156,47 @@ class RemovalHandlers(Observer):
         answers: Mapping[tuple[str, str], object] | None = None,
     ) -> None:
         self._remover = remover
-        self._recording = recording
-        self._answers = answers
-        self._history = remover.console.history() if remover.console.history else None
-        self._project = remover.project
-        self._playbooks = playbooks
+        self._is_prune = recording is not None
         self._is_deferring = not playbooks  # whether the handlers are left pending
-        self._mode = partial(plain_mode, recording.recorder.ledger_view if recording else None)
         self._stored = stored_handlers(remover.project, remover.console, remover.ledger, stack)
-        self._undone: Collection[Claim] = ()  # set by `take_over`: the claims whose changes an undo takes back
-
-        # A handler is given up, and no longer pending, if it fails because it needs something that was removed.
-        self._is_giving_up = False  # whether the next result is that of such a handler
-        self._failures: list[bool] = []  # for each failure in the latest flush, whether its handler was given up
-
-        self.loaded = loaded_tasks(remover.ledger, stack)
-        self._unloaded = set[str]()  # set by `around`: the tasks whose load was owed even before the removals
-        self._earlier: ByHost = {}  # the handlers that were already pending, and run together with the new ones
+        self.runs = PartialRuns(remover, self._stored, playbooks, recording, answers)
+        self.debts = RemovalDebts(remover, stack, self._stored, recording.run if recording else "")
+        self.code = 0
         self.put_back: Sequence[Removal] = ()
+        self._waiting: defaultdict[str, dict[str, str]] = defaultdict(dict)  # the handlers that stay pending
 
-    def take_over(self, undone: Collection[Claim]) -> list[str]:
-        """Also run the handlers that are pending for the tasks of the `undone` claims. Return their hosts."""
-        undone_tasks = {(claim.host, task_key(claim.address)) for claim in undone}
-        pending: dict[str, dict[str, str]] = {}
-        for host in {host for host, _ in undone_tasks}:
+    def pending_for(self, undone: Collection[Claim]) -> dict[HostTask, dict[str, str]]:
+        """Return the handlers that are already pending for the tasks of the `undone` claims."""
+        tasks = {(claim.host, task_key(claim.address)): HostTask(claim.host, claim.address) for claim in undone}
+        pending: defaultdict[HostTask, dict[str, str]] = defaultdict(dict)
+        for host in {host for host, _ in tasks}:
             for handler, notifier in self._stored.stored(host).items():
-                notifying_task = notifier.partition(" ")[0]
-                if (host, notifying_task) in undone_tasks:
-                    pending.setdefault(host, {})[handler] = notifier
-        self._undone = undone
-        self.also_run(pending)
-        return sorted(self._earlier)
+                if task := tasks.get((host, notifier.partition(" ")[0])):
+                    pending[task][handler] = notifier
+        return dict(pending)
 
-    def also_run(self, pending: ByHost) -> None:
-        """Have the next `around` run these `pending` handlers, too."""
-        self._earlier = pending
-        self._stored.adopt(pending)
+    def around(
+        self, batch: RemovalBatch, earlier: ByHost | None = None, find_playbooks: FindPlaybooks | None = None
+    ) -> set[str]:
+        """Carry out the removals of `batch`, run their handlers, and return the hosts on which one of those fails.
 
-    def around(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None = None) -> int:
-        """Carry out `removals`, run their handlers, and return the exit code of those. Raises AuthorError.
-
-        Handlers that were to stay pending still run on a host that then refuses the login, since no later apply could
-        run them. `find_playbooks` returns the playbooks that have them.
+        The `earlier` handlers are already pending, and run too. Handlers that were to stay pending still run on a host
+        that then refuses the login, since no later apply could run them. `find_playbooks` returns the playbooks that
+        have them. Raises AuthorError.
         """
-        remover = self._remover
-        planned = _pending_for(removals, self._earlier)
+        remover, removals, earlier = self._remover, batch.removals, earlier or {}
+        keys = {removal.key for removal in removals}
+        put_back = [removal for removal in self.put_back if removal.key in keys]
+        planned = pending_of(removals, batch.rollout, earlier)
         with suppress(AuthorError):  # the handlers report that, if they are to run
-            self._log_in_ahead(removals, find_playbooks)
+            self._log_in_ahead(removals, earlier, find_playbooks)
 
         # Record all debts and handlers before the removals, so that a crash cannot lose them.
-        already_loaded = self._tasks_with_new_resources(removals)
-        owed = self._debts_of([*removals, *self.put_back], already_loaded)
-        new_debts = {(host, debt) for host, debt in owed if debt not in self._stored.debts(host)}
-        hosts = {removal.claim.host for removal in removals}
-        self._unloaded = tasks_to_load({host: self._stored.debts(host) for host in hosts})
-        for host, debt in new_debts:
-            self._stored.owe(host, debt)
-        self._stored.save(planned)
+        keep_debts_of = self.debts.owe([*removals, *put_back])
+        self._stored.adopt({host: self._waiting[host] | dict(handlers) for host, handlers in earlier.items()})
+        self._save(planned)
 
-        late_keys = set["Key"]() if self._is_deferring else _read_by_handlers(removals)
+        late_keys = set["Key"]() if self._is_deferring else read_by_handlers(removals)
         after_handlers = [removal for removal in removals if removal.key in late_keys]
         done_before = len(remover.done)
         remover.carry_out([removal for removal in removals if removal.key not in late_keys])
@@ -241,46 +204,43 @@ class RemovalHandlers(Observer):
 
         # Drop the debts and handlers of the removals that have failed.
         changed_machines = {removal.machine for removal in done}
-        notifying = [*done, *self.put_back, *(each for each in after_handlers if each.machine in changed_machines)]
-        for host, debt in new_debts.difference(self._debts_of(notifying, already_loaded)):
-            self._stored.settle(host, debt, is_in_status=False)
-        due = _pending_for(notifying, self._earlier)
-        self._stored.save({host: due.get(host, {}) for host in planned})
+        notifying = [*done, *put_back, *(each for each in after_handlers if each.machine in changed_machines)]
+        keep_debts_of(notifying)
+        due = pending_of(notifying, batch.rollout, earlier)
+        self._save({host: due.get(host, {}) for host in planned})
 
-        code = self._run_handlers(notifying, due)
-        if code:  # a handler that is still pending will need its file
+        failed = self._run_handlers(notifying, due, earlier)
+        if failed:  # a handler that is still pending will need its file
             after_handlers = [each for each in after_handlers if each.claim.host not in remover.waiting_hosts]
         remover.carry_out(after_handlers)
-        self._earlier = {}
-        return code
+        return failed
 
-    def around_destroy(self, removals: Sequence[Removal]) -> int:
+    def around_destroy(self, batch: RemovalBatch) -> set[str]:
         """Like `around`, for a whole destroy, which leaves no handler pending.
 
         Handlers run only on the hosts that refuse a login afterwards, unless the user was warned of that lockout.
         """
         remover = self._remover
-        warned_of = {removal.machine for removal in removals if removal.may_lock_out}
+        warned_of = {removal.machine for removal in batch.removals if removal.may_lock_out}
 
         def notifying(removals: Iterable[Removal]) -> list[Removal]:
             return with_all_handlers(removal for removal in removals if removal.machine not in warned_of)
 
         with suppress(AuthorError):  # the playbook may be gone
-            self._log_in_ahead(notifying(removals), lambda: remover.project.request.playbooks)
-        code = self.around(removals)
-        done = notifying(remover.done)
-        due = _pending_for(done, {})
-        if not remover.guard or not self._playbooks:
-            return code
+            self._log_in_ahead(notifying(batch.removals), {}, lambda: remover.project.request.playbooks)
+        done_before = len(remover.done)
+        failed = self.around(batch)
+        done = notifying(remover.done[done_before:])
+        due = pending_of(done, batch.rollout, {})
+        if not remover.guard or not self.runs.playbooks:
+            return failed
         refusing = remover.guard.refusing(due)
-        if not refusing:
-            return code
-        return self._run_handlers(done, {host: due[host] for host in refusing})
+        return self._run_handlers(done, {host: due[host] for host in refusing}, {}) if refusing else failed
 
-    def _log_in_ahead(self, removals: Sequence[Removal], find_playbooks: FindPlaybooks | None) -> None:
+    def _log_in_ahead(self, removals: Sequence[Removal], earlier: ByHost, find_playbooks: FindPlaybooks | None) -> None:
         """Open the handlers' connections before the removals. Once a file is gone, sshd may refuse new logins."""
-        guard = self._remover.guard
-        known_hosts = self._project.inventory.hosts
+        guard, runs = self._remover.guard, self.runs
+        known_hosts = runs.project.inventory.hosts
         claims = [
             removal.claim
             for removal in removals
@@ -289,240 +249,105 @@ class RemovalHandlers(Observer):
         # The guard opens no connections if it is set to ignore lockouts, or is already undoing one.
         if not (claims and guard and guard.opens_connections):
             return
-        if self._is_deferring and find_playbooks:  # the handlers may have to run after all, so load their plays
-            project = self._remover.project
-            request = replace(project.request, playbooks=find_playbooks())
-            self._project = Project(request, project.caller, earlier=project)
-            self._project.inventory = deepcopy(project.inventory)
-            self._playbooks = self._project.load_plays()
-        plays = [play for _, plays in self._playbooks for play in plays]
-        if not plays:
+        if not runs.playbooks and find_playbooks:  # the handlers may have to run after all, so load their plays
+            runs.project = with_playbooks(self._remover.project, find_playbooks())
+            runs.playbooks = runs.project.load_plays()
+        if not (plays := runs.plays):
             return
         hosts_by_play = defaultdict["Play", set[str]](set)
         for claim in claims:
             own_plays = (play for play in plays if claim.address.startswith(play.address + SEPARATOR))
             hosts_by_play[next(own_plays, plays[0])].add(claim.host)
-        hosts = sorted({*self._earlier, *(removal.claim.host for removal in removals)})
-        follow_recorded_way(self._project, self._remover.ledger, hosts)
-        run = guard.start_ahead(self._project, quiet_console(self._project), self._mode, self._tracking(hosts))
+        hosts = sorted({*earlier, *(removal.claim.host for removal in removals)})
+        follow_recorded_way(runs.project, self._remover.ledger, hosts)
+        run = guard.start_ahead(runs.project, quiet_console(runs.project), runs.mode, runs.for_handlers(hosts))
         run.log_in(hosts_by_play, {removal.machine for removal in removals if removal.may_lock_out}, plain_mode())
 
-    def end_unloaded(self) -> None:
-        """End the debts for the changes that an undo has reverted before anything has loaded them."""
-        for claim in (claim for removal in (*self._remover.done, *self.put_back) for claim in removal.claims):
-            debt = load_debt(claim.address, claim.item, claim.shown_name)
-            is_owed = any(each.key == debt.key for each in self._stored.debts(claim.host))
-            if is_owed and task_key(claim.address) not in self.loaded:
-                self._stored.settle(claim.host, debt)
+    def _save(self, pending: ByHost) -> None:
+        """Store the `pending` handlers of some hosts, besides those that stay pending there."""
+        self._stored.save({host: self._waiting[host] | dict(handlers) for host, handlers in pending.items()})
 
-    def report_debts(self, hosts: Collection[str]) -> None:
-        """Print what `hosts` are owed besides handlers, and tell the status."""
-        end_unit_debts(self._remover.project, self._remover.ledger, self._stored, hosts)
-        self._stored.save({})
-        self._stored.tell_debts(hosts)
-        for line in owed_lines(owed_document({host: self._stored.debts(host) for host in sorted(hosts)})):
-            self._remover.print_line(line)
-
-    def drop_all(self, hosts: Collection[str]) -> None:
-        """Drop the pending handlers and debts of `hosts` after a destroy. Only a service to be stopped stays owed."""
-        if self._unloaded:  # so that an undo of the destroy owes those loads again
-            amend(self._remover.ledger, self._remover.project.run_id, loaded=sorted(self._unloaded))
-        for host in hosts:
-            for key in self._stored.stored(host):
-                self._stored.remove_earlier(host, key)
-            for debt in self._stored.debts(host):
-                if debt.kind is not Owing.UNIT:
-                    self._stored.settle(host, debt)
-
-    def _tasks_with_new_resources(self, removals: Sequence[Removal]) -> set[tuple[str, ...]]:
-        """In a prune, return the tasks and loop items that have nothing but new resources once `removals` are made.
-
-        Say that a task now writes `v2.conf`, and its `v1.conf` is pruned. The task has changed in this apply, so the
-        tasks that load its changes have already run, and the removal leaves no debt. A tree, such as an unpacked
-        archive, always counts as new, because a task has one release at a time.
-        """
-        if not (self._recording and self.loaded):
-            return set()
-        ledger = self._remover.ledger
-        leaving = {removal.key for removal in removals}
-        new = {change.entry.key for change in ledger.changes(self._recording.run) if change.before is None}
-        entries = [entry for scope in by_scope(removals) for entry in ledger.entries(scope).values()]
-        new |= {entry.key for entry in entries if kind_of(entry.key.kind).is_tree}
-        staying_by_task = by_claimant(entry for entry in entries if entry.key not in leaving)
-        return {task for task, staying in staying_by_task.items() if all(entry.key in new for entry in staying)}
-
-    def _debts_of(self, removals: Iterable[Removal], already_loaded: Collection[object]) -> Iterator[tuple[str, Debt]]:
-        """Yield each debt that `removals` leave, with its host: a change to load, or a service to stop."""
-        for removal in removals:
-            if not removal.changes:
-                continue
-            for claim in removal.claims:
-                if self.loaded and task_key(claim.address) in self.loaded and claim.claimant not in already_loaded:
-                    yield claim.host, load_debt(claim.address, claim.item, claim.shown_name)
-            if removal.runs_on and not removal.entry.is_hidden:  # it leaves a service running
-                unit = posixpath.basename(removal.key.identity)
-                yield removal.claim.host, Debt(Owing.UNIT, f"{removal.machine} {unit}", unit)
-
-    def _run_handlers(self, removals: Sequence[Removal], due: ByHost) -> int:
-        """Run the handlers that are `due`, or leave them pending. Return the exit code."""
-        hosts_to_run = self._hosts_to_run_now(due)
-        deferred = {host: handlers for host, handlers in due.items() if host not in hosts_to_run}
-        due = {host: due[host] for host in hosts_to_run}
+    def _run_handlers(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> set[str]:
+        """Run the handlers that are `due`, or leave them pending. Return the hosts on which one fails."""
+        deferred = self._deferred(removals, due, earlier)
+        for host, handlers in due.items():
+            self._waiting[host] |= {key: handlers[key] for key in deferred.get(host, ())}
+        remaining = {
+            host: {key: due[host][key] for key in due[host] if key not in deferred.get(host, ())} for host in due
+        }
         code = 0
-        while due:
-            self._failures = []
-            pending = PendingNotifications(self, due, self._stored.save, on_run=self._has_run, warn=self._warn)
-            code = self._flush(removals, pending, sorted(due))
+        while due := {host: handlers for host, handlers in remaining.items() if handlers}:
+            self.runs.failures.clear()
+            pending = PendingNotifications(self.runs, due, self._save, on_run=self._has_run, warn=self._warn)
+            code = self._flush(removals, pending, sorted(due), needs_all_plays=bool(earlier))
             remaining = {host: dict(pending.of(host)) for host in due}
-            due = {host: handlers for host, handlers in remaining.items() if handlers}
             # If only handlers have failed that are given up, an undo or destroy goes on with the remaining ones.
-            are_all_given_up = bool(self._failures) and all(self._failures)
-            if self._recording or not are_all_given_up:
+            are_all_given_up = bool(self.runs.failures) and all(is_given_up for _, is_given_up in self.runs.failures)
+            if self._is_prune or not are_all_given_up:
                 break
             code = 0
-        still_pending = {**deferred, **due}
-        hosts = sorted(still_pending)
-        self._remover.waiting_hosts = hosts
-        if hosts:
-            apply = "the next apply" if code or self._is_deferring else "the next apply, if its playbook has them,"
-            names = ", ".join(sorted({self._stored.label(key) for host in hosts for key in still_pending[host]}))
-            self._remover.print_line(f"Handlers are still pending on {', '.join(hosts)}; {apply} runs them: {names}.")
-        return code
+        for host, handlers in remaining.items():
+            self._waiting[host] |= handlers
+        self._remover.waiting_hosts = sorted(host for host, handlers in self._waiting.items() if handlers)
+        self.code = max(self.code, code)
+        if not code:
+            return set()
+        return {host for host, _ in self.runs.failures}.union(host for host in remaining if remaining[host])
 
-    def _hosts_to_run_now(self, due: ByHost) -> Collection[str]:
-        """Return the hosts whose `due` handlers do not stay pending."""
-        if not due or not self._playbooks:
-            return ()
+    def _deferred(self, removals: Sequence[Removal], due: ByHost, earlier: ByHost) -> dict[str, set[str]]:
+        """Return the keys of the `due` handlers that stay pending, by host."""
+        deferred: defaultdict[str, set[str]] = defaultdict(set)
+        if self._is_deferring:
+            deferred.update((host, set(handlers)) for host, handlers in due.items())
+        for removal in removals:
+            for host, _play, name in removal.handlers:
+                # A host with `earlier` handlers has failed in them, and so has not returned to service.
+                if name in removal.pending and host in due and host not in earlier:
+                    deferred[host].add(NOTIFY + name)
         guard = self._remover.guard
-        # Handlers that are to stay pending run only where the guard finds that a new login fails.
-        if not guard or not self._is_deferring:
-            return due.keys()
-        refusing = guard.refusing(due)
+        refusing = guard.refusing(deferred) if guard and deferred and self.runs.playbooks else ()
         if refusing:
             self._remover.print_line(f"A new login fails on {', '.join(sorted(refusing))}, so the handlers run now.")
-        return refusing
+        return {host: keys for host, keys in deferred.items() if host not in refusing}
+
+    def report_pending(self) -> None:
+        """Name the handlers that are still pending after all batches."""
+        if hosts := self._remover.waiting_hosts:
+            is_certain = self.code or self._is_deferring or self._is_prune
+            apply = "the next apply" if is_certain else "the next apply, if its playbook has them,"
+            names = ", ".join(sorted({self._stored.label(key) for host in hosts for key in self._waiting[host]}))
+            self._remover.print_line(f"Handlers are still pending on {', '.join(hosts)}; {apply} runs them: {names}.")
 
     def _has_run(self, host: str, handler: Task) -> None:
         self._stored.has_run(host, handler_key(handler))
 
     def _warn(self, warning: Diagnostic) -> None:
-        if warning.code == "handler-given-up":  # `result_received` reports all else
-            self._is_giving_up = True
+        if warning.code == "handler-given-up":  # `PartialRuns` reports all else
+            self.runs.is_giving_up = True
             self._remover.project.warn(warning)
 
-    def _flush(self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str]) -> int:
+    def _flush(
+        self, removals: Sequence[Removal], pending: PendingNotifications, hosts: Sequence[str], *, needs_all_plays: bool
+    ) -> int:
         """Run the plays that have the handlers of `removals`, and return the exit code."""
-        project = self._project
-        recorder = self._recording.recorder if self._recording else None
-        guard = self._remover.guard
+        runs = self.runs
         addresses = {play for removal in removals for _, play, _ in removal.handlers}
-        needs_all_plays = bool(self._earlier) or "" in addresses  # the play of such a handler is not known
-        plays = [play for play in project.loader.plays.values() if needs_all_plays or play.address in addresses]
-        follow_recorded_way(project, self._remover.ledger, {*hosts, *(removal.claim.host for removal in removals)})
-        run = guard.run_playbooks if guard else run_playbooks
+        needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
+        plays = [play for play in runs.project.loader.plays.values() if needs_all_plays or play.address in addresses]
         try:
-            code = run(
-                project,
-                quiet_console(project),
-                [("", plays)],
-                mode=self._mode,
-                observer=pending,
-                observing=recorder.observing if recorder else nullcontext,
-                tracking=self._tracking(hosts),
-            )
+            involved = {*hosts, *(removal.claim.host for removal in removals)}
+            code = runs.run(plays, involved, pending, runs.for_handlers(hosts))
             pending.end_includes(() if code else hosts)
         finally:
             pending.write()
         return code
 
-    def _tracking(self, hosts: Sequence[str]) -> Tracking:
-        """Return the function that adapts a run of the plays, so that it only runs handlers."""
-        return self._after_apply if self._recording else partial(self._without_apply, hosts)
 
-    def batch_made(self, batch: object) -> None:
-        """Learn the batch's playbook, and the names of its handlers."""
-        batch = cast("Batch", batch)
-        path = next(name for name, plays in self._playbooks for play in plays if play.id == batch.play.id)
-        self._stored.playbook = playbook_name(self._project, path)
-        self._stored.labels.update(handler_labels(batch))
-
-    def _without_apply(self, hosts: Sequence[str], context: RunContext) -> AbstractContextManager[RunContext]:
-        """Return `context`, changed so that the plays only set the variables of their handlers, and run those."""
-        from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
-
-        project = self._project
-        changed = self._registered_names()
-        # The notifying tasks do not run, so make up the results that a handler's `when: sites is changed` reads.
-        notifying = (task for task in project.loader.tasks.values() if task.notify)
-        for name in {task.register for task in notifying if isinstance(task.register, str)}:
-            for host in hosts:
-                context.recorder.write(host, "set_facts", {name: {"changed": (host, name) in changed, "failed": False}})
-        options = replace(context.options, limit=HostNames(",".join(hosts)))
-        return nullcontext(replace(context, options=options, targeted=targets_of(project).before_handlers()))
-
-    def _after_apply(self, context: RunContext) -> AbstractContextManager[RunContext]:
-        """Return `context`, changed so that the plays only flush their handlers, with the variables of the apply."""
-        store = self._project.store
-        for host in (*context.inventory.hosts, CONTROLLER):
-            for layer in ("facts", "set_facts", "include_vars"):
-                if values := store.layer(layer, host):
-                    context.recorder.write(host, layer, copy(values))
-        # A removal is a change of its task, so a handler with `when: sites is changed` must run.
-        for host, name in self._registered_names():
-            if is_map(result := store.layer("set_facts", host).get(name)):
-                context.recorder.write(host, "set_facts", {name: {**result, "changed": True}})
-        return nullcontext(replace(context, targeted=_no_task))
-
-    def _registered_names(self) -> set[tuple[str, str]]:
-        """Return the host and the `register` variable of each task that has a resource among the removals."""
-        tasks = self._project.loader.tasks.values()
-        names = {stable_address(task.address): task.register for task in tasks if isinstance(task.register, str)}
-        claims = (*self._undone, *(claim for removal in self._remover.done for claim in removal.claims))
-        registered: set[tuple[str, str]] = set()
-        for claim in claims:
-            if name := names.get(stable_address(claim.address)):
-                registered.add((claim.host, name))
-        return registered
-
-    def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
-        """Return the apply's answer instead of asking again."""
-        if self._answers is None:
-            return ask()
-        return self._answers.get((play.address, str(entry["name"])))
-
-    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Report the result of a handler. A failure that is neither ignored nor rescued fails its host's status."""
-        name = task.titled(result.name or task.action)
-        is_handler = iterator.state(result.host).in_handlers
-        is_given_up = self._is_giving_up
-        self._is_giving_up = False
-        # The plays may also run tasks that set variables. Those are reported only if they fail.
-        if not is_handler and (result.ignored or not (result.failed or result.unreachable)):
-            return
-        if result.failed or result.unreachable:
-            reason = " ".join(str(result.result[key]) for key in ("msg", "stderr") if result.result.get(key))
-            detail = "" if result.private else f": {self._project.secrets.mask(reason)[:MAX_REASON_LENGTH]}"
-            failure = f"The {'handler' if is_handler else 'task'} {name} failed on {result.host}{detail}"
-            self._remover.print_line(failure)
-            if not result.ignored and not iterator.state(result.host).guarded:  # `guarded`: a `rescue` handles it
-                self._failures.append(is_given_up)
-                if self._history is not None and (self._recording or not is_given_up):
-                    self._history.reverted(result.host, name, task.action, (), failure)
-        elif result.skipped and "false_condition" in result.result:
-            self._remover.print_line(f"Skipped the handler {name} on {result.host}, because of its `when`.")
-        elif not result.includes:
-            self._remover.print_line(f"{'Skipped' if result.skipped else 'Ran'} the handler {name} on {result.host}.")
-
-
-def quiet_console(project: Project) -> Console:
-    """Return a console for one more run of the plays of `project`, which shows only warnings."""
-    return Console(
-        project.settings, project.options, project.secrets, lambda _: ReporterChoice("null"), warned=project.warned
-    )
-
-
-def _no_task(_task: Task) -> bool:
-    return False
+def with_playbooks(project: Project, playbooks: Sequence[str]) -> Project:
+    """Return a project like `project` that has `playbooks`, and a copy of the inventory. Raises AuthorError."""
+    other = Project(replace(project.request, playbooks=playbooks), project.caller, earlier=project)
+    other.inventory = deepcopy(project.inventory)
+    return other
 
 
 def _may_be_named(removal: Removal) -> bool:
@@ -550,18 +375,20 @@ def _removed_names(removals: Sequence[Removal]) -> Iterator[tuple[str, str]]:
             yield removal.claim.host, unit
 
 
-def _pending_for(removals: Iterable[Removal], earlier: ByHost) -> dict[str, dict[str, str]]:
+def pending_of(removals: Iterable[Removal], rollout: Rollout, earlier: ByHost) -> dict[str, dict[str, str]]:
     """Return the `earlier` notifications and those of `removals` by host, as the ledger stores pending ones.
 
     Each also gets the names of what is removed, so that a handler which fails for lack of those can be given up.
+    `rollout` is that of their batch.
     """
     pending: defaultdict[str, dict[str, str]] = defaultdict(dict)
     removed: defaultdict[str, list[str]] = defaultdict(list)
     removals = sorted(removals, key=lambda removal: removal.is_implied)
     for removal in removals:
-        for host, _play, name in removal.handlers:
-            notifier = next(claim for claim in removal.claims if claim.host == host and name in claim.notify)
-            pending[host] |= notifications((name,), notifier.address)
+        for host, play, name in removal.handlers:
+            address = next(claim.address for claim in removal.claims if claim.host == host and name in claim.notify)
+            is_rolling = rollout.is_rolling and (play == rollout.play or address.startswith(rollout.play + SEPARATOR))
+            pending[host][NOTIFY + name] = in_play(task_key(address), rollout.play) if is_rolling else task_key(address)
     for host, name in _removed_names(removals):
         removed[host].append(name.removesuffix(".service"))
     for host, handlers in earlier.items():

@@ -16,6 +16,7 @@ from functools import partial
 from itertools import chain
 from typing import TYPE_CHECKING, Any
 
+from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
@@ -32,7 +33,9 @@ from pyplay.planning.model.steps import CONTROLLER, Plan
 from pyplay.planning.remove.common.aliases import keep_shared
 from pyplay.planning.remove.common.dispositions import describe
 from pyplay.planning.remove.common.order import Edge, Graph
+from pyplay.planning.remove.common.replicated import Replicas
 from pyplay.planning.remove.common.rules import rule_of
+from pyplay.planning.remove.common.selection import removal_command
 from pyplay.planning.remove.execute.history_steps import HistorySteps
 from pyplay.planning.remove.execute.outcomes import transaction_of, without_claims
 from pyplay.planning.remove.undo.undoing import not_undone
@@ -41,10 +44,12 @@ from pyplay.report.shown import one_line
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
+    from pyplay.language.playbook.model import Play
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.resources.undo import UndoRule
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.login_guard import LoginGuard
+    from pyplay.planning.remove.common.batches import Schedule
     from pyplay.run.console import Console
     from pyplay.run.project import Project
 
@@ -73,7 +78,10 @@ class Remover:
         unknown_hosts: The hosts that have claims in the ledger, but are not in the inventory.
         done: The removals that have changed a host.
         code: The exit code so far.
+        has_run: Whether `as_run` has been called.
         waiting_hosts: The hosts whose handlers are still pending.
+        throttle: How many machines may be changed at a time, or 0.
+        play: While an apply prunes a batch, the play that is running. The calls then use the apply's workers.
     """
 
     def __init__(
@@ -100,7 +108,12 @@ class Remover:
         # The resources whose removals are recorded, whether or not a host has changed.
         self._completed: set[Key] = set()
         self.code = 0
+        self.has_run = False
         self.waiting_hosts: list[str] = []
+
+        # Set for each batch.
+        self.throttle = 0
+        self.play: Play | None = None
 
     @cached_property
     def _declarations(self) -> Declarations:
@@ -109,6 +122,11 @@ class Remover:
     def rule(self, entry: LedgerEntry, claim: Claim) -> UndoRule:
         """Return the rule that says how to remove or restore the resource of `entry`."""
         return rule_of(self.ledger, self._declarations, entry, claim)
+
+    def is_replicated(self, removal: Removal) -> bool:
+        """Whether a server may share the resource of `removal` with other hosts, as in a database cluster."""
+        declaration = self._declarations.get(removal.claim.action) or self._declarations.get(removal.claim.module)
+        return declaration is not None and declaration.kind == removal.key.kind and declaration.is_replicated
 
     def may_take_data(self, stack: str, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `entry` is of a resource that `stack` has created, that holds data, and that `--with-data` allows."""
@@ -136,11 +154,15 @@ class Remover:
         """
         if self.guard and self.guard.undoing:  # after a lockout, only the machines whose connections are still open
             return (claim.machine or claim.host) in self.guard.undoing
+        return self.covers_host(claim.host)
+
+    def covers_host(self, host: str) -> bool:
+        """Like `covers`, for a host without a claim."""
         if self.project.options.limit:
-            return claim.host in self._selected_hosts
-        if self.project.inventory.get_host(claim.host):
+            return host in self._selected_hosts
+        if self.project.inventory.get_host(host):
             return True
-        self.unknown_hosts.add(claim.host)
+        self.unknown_hosts.add(host)
         return False
 
     def notes(self) -> tuple[str, ...]:
@@ -181,6 +203,31 @@ class Remover:
             removals = keep_shared(removals, names, self.ledger.entries, plan)
         return removals
 
+    def spare_replicated(
+        self, removals: Sequence[Removal], schedule: Callable[[], Schedule], plan: Plan | None = None
+    ) -> Sequence[Removal]:
+        """Return `removals`, changed so that resources which other hosts may need are kept, unless `--only` names them.
+
+        `schedule` returns the plays with all their hosts.
+        """
+        replicated = {removal.key for removal in removals if removal.changes and self.is_replicated(removal)}
+        if not replicated:
+            return removals
+        plays = schedule() if self.project.options.limit else None
+
+        def outside_limit(claim: Claim) -> list[str]:
+            if plays is None:
+                return []
+            hosts = plays.rollout_at(claim.address).hosts or self.project.inventory.hosts
+            return [host for host in hosts if host not in self._selected_hosts]
+
+        replicas = Replicas(self.ledger, removals, plan, outside_limit)
+        if self.project.request.only:  # the preview still warns
+            return [
+                replace(each, evidence=replicas.reason(each)) if each.key in replicated else each for each in removals
+            ]
+        return replicas.keeping(replicated, lambda entry: removal_command(self.project.request, [entry]))
+
     def call_machines(
         self,
         removals: Iterable[Removal],
@@ -199,7 +246,7 @@ class Remover:
         requested = {machine: Graph(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
-        from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
+        from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts, call_in_play  # noqa: PLC0415  # these load the workers' code
         from pyplay.planning.remove.execute.removal_calls import RemovalCall  # noqa: PLC0415
 
         # Check mode cannot end a login. But after a lockout, only the guard's open connections reach the machines.
@@ -211,7 +258,8 @@ class Remover:
             answered = list(zip(requested[machine], answer, strict=False))
             changed = [removal for removal, outcome in answered if outcome.status is Status.DONE]
             if guard and changed:
-                guard.changed(machine, machine, f"that of {describe(changed[-1].entry)}")
+                host = changed[0].claim.host if self.play else machine
+                guard.changed(machine, host, f"that of {describe(changed[-1].entry)}", self.play)
                 for removal in changed:
                     guard.note_undo(machine, f"the removal of {describe(removal.entry)}", is_known=not removal.loss)
             on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
@@ -220,7 +268,11 @@ class Remover:
             name: RemovalCall(self.ledger, group, self._run, check=check, diff=diff)
             for name, group in requested.items()
         }
-        call_hosts(self.project, self.ledger, calls, on_answer=on_answer, guard=guard)
+        if self.play and guard:
+            hosts = {machine: group[0].claim.host for machine, group in requested.items()}
+            call_in_play(guard.latest_run, self.play, hosts, calls, on_answer=on_answer, throttle=self.throttle)
+        else:
+            call_hosts(self.project, self.ledger, calls, on_answer=on_answer, guard=guard, throttle=self.throttle)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, RemovalAnswer] | None = None) -> None:
         """Record in the ledger that `removals` were carried out. Raises LedgerError."""
@@ -255,6 +307,7 @@ class Remover:
         `more_hosts` take part even without a removal.
         """
         project = self.project
+        self.has_run = True
         self._is_undo = bool(undoes)
         self._run = "" if undoes else project.run_id
         # A prune is part of an apply, which already has the run's id and its record in the history.
@@ -309,11 +362,21 @@ class Remover:
         verbs = (*_VERBS.values(), _LEFT, _PARTLY)
         return ", ".join(f"{self._counts[verb]} {verb}" for verb in verbs if self._counts[verb]) or NOTHING
 
+    def has_completed(self, removal: Removal) -> bool:
+        """Whether `removal` has been carried out and recorded."""
+        return removal.key in self._completed
+
     def missed(self, removals: Iterable[Removal]) -> list[Removal]:
         """Return those of `removals` that were due, but have failed or were not reached."""
         return [
             each for each in removals if each.disposition is not Disposition.KEEP and each.key not in self._completed
         ]
+
+    def hosts_that_missed(self, removals: Iterable[Removal]) -> set[str]:
+        """Return the hosts that lack a change of `removals`."""
+        return {
+            each.claim.host for each in self.missed(removals) if each.changes or each.disposition is Disposition.FAIL
+        }
 
     def _record_outcomes(
         self,

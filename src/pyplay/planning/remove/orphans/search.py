@@ -19,6 +19,7 @@ from pyplay.planning.git import git_of
 from pyplay.planning.model.basis import hosts_by_scope, planned_hosts
 from pyplay.planning.model.removals import Disposition, Orphans, Removal
 from pyplay.planning.model.steps import Verdict
+from pyplay.planning.remove.common.batches import Schedule, playbook_rollouts
 from pyplay.planning.remove.common.needs import needs_of
 from pyplay.planning.remove.common.order import in_order
 from pyplay.planning.remove.common.selection import count_left, left_note, removal_command, reopened, with_commands
@@ -84,6 +85,7 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
                 undecided.add(name)  # the apply may well change it, so the plan must not call it an orphan that is kept
         kept_for_doubt += _with_commands(remover, staying)
     removals = remover.spare_shared(removals, plan, basis.machines)
+    removals = remover.spare_replicated(removals, partial(_current_schedule, project), plan)
     notes = [f"Resources that the undecided task '{name}' may manage are not pruned." for name in sorted(undecided)]
     notes += left_note(left)
     if prunes:
@@ -94,6 +96,10 @@ def search_ledger(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> t
         removals=tuple(removals), prunes=prunes, notes=(*remover.notes(), *notes), unwanted=tuple(unwanted)
     )
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
+
+
+def _current_schedule(project: Project) -> Schedule:
+    return Schedule(playbook_rollouts(project, list(project.loader.plays.values())))
 
 
 def _removals_in_scope(remover: Remover, in_scope: ScopeClaims, entries: Collection[LedgerEntry]) -> list[Removal]:

@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.sections import Section
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.attachments import NO_READS, TaskReads, reads_of, steps_of
 
@@ -21,6 +23,7 @@ if TYPE_CHECKING:
     from pyplay.base.source.read_log import Read
     from pyplay.language.playbook.model import Task
     from pyplay.run.project import Project
+    from pyplay.scheduler.batch import Batch
     from pyplay.tasks.contract.messages import TaskResult
 
 _UNFINISHED = (Verdict.FAILURE, Verdict.UNDECIDED, Verdict.CONTINGENT)
@@ -58,6 +61,9 @@ class Trace:
         variables: The names of the variables that each task has set, other than facts.
         facts: The names of all facts that tasks have returned.
         failures: By host, the doubt that its first failure causes.
+        rolling_plays: The addresses of the rolling plays.
+        flushed_early: The hosts and rolling plays in which a `meta: flush_handlers` follows the last notifying task,
+            not counting `pre_tasks` and `post_tasks`. Such a play may have its drain among its `tasks`.
     """
 
     def __init__(self, project: Project) -> None:
@@ -68,9 +74,28 @@ class Trace:
         self.variables: defaultdict[Task, set[str]] = defaultdict(set)
         self.facts: set[str] = set()
         self.failures: dict[str, str] = {}
+        self.rolling_plays: set[str] = set()
+        self.flushed_early: set[tuple[str, str]] = set()
+        self._rolling_play = ""  # the address of the current play, if it is rolling
+        self._outer_tasks = Section(())  # its `pre_tasks` and `post_tasks`
+
+    def add_batch(self, batch: Batch) -> None:
+        """Record that `batch` begins."""
+        play = batch.play
+        self._rolling_play = play.address if batch.rollout.is_rolling else ""
+        if self._rolling_play:
+            self.rolling_plays.add(play.address)
+            self._outer_tasks = Section([*play.pre_tasks, *play.post_tasks])
+
+    def add_flush(self, hosts: Iterable[str], task: Task) -> None:
+        """Record that `hosts` have reached the `meta: flush_handlers` of `task`."""
+        if self._rolling_play and task.address not in self._outer_tasks:
+            self.flushed_early.update((host, self._rolling_play) for host in hosts)
 
     def add_result(self, task: Task, result: TaskResult) -> None:
         """Record a result."""
+        if self._rolling_play and task.notify and task.kind is TaskKind.TASK and task.address not in self._outer_tasks:
+            self.flushed_early.discard((result.host, self._rolling_play))
         verdicts = {step.verdict for step in steps_of(result)}
         if result.failed or result.unreachable or result.upstream or _has_loaded_nothing(task, result):
             verdicts.add(Verdict.FAILURE)

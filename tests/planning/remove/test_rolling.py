@@ -1,0 +1,349 @@
+"""Undo, prune and destroy follow the batches of a rolling play, and restart a host only while it is drained."""
+
+import json
+import sqlite3
+from contextlib import closing
+
+import pytest
+
+pytestmark = pytest.mark.long
+
+HOSTS = ("a", "b", "c")
+APPLY = ("apply", "site.yml", "--auto-approve")
+UNDO = ("undo", "last", "--auto-approve")
+DRAINING = (*UNDO, "--run-pre-post-tasks")
+ME = "{{ inventory_hostname }}"
+
+
+def event(name, **more):
+    """Return a task that logs an event, and fails if the file `fail.NAME.HOST` exists."""
+    return {"name": name.title(), "shell": f"test ! -e fail.{name}.{ME} && echo {name} {ME} >>events", **more}
+
+
+CONFIGURE = {
+    "name": "Configure",
+    "copy": {"dest": "{{ playbook_dir }}/" + ME + ".{{ item }}", "content": "{{ version }}"},
+    "loop": "{{ parts }}",
+    "notify": "Restart",
+}
+# It also logs the main files of all hosts, which shows how far the reverts have got.
+RESTART = {"name": "Restart", "shell": f"test ! -e fail.restart.{ME} && echo restart {ME} $(cat ?.main) >>events"}
+FLUSH = {"meta": "flush_handlers"}
+
+
+def rolling(**changes):
+    play = {
+        "name": "Web",
+        "hosts": "all",
+        "gather_facts": False,
+        "serial": 1,
+        "vars": {"version": 1, "parts": ["main", "extra"]},
+        "pre_tasks": [event("out")],
+        "tasks": [CONFIGURE],
+        "post_tasks": [event("in")],
+        "handlers": [RESTART],
+    }
+    return {key: value for key, value in (play | changes).items() if value is not None}
+
+
+def without_extra(**changes):
+    return rolling(vars={"version": 1, "parts": ["main"]}, **changes)
+
+
+class Site:
+    def __init__(self, pyplay):
+        self.pyplay, self.root = pyplay, pyplay.root
+        inventory = "".join(f"{host} ansible_connection=local\n" for host in HOSTS)
+        pyplay.write({"ansible.cfg": "[defaults]\ninventory = hosts\n", "hosts": inventory})
+
+    def write(self, *plays):
+        self.pyplay.write({"site.yml": json.dumps(plays)})
+
+    def start(self, *plays):
+        self.write(*plays)
+        self.run(*APPLY)
+
+    def run(self, *words, code=0):
+        """Run a command, keep its output in `out`, and return its events."""
+        (self.root / "events").write_text("")
+        done = self.pyplay(*words)
+        self.out = done.out + done.err
+        assert done.code == code, self.out
+        return ", ".join((self.root / "events").read_text().splitlines())
+
+    def fail(self, name, host):
+        (self.root / f"fail.{name}.{host}").touch()
+
+    def repair(self):
+        for path in self.root.glob("fail.*"):
+            path.unlink()
+
+    def contents(self, part="main"):
+        paths = (self.root / f"{host}.{part}" for host in HOSTS)
+        return "".join(path.read_text() if path.exists() else "-" for path in paths)
+
+
+@pytest.fixture
+def site(pyplay):
+    return Site(pyplay)
+
+
+def test_an_undo_finishes_each_batch_before_the_next_and_warns_of_the_skipped_drain(site):
+    site.start(rolling(order="reverse_sorted"))
+    site.run(*APPLY, "-e", "version=2")
+    assert site.run(*UNDO, "--run-handlers", code=2) == "restart c 221, restart b 211, restart a 111"
+    assert "The undo runs in 3 batches: c; b; a." in site.out
+    assert "without its pre_tasks and post_tasks" in site.out
+    assert "--run-pre-post-tasks" in site.out
+
+
+def test_an_undo_drains_each_batch_and_starts_where_the_apply_failed(site):
+    site.start(rolling())
+    site.fail("restart", "b")
+    site.run(*APPLY, "-e", "version=2", code=2)
+    site.repair()
+    assert site.run(*DRAINING, "--check") == ""
+    assert "! Out  [before the undo]\n    ! In  [after the handlers]" in site.out
+    assert site.run(*DRAINING) == "out b, restart b 211, in b, out a, restart a 111, in a"
+
+
+def test_a_host_that_was_only_drained_returns_to_service(site):
+    site.start(rolling(tasks=[event("check", changed_when=False), CONFIGURE]))
+    site.fail("check", "a")
+    assert site.run(*APPLY, "-e", "version=2", code=2) == "out a"
+    assert site.run(*DRAINING) == "out a, in a"
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("failing", "contents", "second"),
+    [
+        ("out", "122", "out b, restart b 112, in b"),
+        ("restart", "112", "out b, restart b 112, in b"),
+        ("in", "112", "out b, in b"),
+    ],
+)
+def test_a_failed_batch_stops_the_undo_and_a_repeat_continues_there(site, failing, contents, second):
+    site.start(rolling())
+    site.run(*APPLY, "-e", "version=2")
+    site.fail(failing, "b")
+    assert " c" not in site.run(*DRAINING, code=2)
+    assert "Stopped after batch 2. Not started: c." in site.out
+    assert site.contents() == contents
+    site.repair()
+    (site.root / "a.main").write_text("9")  # a completed host is not looked at again
+    assert site.run(*DRAINING).replace("9", "1") == f"{second}, out c, restart c 111, in c"
+    assert "a.main" not in site.out
+
+
+@pytest.mark.parametrize(
+    ("limits", "contents"),
+    [
+        ({}, "111"),
+        ({"max_fail_percentage": 50}, "111"),
+        ({"max_fail_percentage": 49}, "112"),
+        ({"any_errors_fatal": True}, "112"),
+    ],
+    ids=str,
+)
+def test_the_failure_limits_of_the_play_decide_whether_a_batch_has_failed(site, limits, contents):
+    site.start(rolling(serial=2, **limits))
+    site.run(*APPLY, "-e", "version=2")
+    site.fail("restart", "a")
+    site.run(*UNDO, "--run-handlers", code=2)
+    assert site.contents() == contents
+
+
+def test_the_batches_come_from_the_ledger_and_for_an_older_run_from_the_playbook(site):
+    site.start(rolling(serial=[1, 2], pre_tasks=None, post_tasks=None))
+    site.run(*APPLY, "-e", "version=2")
+    (site.root / "site.yml").unlink()
+    site.run(*UNDO, "--check")
+    assert "2 batches: a; b, c." in site.out
+    (path,) = site.root.rglob("ledger*.db")
+    with closing(sqlite3.connect(path)) as database, database:
+        database.execute("UPDATE pyplay_documents SET body = json_remove(body, '$.rollouts') WHERE kind = 'run'")
+    site.run(*UNDO, "--check")
+    assert "All hosts change at once" in site.out
+    site.write(rolling(serial=2))
+    site.run(*UNDO, "--check")
+    assert "2 batches: a, b; c." in site.out
+
+
+def test_plays_are_undone_in_reverse_and_a_shared_directory_goes_last(site):
+    shared = {"file": {"path": "{{ playbook_dir }}/shared", "state": "directory"}}
+    own = {"copy": {"dest": "{{ playbook_dir }}/shared/" + ME, "content": ""}}
+    before, after = (
+        {
+            "name": name,
+            "hosts": name,
+            "gather_facts": False,
+            "tasks": [{"copy": {"dest": f"{site.root}/{name}", "content": ""}}],
+        }
+        for name in ("db", "balancer")
+    )
+    site.pyplay.write({"hosts": "db\nbalancer\n[web]\na\nb\nc\n[all:vars]\nansible_connection=local\n"})
+    site.start(before, rolling(hosts="web", tasks=[shared, own], pre_tasks=None, post_tasks=None), after)
+    site.run(*UNDO)
+    assert "5 batches: balancer; a; b; c; db." in site.out
+    assert not (site.root / "shared").exists()
+
+
+def test_a_flag_file_keeps_its_host_drained_until_the_post_tasks(site):
+    flag = "{{ playbook_dir }}/" + ME + ".flag"
+    restart = {"name": "Restart", "shell": f"test ! -e fail.restart.{ME} && echo restart $(ls ?.flag) >>events"}
+    pre, post = {"copy": {"dest": flag, "content": "x"}}, {"file": {"path": flag, "state": "absent"}}
+    site.start(rolling(pre_tasks=[pre], post_tasks=[post], handlers=[restart]))
+    site.fail("restart", "b")
+    site.run(*APPLY, "-e", "version=2", code=2)
+    site.repair()
+    assert site.run(*DRAINING) == "restart b.flag, restart a.flag"
+    assert (site.contents(), site.contents("flag")) == ("111", "---")
+
+
+def test_post_tasks_see_what_the_pre_tasks_and_other_hosts_have_set(site):
+    facts = {"hosts": "all", "gather_facts": False, "tasks": [{"set_fact": {"address": "at-" + ME}}]}
+    pre = {"command": "echo token-" + ME, "register": "left"}
+    values = "{{ left.stdout }} {{ hostvars.c.address }} {{ ansible_play_hosts_all | length }}"
+    post = {"shell": f"echo {values} >>events", "when": "written is changed"}
+    site.start(facts, rolling(pre_tasks=[pre], tasks=[CONFIGURE | {"register": "written"}], post_tasks=[post]))
+    site.run(*APPLY, "-e", "version=2", "--limit", "a,c")
+    assert site.run(*DRAINING) == "restart a 112, token-a at-c 3, restart c 111, token-c at-c 3"
+
+
+ASK = {"name": "Ask", "command": "sh -c 'echo 2'", "register": "answer", "changed_when": False}
+NOTE = {"set_fact": {"major": "{{ answer.stdout }}"}}
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("tasks", "word"),
+    [
+        ([ASK | {"check_mode": False}, NOTE], "{{ major }}"),
+        ([ASK, NOTE, {"include_vars": "more.yml", "when": "major == '2'"}], "2"),
+    ],
+    ids=["the handler needs a command that only reads", "it needs no result of a command that may write"],
+)
+def test_a_handler_runs_after_a_version_check(site, tasks, word):
+    site.pyplay.write({"more.yml": "more: 1"})
+    handlers = [{"name": "Restart", "shell": f"echo {word} >>events"}]
+    site.start(
+        rolling(hosts="a", serial=None, pre_tasks=None, post_tasks=None, tasks=[*tasks, CONFIGURE], handlers=handlers)
+    )
+    site.run(*APPLY, "-e", "version=2")
+    assert site.run(*UNDO, "--run-handlers") == "2"
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("tasks", "word", "problem"),
+    [
+        ([], "{{ unit }}", "'Restart' needs the variable 'unit', which is undefined."),
+        ([ASK, NOTE], "{{ major }}", "'answer', which is undefined, because an undo does not run the task 'Ask'."),
+    ],
+    ids=["an extra variable", "a command that may write"],
+)
+def test_nothing_is_undone_if_a_handler_lacks_a_variable(site, tasks, word, problem):
+    site.write(rolling(hosts="a", tasks=[*tasks, CONFIGURE], handlers=[{"name": "Restart", "shell": f"echo {word}"}]))
+    for version in "12":
+        site.run(*APPLY, "-e", f"version={version} unit=app")
+    site.run(*UNDO, "--run-handlers", code=2)
+    assert problem in site.out
+    assert site.contents() == "2--"
+
+
+def test_a_check_that_fails_on_the_broken_host_does_not_block_the_undo(site):
+    ask = ASK | {"command": "grep 1 a.main", "check_mode": False}
+    handlers = [{"name": "Restart", "shell": "echo {{ answer.stdout }} >>events"}]
+    site.pyplay.write({"a.main": "1"})
+    site.start(rolling(hosts="a", pre_tasks=None, post_tasks=None, tasks=[ask, CONFIGURE], handlers=handlers))
+    site.run(*APPLY, "-e", "version=2")
+    assert site.run(*UNDO, "--run-handlers") == "1"
+    assert "Warning: on a, the task 'Ask', which sets variables, fails now" in site.out
+
+
+def test_a_prune_restarts_each_host_inside_its_drain_and_can_be_undone(site):
+    handler = {"name": "Restart", "shell": "echo restart $(ls ?.extra) >>events", "when": "written is changed"}
+    tasks = [CONFIGURE | {"register": "written"}]
+    site.start(rolling(tasks=tasks, handlers=[handler]))
+    site.write(without_extra(tasks=tasks, handlers=[handler]))
+    site.run("plan", "site.yml", "--prune", "-o", "saved.plan")
+    assert "handler: Restart  [runs in the host's batch]" in site.out
+    expected = "out a, restart b.extra c.extra, in a, out b, restart c.extra, in b, out c, restart, in c"
+    assert site.run("apply", "saved.plan") == expected
+    assert "Pruned: 3 removed." in site.out
+    assert "not shown" not in site.out
+    undo = site.out.partition("To take it back: pyplay ")[2].split()
+    assert "restart" not in site.run(*APPLY, "--prune")
+    assert site.run(*undo, "--auto-approve").startswith("out a, restart a.extra, in a")
+    assert site.contents("extra") == "111"
+
+
+def test_a_failed_batch_ends_the_prune(site):
+    site.start(rolling())
+    site.write(without_extra())
+    site.fail("in", "b")
+    site.run(*APPLY, "--prune", code=2)
+    assert site.contents("extra") == "--1"
+    assert "Nothing more was pruned" in site.out
+    site.repair()
+    assert site.run(*DRAINING) == "out b, restart b 111, in b, out a, restart a 111, in a"
+    assert site.contents("extra") == "111"
+
+
+LATER = {"name": "Later", "hosts": "all", "gather_facts": False, "tasks": [{"command": "true"}]}
+EARLIER = {
+    "name": "Earlier",
+    "hosts": "all",
+    "gather_facts": False,
+    "handlers": [event("other") | {"name": "Restart"}],
+}
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    "plays",
+    [
+        lambda tasks: [EARLIER, rolling(tasks=tasks), LATER],
+        lambda tasks: [rolling(pre_tasks=None, post_tasks=None, tasks=[event("out"), *tasks, FLUSH, event("in")])],
+    ],
+    ids=["a later play may need the orphan", "the drain is among the tasks"],
+)
+def test_otherwise_the_handler_waits_for_the_drain_of_the_next_apply(site, plays):
+    site.start(*plays([CONFIGURE]))
+    site.write(*plays([]))
+    assert site.run(*APPLY, "--prune") == "out a, in a, out b, in b, out c, in c"
+    assert "handler: Restart  [runs in the next apply]" in site.out
+    assert site.contents() == "---"
+    assert site.run(*APPLY) == ", ".join(f"out {host}, restart {host}, in {host}" for host in HOSTS)
+
+
+def test_a_removal_that_no_undo_restores_waits_for_all_hosts(site):
+    big = {"copy": {"dest": "{{ playbook_dir }}/" + ME + ".big", "content": "{{ 'x' * 1100000 }}"}}
+    site.start(rolling(tasks=[CONFIGURE, big]))
+    site.write(without_extra())
+    site.fail("in", "c")
+    site.run(*APPLY, "--prune", code=2)
+    assert (site.contents("extra"), len(site.contents("big"))) == ("---", 3300000)
+
+
+@pytest.mark.parametrize("serial", [None, 0, "100%"])
+def test_a_play_without_batches_is_pruned_after_its_tasks(site, serial):
+    site.start(rolling(hosts="a", serial=serial))
+    site.write(without_extra(hosts="a", serial=serial))
+    assert site.run(*APPLY, "--prune") == "out a, in a, restart a 1"
+
+
+def test_a_destroy_follows_the_batches_and_stops_at_a_failure(site):
+    rules = {
+        "pyplay_lifecycle": {
+            "action_trigger": [
+                {"events": ["before_destroy"], "actions": [event("stop", args={"chdir": str(site.root)})]}
+            ]
+        }
+    }
+    site.start(rolling(order="reverse_sorted", tasks=[CONFIGURE | {"loop": ["main"], "vars": rules}]))
+    site.fail("stop", "b")
+    assert site.run("destroy", "site.yml", "--auto-approve", code=2) == "stop c"
+    assert "The destroy runs in 3 batches: c; b; a." in site.out
+    assert site.contents() == "11-"
