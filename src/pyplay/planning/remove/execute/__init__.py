@@ -9,4 +9,7 @@ Suppose that a site's file is removed from `/etc/nginx/conf.d`:
 4. `undo_module` calls pyplay's own module for a file. For a package, `by_module` would call the task's module.
 5. `outcomes` and `history_steps` record the result.
 6. `notifying` reloads nginx, as the task did when it made the file. `actions` adds `after_destroy`.
+
+`in_batches` repeats steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an undo, `rehearsal`
+first checks that those can run, and `rollback` adds the `pre_tasks` and `post_tasks` of a rolling play.
 """
