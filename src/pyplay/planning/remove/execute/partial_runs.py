@@ -270,9 +270,10 @@ class _SectionRun(ForwardingObserver):
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         has_failed = (result.failed or result.unreachable) and not result.ignored
-        if not (has_failed or task.implicit or result.includes or iterator.state(result.host).in_handlers):
+        is_shown = not (result.includes or traits_of(task.resolved_action).gathers_facts)
+        if is_shown and not (has_failed or iterator.state(result.host).in_handlers):
             verb = "Skipped" if result.skipped else "Ignored a failure of" if result.ignored else "Ran"
-            self._print_line(f"{verb} the task {task.titled(result.name or task.action)} on {result.host}.")
+            self._print_line(f"{verb} the task '{task.titled(result.name or task.action)}' on {result.host}.")
         super().result_received(iterator, task, result)
 
 
