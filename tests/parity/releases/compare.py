@@ -31,6 +31,8 @@ if TYPE_CHECKING:
 
 INTENDED = yaml.safe_load(Path(__file__).with_name("intended.yml").read_text(encoding="utf-8"))
 TEMPORARY_NAME = r"(?<=pyplay-)([0-9a-f]{24}|\w{8}\b)"
+NOISE = [{"case": "^apt(_repository)?: .*update_cache", "lines": r"^\w+\.stdout"}]
+"""What differs between two runs of one release: apt fetches its lists in parallel."""
 IDLE = ("none", "read")
 """The verdicts of steps and the changes of resources that are no work."""
 
@@ -100,7 +102,7 @@ class Releases:
         self._directory = directory
         self.old_command = _Command(directory / "applied", old)
         self._new_command = _Command(directory / "applied", new)
-        self._intended: list[Excuse] = [
+        self._intended: list[Excuse] = NOISE + [
             excuse
             for version in INTENDED
             if old.version < numbers(version) <= new.version

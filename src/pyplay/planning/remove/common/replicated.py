@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.removals import Disposition
@@ -83,18 +84,18 @@ class Replicas:
 
     @cached_property
     def _declaring(self) -> dict[ResourceId, dict[Key, str]]:
-        """For each kind and name, the resources that a task still wants to exist, each with that task's host."""
+        """For each kind and name, the resources that a task still wants to exist, each with where that task runs."""
         declaring: defaultdict[ResourceId, dict[Key, str]] = defaultdict(dict)
         for host, host_plan in planned_hosts(self._plan) if self._plan else ():
             for step in host_plan.steps:
                 for resource in (*step.resources, *step.preview):
                     if resource.change is not Change.READ and resource.after is not None:
-                        declaring[resource.id][key_of(host, step, resource)] = host
+                        declaring[resource.id][key_of(host, step, resource)] = _place(host, step.scope)
         ending = {removal.key: removal.claims for removal in self._removals}
         for entry in self._entries:
             for claim in other_claims(entry, ending.get(entry.key, ())):
                 if claim.present and not claim.implied:
-                    declaring[entry.key.id].setdefault(entry.key, claim.host)
+                    declaring[entry.key.id].setdefault(entry.key, _place(claim.host, claim.machine))
         return declaring
 
     @cached_property
@@ -109,3 +110,8 @@ class Replicas:
         for claim in (claim for entry in self._entries for claim in entry.claims):
             hosts[claim.stack, stable_address(claim.address)].add(claim.host)
         return hosts
+
+
+def _place(host: str, machine: str) -> str:
+    """Return the name for where a task of `host` runs: its delegate, unless that is the controller."""
+    return host if machine in ("", CONTROLLER) else machine
