@@ -225,7 +225,7 @@ class Undoing:
             notes += rehearsal.lines()
             if rehearsal.errors:
                 option = PRE_POST_OPTION if self._rollback.drained else "--run-handlers"
-                refusal = f"Nothing was undone. Pass missing variables with -e, or repeat the undo without {option}."
+                refusal = f"Nothing was undone. Correct the playbook, pass missing variables with -e, or omit {option}."
         orphans = Orphans(removals=self._shown, prunes=True, notes=tuple(notes), defers_handlers=not self._playbooks)
         return confirm(self._remover, orphans, "undo", ask=ask, other_work=self._other_work, refusal=refusal)
 

@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from pyplay.ledger.resources.declarations import Declarations
+
 pytestmark = pytest.mark.long
 
 # The cluster's accounts are files in one directory. The option `server` tells the nodes apart in the ledger.
@@ -27,10 +29,10 @@ def cluster(pyplay):
     accounts = pyplay.root / "accounts"
     accounts.mkdir()
 
-    def write(name="shop", declaration=None, **keywords):
+    def write(name="shop", *, replicated=True, **keywords):
         undo = {"remove": {"state": "absent"}}
         resource = {"kind": "account", "identity": ["name"], "endpoint": ["server"], "undo": undo}
-        resource |= {"created": {"changed": "true"}, **(declaration or {})}
+        resource |= {"created": {"changed": "true"}, "replicated": replicated}
         task = {"name": "Account", "account": {"name": name, "server": "{{ inventory_hostname }}"}, **keywords}
         pyplay.write(
             {
@@ -90,8 +92,13 @@ def test_what_each_host_has_for_itself_is_destroyed(pyplay, cluster):
     assert run(pyplay, *DESTROY, "--limit", "db1")[0] == ["db2"]
 
 
-def test_a_declaration_can_say_that_its_resources_are_not_replicated(pyplay, cluster):
-    cluster(declaration={"replicated": False})
+def test_what_is_not_declared_as_replicated_is_destroyed(pyplay, cluster):
+    cluster(replicated=False)
     run(pyplay, *APPLY, "--limit", "db1")
     run(pyplay, *APPLY)
     assert run(pyplay, *DESTROY, "--limit", "db1")[0] == []
+
+
+@pytest.mark.parametrize("module", ["community.mysql.mysql_user", "community.postgresql.postgresql_db"])
+def test_databases_and_their_accounts_are_declared_as_replicated(module):
+    assert Declarations.load([]).get(module).replicated

@@ -2,9 +2,11 @@
 
 import json
 import sqlite3
+import sys
 from contextlib import closing
 
 import pytest
+from random_projects.broken_runs import SCRIPTS
 
 pytestmark = pytest.mark.long
 
@@ -347,3 +349,32 @@ def test_a_destroy_follows_the_batches_and_stops_at_a_failure(site):
     assert site.run("destroy", "site.yml", "--auto-approve", code=2) == "stop c"
     assert "The destroy runs in 3 batches: c; b; a." in site.out
     assert site.contents() == "11-"
+
+
+def test_nothing_is_undone_if_the_play_with_the_drain_is_gone(site):
+    site.start(rolling())
+    site.write(rolling(name="Renamed"))
+    assert site.run(*DRAINING, code=2) == ""
+    assert "the play 'site.yml > Web' is not in the playbook" in site.out
+    assert site.contents() == "111"
+
+
+@pytest.fixture
+def machines(site):
+    """Give the site six hosts behind a stand-in for ssh, so that the ledger has a machine for each."""
+    link = f"ansible_connection=openssh\nansible_ssh_executable={site.root}/ssh\nansible_python_interpreter={sys.executable}"
+    site.pyplay.write({"ssh": SCRIPTS["ssh"], "state/.keep": "", "hosts": f"web[1:6]\n[all:vars]\n{link}\n"})
+
+
+@pytest.mark.usefixtures("machines")
+def test_an_undo_groups_the_paths_of_its_hosts_and_keeps_their_throttle(site):
+    alone = {
+        "shell": f"mkdir {site.root}/busy && sleep 0.2 && rmdir {site.root}/busy && echo alone >>{site.root}/events"
+    }
+    rules = {"pyplay_lifecycle": {"action_trigger": [{"events": ["before_destroy"], "actions": [alone]}]}}
+    task = CONFIGURE | {"loop": ["main"], "throttle": 1, "vars": rules}
+    site.start(
+        rolling(serial=None, pre_tasks=None, post_tasks=None, tasks=[task], handlers=[{"name": "Restart", "ping": {}}])
+    )
+    assert site.run(*UNDO).count("alone") == 6
+    assert site.out.count(".main") == 1

@@ -15,6 +15,7 @@ from pyplay.cli.tools.ledger_options import REVERT_OPTIONS
 @o.option(
     "--run-pre-post-tasks",
     is_flag=True,
+    is_newer=True,
     help="Run a rolling play's pre_tasks and post_tasks, such as a drain, around each batch. Implies --run-handlers.",
 )
 @o.shared(*REVERT_OPTIONS)

@@ -88,12 +88,7 @@ class Declaration:
     created: Mapping[str, str] = field(default_factory=dict[str, str])
     undo: Any = None
     by_id: Any = None
-    replicated: bool | None = None
-
-    @property
-    def is_replicated(self) -> bool:
-        """Whether the servers on several hosts may share the resources. That is assumed for all that has a server."""
-        return bool(self.endpoint and not self.by_id) if self.replicated is None else self.replicated
+    replicated: bool = False
 
     def tracks_ids(self, args: ModuleOptions) -> bool:
         """Whether a call with `args` manages resources that have ids (see `cloud.py`)."""

@@ -204,32 +204,29 @@ pyplay_resources:
     kind: docker_project
     identity: [project_name|project_src]
     endpoint: &docker [docker_host|docker_url]
-    replicated: false
     actions: {state: [restarted]}
   community.docker.docker_container:
     kind: docker_container
     identity: [name]
     endpoint: *docker
-    replicated: false
     attributes: [image, state=started]
-  community.docker.docker_image: {kind: docker_image, identity: [name, tag], endpoint: *docker, replicated: false}
+  community.docker.docker_image: {kind: docker_image, identity: [name, tag], endpoint: *docker}
   community.docker.docker_network:
     kind: docker_network
     identity: [name|network_name]
     endpoint: *docker
-    replicated: false
     attributes: [driver]
   community.docker.docker_volume:
     kind: docker_volume
     identity: [volume_name|name]
     endpoint: *docker
-    replicated: false
     attributes: [driver]
 
   community.postgresql.postgresql_db:
     kind: postgresql_database
     identity: [name|db]
     endpoint: &postgresql [login_host|host, login_port|port=5432]
+    replicated: true
     attributes: [owner, encoding]
     needs: {postgresql_role: owner}
     actions: {state: [dump, rename, restore]}
@@ -239,6 +236,7 @@ pyplay_resources:
     kind: postgresql_extension
     identity: [login_db|db, name|ext]
     endpoint: *postgresql
+    replicated: true
     attributes: [version]
     created: {queries: '^\["CREATE EXTENSION'}
     undo: {remove: {state: absent, cascade: false}, data: true}
@@ -256,10 +254,12 @@ pyplay_resources:
     each: roles|role
     needs: {postgresql_role: roles|role}
     endpoint: *postgresql
+    replicated: true
   community.postgresql.postgresql_schema:
     kind: postgresql_schema
     identity: [login_db|db|database=postgres, name|schema]
     endpoint: *postgresql
+    replicated: true
     attributes: [owner]
     needs: {postgresql_role: owner, postgresql_database: login_db|db|database}
     created: {queries: '^\["CREATE SCHEMA'}
@@ -268,6 +268,7 @@ pyplay_resources:
     kind: postgresql_role
     identity: [name|user]
     endpoint: *postgresql
+    replicated: true
     attributes: [role_attr_flags]
     created: {queries: '^\["CREATE USER'}
     undo: {remove: {state: absent}}
@@ -276,6 +277,7 @@ pyplay_resources:
     kind: mysql_database
     each: name|db
     endpoint: &mysql [login_host, login_port=3306]
+    replicated: true
     attributes: [encoding, collation]
     actions: {state: [dump, import]}
     created: {changed: "true"}
@@ -284,13 +286,13 @@ pyplay_resources:
     kind: mysql_user
     identity: [name|user, host=localhost]
     endpoint: *mysql
+    replicated: true
     created: {msg: User added}
     undo: {remove: {state: absent}}
   community.mysql.mysql_variables: &mysql_variables
     kind: mysql_variable
     identity: [variable]
     endpoint: *mysql
-    replicated: false
     actions: {value: [""]}
   ansible.mysql.mysql_db: *mysql_db
   ansible.mysql.mysql_user: *mysql_user

@@ -30,13 +30,17 @@ class Kind(Enum):
 
 
 class Line(NamedTuple):
-    """An indented line of output. `task` is printed after it, in brackets. An `exact` line is never shortened."""
+    """An indented line of output. `task` is printed after it, in brackets.
+
+    An `exact` line is never shortened. But if it `may_be_grouped`, a placeholder may replace its host's name.
+    """
 
     text: str
     kind: Kind = Kind.CHANGE
     colour: str = ""
     task: str = ""
     exact: bool = False
+    may_be_grouped: bool = False
 
     def printed(self, output: Output) -> str:
         """Return the line as it is written to `output`."""

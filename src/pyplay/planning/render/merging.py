@@ -182,8 +182,7 @@ def _generalized(line: Line, hosts: Sequence[str]) -> Line:
     """Return `line` with placeholders for the names of its host, if it has only one."""
     host = hosts[0]
     short = host.partition(".")[0]
-    is_verbatim = line.exact and line.kind is not Kind.TITLE  # such as a command to copy
-    if len(hosts) > 1 or is_verbatim or short not in line.text + line.task:
+    if len(hosts) > 1 or (line.exact and not line.may_be_grouped) or short not in line.text + line.task:
         return line
     for name, placeholder in ((host, HOST), (short, SHORT_HOST)):
         if name and not name.isdigit():  # the start of an IP address is no name

@@ -179,7 +179,7 @@ def _resource_lines(removal: JsonObject, style: _Style) -> Iterator[Line]:
     task = ("came with: " if removal["implied"] else "") + removal["task"]
     is_overwriting_archive = removal["kind"] == "archive" and _style_of(removal) == "restore"
     suffix = ", loses only the files that it has added" if is_overwriting_archive else style.suffix
-    yield title(style.sign, _name_of(removal) + suffix, style.colour, task)
+    yield title(style.sign, _name_of(removal) + suffix, style.colour, task)._replace(may_be_grouped=True)
     diff = removal.get("diff", "")
     attributes = (attribute for attribute in removal["attributes"] if attribute["name"] != "content" or not diff)
     details = (*map(_format_attribute, attributes), removal["reason"], removal.get("evidence"))

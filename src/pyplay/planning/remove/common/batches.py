@@ -1,6 +1,6 @@
 """Divide removals into the batches of their plays, so that a cluster stays as available as during its apply.
 
-The plays are taken in reverse order. A *rolling* play, which is one with `serial`, has the batches of its `Rollout`.
+The plays are taken in reverse order. A *rolling play*, which is one with `serial`, has the batches of its `Rollout`.
 The plays between two rolling ones share a single batch. A host that has removals in a rolling play makes those of the
 other plays there too, since that is when it is out of service.
 """

@@ -64,15 +64,16 @@ class Rehearsal(Observer):
                 self._plays, hosts, _Prompts(runs), partial(runs.setting_variables, (), is_first=True), guarded=False
             )
         code = runs.run(self._plays, hosts, self, partial(runs.setting_variables, hosts, is_first=True), guarded=False)
-        if code:  # a failure may have ended the run before some plays
+        for play, missing in self._unvisited.items():
+            # A failure may have ended the run before some plays.
+            if missing and not (code and any(each.address == play for each in self._plays)):
+                self.errors[f"the play '{play}' is not in the playbook, or does not run there"] += sorted(missing)
+        if code:
             return
         runs.prepared.update(hosts)
         for host, keys in self._unfound.items():
             for name in (key.removeprefix(NOTIFY) for key in sorted(keys) if key.startswith(NOTIFY)):
                 self.warnings[f"the playbook has no handler '{name}', so it stays pending"].append(host)
-        for play, missing in self._unvisited.items():
-            if missing:
-                self.errors[f"the playbook has no play '{play}' for these hosts"] += sorted(missing)
 
     def prompt(self, play: Play, entry: Mapping[str, object], ask: Callable[[], object]) -> object:
         """Keep the answer for the later runs."""

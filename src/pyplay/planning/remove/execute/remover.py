@@ -126,7 +126,7 @@ class Remover:
     def is_replicated(self, removal: Removal) -> bool:
         """Whether a server may share the resource of `removal` with other hosts, as in a database cluster."""
         declaration = self._declarations.get(removal.claim.action) or self._declarations.get(removal.claim.module)
-        return declaration is not None and declaration.kind == removal.key.kind and declaration.is_replicated
+        return declaration is not None and declaration.kind == removal.key.kind and declaration.replicated
 
     def may_take_data(self, stack: str, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `entry` is of a resource that `stack` has created, that holds data, and that `--with-data` allows."""

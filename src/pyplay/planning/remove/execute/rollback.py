@@ -59,7 +59,8 @@ class Rollback:
         self._pending = pending
         self._drains = drains
         self._unfinished = {play: set(hosts) for play, hosts in unfinished_of(remover.ledger, run).items()}
-        schedule = Schedule(rollouts, failed=set[str]().union(*self._unfinished.values()))
+        # Pending handlers also show a failure, even in the run of a release that recorded none.
+        schedule = Schedule(rollouts, failed={task.host for task in pending}.union(*self._unfinished.values()))
         self._maybe_drained = [
             HostTask(host, play)
             for play, hosts in self._unfinished.items()
