@@ -4,6 +4,7 @@ import json
 import sqlite3
 import sys
 from contextlib import closing
+from textwrap import dedent
 
 import pytest
 from random_projects.broken_runs import SCRIPTS
@@ -363,7 +364,7 @@ def test_nothing_is_undone_if_the_play_with_the_drain_is_gone(site):
 def machines(site):
     """Give the site six hosts behind a stand-in for ssh, so that the ledger has a machine for each."""
     link = f"ansible_connection=openssh\nansible_ssh_executable={site.root}/ssh\nansible_python_interpreter={sys.executable}"
-    site.pyplay.write({"ssh": SCRIPTS["ssh"], "state/.keep": "", "hosts": f"web[1:6]\n[all:vars]\n{link}\n"})
+    site.pyplay.write({"ssh": dedent(SCRIPTS["ssh"]), "state/.keep": "", "hosts": f"web[1:6]\n[all:vars]\n{link}\n"})
 
 
 @pytest.mark.usefixtures("machines")
