@@ -7,7 +7,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.inventory.patterns import HostNames
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.graph_run.analyses import PlayAnalyses
 
@@ -40,11 +42,17 @@ def dependency_problems(project: Project, plays: Sequence[Play], variables: Temp
         )
 
 
-def targets_of(project: Project) -> Targets:
-    """Return what selects some of the project's tasks, with those that they need. Raises AuthorError."""
+def targets_of(project: Project, hosts: Sequence[str] = ()) -> Targets:
+    """Return what selects some of the project's tasks, with those that they need. Raises AuthorError.
+
+    If `hosts` are given, only their variables decide what an include loads.
+    """
     from pyplay.scheduler.graph_run.targets import Targets  # noqa: PLC0415  # only with --target
 
     # Use a separate loader, because loading an include modifies the play that contains it.
     loader = project.new_loader()
     plays = [play for _, playbook_plays in project.load_plays(loader) for play in playbook_plays]
-    return Targets(analyses_of(project, plays), loader)
+    analyses = analyses_of(project, plays)
+    if hosts:
+        analyses = replace(analyses, options=replace(project.options, limit=HostNames(",".join(hosts))))
+    return Targets(analyses, loader)

@@ -26,3 +26,8 @@
     leaves: '\./epel\.repo:\d:name=O'
     has: '\./epel\.repo: size=\d+'
     lacks: '\./epel\.repo:( size=\d+|\d:name = O)'
+0.9.0:
+  - reason: replace writes exactly the line endings that a task spells out. 0.8.0 added a CR to each, and to a file in each run.
+    case: '^replace: .*"(regexp|replace)": "[^"]*\\(r|015)'
+    apart_from: '\r+(?=\n)|(\^M)+$|(?<=size=)\d+|(?<=time=)\w+'
+    lines: 'status: ok for changed'

@@ -1,6 +1,7 @@
 """Undo, prune and destroy follow the batches of a rolling play, and restart a host only while it is drained."""
 
 import json
+import platform
 import sqlite3
 import sys
 from contextlib import closing
@@ -235,6 +236,15 @@ def test_a_handler_runs_after_a_version_check(site, tasks, word):
     )
     site.run(*APPLY, "-e", "version=2")
     assert site.run(*UNDO, "--run-handlers") == "2"
+
+
+def test_a_handler_gets_its_variables_from_an_include_that_a_fact_names(site):
+    site.pyplay.write({f"{platform.system()}.yml": json.dumps([ASK | {"check_mode": False}, NOTE])})
+    tasks = [{"include_tasks": "{{ ansible_facts.system }}.yml"}, CONFIGURE]
+    handlers = [{"name": "Restart", "shell": "echo {{ major }} >>events"}]
+    site.start(rolling(hosts="a", gather_facts=True, gather_subset=["min"], tasks=tasks, handlers=handlers))
+    site.run(*APPLY, "-e", "version=2")
+    assert site.run(*DRAINING) == "out a, 2, in a"
 
 
 @pytest.mark.sample(1)

@@ -12,7 +12,6 @@ from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from pyplay.base.dataclass import replace
-from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.shapes import is_map
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.action_table import traits_of
@@ -79,6 +78,7 @@ class PartialRuns(Observer):
         self._recording = recording
         self._answers = dict(answers or {})
         self._history = remover.console.history() if remover.console.history else None
+        self._preparation: Preparation | None = None
         self.mode = partial(plain_mode, recording.recorder.ledger_view if recording else None)
         self.project = remover.project
         self.playbooks = playbooks
@@ -93,13 +93,18 @@ class PartialRuns(Observer):
         """The plays of `playbooks`."""
         return [play for _, plays in self.playbooks for play in plays]
 
-    @cached_property
+    @property
     def preparation(self) -> Preparation:
         """The tasks that set the variables of the parts that will run."""
+        return self._preparation or self.choose_preparation()
+
+    def choose_preparation(self, hosts: Sequence[str] = ()) -> Preparation:
+        """Choose the `preparation`, by what is known of `hosts` now."""
         from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
 
         is_safe = partial(is_reading_command_task, settings=self.project.settings)
-        return targets_of(self.project).preparation(is_safe, self.with_sections)
+        self._preparation = targets_of(self.project, hosts).preparation(is_safe, self.with_sections)
+        return self._preparation
 
     def run(
         self,

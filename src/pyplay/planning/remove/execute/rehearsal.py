@@ -59,11 +59,18 @@ class Rehearsal(Observer):
         hosts = sorted(set(self._unfound).union(*self._unvisited.values()))
         if not hosts:
             return
-        if runs.preparation.reads_other_hosts:  # a host that fails here matters only if a task reads its variables
-            runs.run(
-                self._plays, hosts, _Prompts(runs), partial(runs.setting_variables, (), is_first=True), guarded=False
-            )
-        code = runs.run(self._plays, hosts, self, partial(runs.setting_variables, hosts, is_first=True), guarded=False)
+
+        def set_variables(limit: Sequence[str], observer: Observer) -> int:
+            tracking = partial(runs.setting_variables, limit, is_first=True)
+            return runs.run(self._plays, hosts, observer, tracking, guarded=False)
+
+        # Failures in these first runs matter only if the last one lacks a variable.
+        if runs.preparation.unexpanded:  # with the facts, an include such as `setup-{{ os }}.yml` can be read
+            set_variables(hosts, _Prompts(runs))
+            runs.choose_preparation(hosts)
+        if runs.preparation.reads_other_hosts:
+            set_variables((), _Prompts(runs))
+        code = set_variables(hosts, self)
         for play, missing in self._unvisited.items():
             # A failure may have ended the run before some plays.
             if missing and not (code and any(each.address == play for each in self._plays)):
