@@ -218,15 +218,16 @@ class Undoing:
 
     def confirm(self, *, ask: bool) -> int | None:
         """Show the undo. Return None if it is to be carried out, and otherwise the exit code."""
-        notes, refusal = list(self._notes(ask=ask)), ""
+        problems, refusal = list[str](), ""
         if self._playbooks:
             rehearsal = Rehearsal(self._handlers.runs, self._rollback.due_handlers, self._rollback.drained)
             rehearsal.run()
-            notes += rehearsal.lines()
+            problems += rehearsal.lines()
             if rehearsal.errors:
                 option = PRE_POST_OPTION if self._rollback.drained else "--run-handlers"
                 refusal = f"Nothing was undone. Correct the playbook, pass missing variables with -e, or omit {option}."
-        orphans = Orphans(removals=self._shown, prunes=True, notes=tuple(notes), defers_handlers=not self._playbooks)
+        notes = (*self._notes(ask=ask), *problems)
+        orphans = Orphans(removals=self._shown, prunes=True, notes=notes, defers_handlers=not self._playbooks)
         return confirm(self._remover, orphans, "undo", ask=ask, other_work=self._other_work, refusal=refusal)
 
     def _find_playbooks(self) -> Sequence[str]:
@@ -281,7 +282,7 @@ def _playbooks_of(name: str, request: RunRequest, caller: Caller) -> list[str]:
         _, stack = find_run(ledger, name)
     paths = [root_of(project.settings, request) / part for part in stack.split("+")]
     if not all(path.is_file() for path in paths):
-        hint = f"name it: pyplay undo {name} PLAYBOOK --run-handlers"
+        hint = f"add its path after the run: pyplay undo {name} PLAYBOOK, with the same options"
         raise OptionsError.of("missing-file", f"the playbook of the stack {stack} is not known", help=hint)
     return list(map(os.path.relpath, paths))
 

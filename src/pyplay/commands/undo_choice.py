@@ -54,10 +54,13 @@ def _with_changes(runs: Sequence[RunRecord]) -> list[RunRecord]:
 
 
 def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
-    """Yield a note if `run` has followed an interrupted prune or destroy, whose removals it does not bring back."""
+    """Yield a note if `run` has followed a run that did not finish, and whose changes this undo leaves."""
     earlier = [each for each in read_runs(ledger) if each.name < run.name and each.stack == run.stack]
     if earlier and not earlier[-1].ended and (name := earlier[-1].records_as):
         yield f"The run before it was interrupted. To bring back what that has removed, then undo {name} too."
+    elif earlier and earlier[-1].unfinished and earlier[-1].may_have_changed and not earlier[-1].undone:
+        name = earlier[-1].name
+        yield f"The run before it did not finish, and its changes stay. To roll those back, then undo {name} too."
 
 
 def unrecorded_after(ledger: Ledger, run: RunRecord, hosts: Collection[str]) -> Iterator[str]:

@@ -31,3 +31,8 @@
     case: '^replace: .*"(regexp|replace)": "[^"]*\\(r|015)'
     apart_from: '\r+(?=\n)|(\^M)+$|(?<=size=)\d+|(?<=time=)\w+'
     lines: 'status: ok for changed'
+  - reason: The same. With a pattern that matches between CR and LF, the extra CR of 0.8.0 became an empty line in the next run.
+    case: '^replace: .*"regexp": "\$", "replace": "[^"]*\\(r|015)'
+    has: '\./t:\d+:(|\[\w\]|\w=\d)'
+    lacks: '\./t:\d+:(|\[\w\]|\w=\d)'
+    lines: '^again\.(diff|msg)'

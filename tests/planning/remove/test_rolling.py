@@ -159,11 +159,12 @@ def test_the_failure_limits_of_the_play_decide_whether_a_batch_has_failed(site, 
 
 
 def test_the_batches_come_from_the_ledger_and_for_an_older_run_from_the_playbook(site):
-    site.start(rolling(serial=[1, 2], pre_tasks=None, post_tasks=None))
-    site.run(*APPLY, "-e", "version=2")
+    site.start(rolling(serial=[1, 2], pre_tasks=None, post_tasks=[event("in", changed_when=False)]))
+    site.fail("in", "c")
+    site.run(*APPLY, "-e", "version=2", code=2)
     (site.root / "site.yml").unlink()
     site.run(*UNDO, "--check")
-    assert "2 batches: a; b, c." in site.out
+    assert "3 batches: c; a; b." in site.out
     (path,) = site.root.rglob("ledger*.db")
     with closing(sqlite3.connect(path)) as database, database:
         database.execute("UPDATE pyplay_documents SET body = json_remove(body, '$.rollouts') WHERE kind = 'run'")
@@ -171,7 +172,7 @@ def test_the_batches_come_from_the_ledger_and_for_an_older_run_from_the_playbook
     assert "All hosts change at once" in site.out
     site.write(rolling(serial=2))
     site.run(*UNDO, "--check")
-    assert "2 batches: a, b; c." in site.out
+    assert "2 batches: c; a, b." in site.out
 
 
 def test_plays_are_undone_in_reverse_and_a_shared_directory_goes_last(site):
@@ -389,3 +390,43 @@ def test_an_undo_groups_the_paths_of_its_hosts_and_keeps_their_throttle(site):
     )
     assert site.run(*UNDO).count("alone") == 6
     assert site.out.count(".main") == 1
+
+
+def test_the_tasks_of_includes_are_listed_and_checked_before_an_undo(site):
+    health = {"name": "Health", "command": "echo {{ expected }} {{ token }}"}
+    drain = [event("out"), {"set_fact": {"token": 1}}]
+    site.pyplay.write({"drain.yml": json.dumps(drain), "enable.yml": json.dumps([health])})
+    sections = {"pre_tasks": [{"include_tasks": "drain.yml"}], "post_tasks": [{"include_tasks": "enable.yml"}]}
+    site.write(rolling(hosts="a", **sections))
+    site.run(*APPLY, "-e", "expected=1")
+    assert site.run(*DRAINING, code=2) == ""
+    assert "      ! Out  [before the undo]" in site.out
+    assert "'Health' needs the variable 'expected'" in site.out
+    assert site.run(*DRAINING, "-e", "expected=1") == "out a, restart a"
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    ("task", "handler"),
+    [({"name": "Configure {{ user }}"}, "Restart"), ({"notify": "Restart webshop"}, "Restart webshop")],
+    ids=["in its name", "in the name of its handler"],
+)
+def test_a_task_with_a_secret_keeps_its_handler(site, task, handler):
+    site.pyplay.write({"password": "open", "group_vars/all.yml": "user: webshop"})
+    site.pyplay.environ["ANSIBLE_VAULT_PASSWORD_FILE"] = "password"
+    site.run("vault", "encrypt", "group_vars/all.yml")
+    task = CONFIGURE | {"copy": CONFIGURE["copy"] | {"content": "{{ user }}"}} | task
+    handlers = [event("restart") | {"name": handler}]
+    site.start(rolling(hosts="a", tasks=[task], handlers=handlers))
+    assert site.run(*DRAINING) == "out a, restart a, in a"
+    assert "Configure webshop" not in site.out
+
+
+def test_an_undo_names_the_unfinished_run_before_its_own(site):
+    site.start(rolling())
+    site.fail("out", "b")
+    site.run(*APPLY, "-e", "version=2", code=2)
+    site.repair()
+    site.run(*APPLY, "-e", "version=2")
+    site.run(*DRAINING, "--check")
+    assert "The run before it did not finish, and its changes stay." in site.out

@@ -19,6 +19,7 @@ from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
+from pyplay.base.source.vault import Secret
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
@@ -95,21 +96,25 @@ def _action_fields(item: ItemRun, calls: Sequence[Call]) -> dict[str, bool]:
 
 
 def _title_and_notifications(item: ItemRun) -> dict[str, Any]:
-    """Return the task's rendered name (`title`) and `notify`, as far as they can be rendered and are no secret."""
+    """Return the task's rendered name (`title`) and `notify`, as far as they can be rendered.
+
+    A name with a secret is left out. Notifications with one are returned as the playbook has them, so that a removal
+    either runs their handlers or says that it cannot.
+    """
     task = item.task
+    secrets = item.base.environment.secrets
     fields: dict[str, Any] = {}
     if is_template(task.name) and not item.outcome.private:
         with suppress(AuthorError, BlockingLookup):
-            fields["title"] = task.titled(str(without_blocking(item.base.resolve, task.name, repeatable=False)))
+            title = task.titled(str(without_blocking(item.base.resolve, task.name, repeatable=False)))
+            fields["title"] = "" if holds_secret([title], secrets) else str.__str__(title)
     if task.notify and not never_changed(task):
         with suppress(AuthorError, BlockingLookup):
-            fields["notify"] = without_blocking(notifications_of, item.templar(), task, repeatable=False)
-    if not fields or holds_secret(list(fields.values()), item.base.environment.secrets):
-        return {}
-    return {
-        "title": str.__str__(fields.get("title", "")),
-        "notify": tuple(map(str.__str__, fields.get("notify", ()))),
-    }
+            names = without_blocking(notifications_of, item.templar(), task, repeatable=False)
+            if holds_secret([names], secrets):
+                names = [name for name in task.notify if isinstance(name, str) and not isinstance(name, Secret)]
+            fields["notify"] = tuple(map(str.__str__, names))
+    return fields
 
 
 def with_secrets_marked(

@@ -299,6 +299,16 @@ def known_runs(after: str) -> set[str]:
         return set()
 
 
+def failed_hosts(run_id: str) -> set[str]:
+    """Return the hosts that have failed or were unreachable in the run `run_id`, as far as this history knows."""
+    query = "SELECT host FROM hosts JOIN runs USING (run) WHERE id = ? AND (failed OR unreachable)"
+    try:
+        with reading(state_directory(os.environ)) as database:
+            return {host for (host,) in database.execute(query, (run_id,))}
+    except AuthorError:
+        return set()
+
+
 def later_changes(run_id: str, hosts: Collection[str]) -> dict[str, str] | None:
     """Return for each of `hosts` the newest run after `run_id` that changed it, or None if that run is not known.
 

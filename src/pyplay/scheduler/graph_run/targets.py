@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError
@@ -14,7 +14,7 @@ from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.playbook.sections import Section
 from pyplay.language.playbook.walk import tasks_of
-from pyplay.scheduler.graph.profiles import Profiles, loads_variables, names_set_by
+from pyplay.scheduler.graph.profiles import Profiles, loads_variables, names_set_by, sets_any_name
 from pyplay.scheduler.graph.units import is_include, members_of
 from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
 
@@ -24,6 +24,22 @@ if TYPE_CHECKING:
     from pyplay.language.playbook.loader import PlaybookLoader
     from pyplay.scheduler.graph.names import TaskNames
     from pyplay.scheduler.graph_run.analyses import PlayAnalyses
+
+
+class TaskNeeds(NamedTuple):
+    """The variables that a task is certain to need, and those that it sets.
+
+    Attributes:
+        undefined: The variables without which it fails, and which its playbook does not define for it.
+        may_set_any: Whether it may set other variables than `sets`.
+        depth: The number of includes around it.
+    """
+
+    label: str
+    undefined: Sequence[str]
+    sets: Sequence[str]
+    may_set_any: bool
+    depth: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,6 +54,7 @@ class Preparation:
         made_up: The variables whose results the caller must supply, since their tasks would change a host.
         skipped: For each variable that none of these tasks sets, the name of the task that would.
         reads_other_hosts: Whether the variables of other hosts are needed.
+        sections: By the address of each play whose sections will run, its `pre_tasks` and its `post_tasks`.
     """
 
     tasks: Collection[str]
@@ -47,6 +64,7 @@ class Preparation:
     made_up: Collection[str]
     skipped: Mapping[str, str]
     reads_other_hosts: bool
+    sections: Mapping[str, tuple[Sequence[TaskNeeds], Sequence[TaskNeeds]]]
 
     def selects(self, task: Task, *, with_commands: bool) -> bool:
         """Whether `task` runs."""
@@ -73,7 +91,8 @@ class Targets:
         self._always: set[Task] = set()  # tasks that affect later tasks even without a dependency, such as meta tasks
         self._unexpanded: set[Task] = set()  # includes whose tasks are known only at run time
         self._handlers: list[Task] = []
-        self._in_sections: dict[str, list[Task]] = {}  # by the play's address, its `pre_tasks` and `post_tasks`
+        self._sections: dict[str, tuple[list[Task], list[Task]]] = {}  # by play, its `pre_tasks` and `post_tasks`
+        self._profiles: dict[str, Profiles] = {}  # by play
         self._reads: dict[Task, Collection[str]] = {}  # the variables that each task and handler reads
         for play in analyses.plays:
             self._add(play)
@@ -107,7 +126,8 @@ class Targets:
         Those are the built-in tasks that only read, and the commands that they need if `is_safe` accepts those. In the
         plays at the addresses `with_sections`, the variables of `pre_tasks` and `post_tasks` are set, too.
         """
-        in_sections = {task for play in with_sections for task in self._in_sections.get(play, ())}
+        sections = {play: self._sections[play] for play in with_sections if play in self._sections}
+        in_sections = {task for pre, post in sections.values() for task in (*pre, *post)}
         readers = [*self._handlers, *in_sections]
 
         def setters_for(task: Task) -> set[Task]:
@@ -146,7 +166,24 @@ class Targets:
             made_up=made_up,
             skipped={name: tasks[-1].label for name, tasks in self._setters.items() if name not in variables},
             reads_other_hosts=any("hostvars" in self._reads[task] for task in (*readers, *running)),
+            sections={
+                play: (self._needs_of(play, pre), self._needs_of(play, post)) for play, (pre, post) in sections.items()
+            },
         )
+
+    def _needs_of(self, play: str, tasks: Iterable[Task]) -> list[TaskNeeds]:
+        profiles = self._profiles[play]
+        needs: list[TaskNeeds] = []
+        for task in tasks:
+            includes = list(self._enclosing_includes(task))
+            is_certain = not any(include.when or include.loop is not None for include in includes)
+            required = sorted(profiles[task].required) if is_certain else ()
+            undefined = [name for name in required if not profiles.variables.is_defined(name, task)]
+            # The tasks of an expanded include follow it. But a public role also brings its own variables.
+            is_transparent = task.kind is TaskKind.INCLUDE_TASKS and task not in self._unexpanded
+            may_set_any = sets_any_name(task) and not is_transparent
+            needs.append(TaskNeeds(str(task.label), undefined, names_set_by(task), may_set_any, len(includes)))
+        return needs
 
     def _without_doomed(self, tasks: set[Task], required: Collection[Task], made_up: Collection[str]) -> set[Task]:
         """Return `tasks` without those that read the result of a task which does not run, unless `required`."""
@@ -233,8 +270,12 @@ class Targets:
             self._needs[task].update(other for name in reads for other in self._setters.get(name, ()))
         self._handlers += tasks_of([handlers.block])
         self._reads.update((task, profiles[task].reads) for task in (*tasks, *tasks_of([handlers.block])))
-        sections = Section([*play.pre_tasks, *play.post_tasks])
-        self._in_sections[play.address] = [task for task in tasks if task.address in sections]
+        pre, post = Section(play.pre_tasks), Section(play.post_tasks)
+        self._sections[play.address] = (
+            [task for task in tasks if task.address in pre and not task.implicit],
+            [task for task in tasks if task.address in post and not task.implicit],
+        )
+        self._profiles[play.address] = profiles
 
 
 def _only_reads(task: Task) -> bool:

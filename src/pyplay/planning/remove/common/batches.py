@@ -118,25 +118,29 @@ class Schedule:
             by_play[self.rollout_at(task.address).play].append(task)
         rolling = [rollout for play, rollout in self._rollouts.items() if rollout.is_rolling and play in by_play]
         places: dict[HostTask, _Place] = {}
-        last_places: dict[str, _Place] = {}  # by host
-        for rollout in reversed(rolling):
+        by_host: defaultdict[str, set[_Place]] = defaultdict(set)  # the places of each host in rolling plays
+        for rollout in rolling:
             own = by_play.pop(rollout.play)
             unlisted = sorted({task.host for task in own}.difference(rollout.hosts))  # such as a host that has left
             batches = replace(rollout, hosts=[*rollout.hosts, *unlisted]).batches()
             numbers = {host: number for number, hosts in enumerate(batches) for host in hosts}
             for task in own:
-                places[task] = last_places[task.host] = _Place(
+                places[task] = _Place(
                     stage=-self._numbers[rollout.play],
                     is_rolling=True,
                     has_succeeded=task.host not in self._failed,
                     number=numbers[task.host],
                 )
+                by_host[task.host].add(places[task])
         for play, own in by_play.items():
             number = self._numbers.get(play, len(self._numbers))  # a play that is not known counts as the last
             earlier = max(
                 (self._numbers[each.play] for each in rolling if self._numbers[each.play] <= number), default=0
             )
-            places |= {task: last_places.get(task.host, _Place(-earlier)) for task in own}
+            for task in own:
+                # It joins its host's next batch in a rolling play, or else the last one.
+                following = (place for place in by_host[task.host] if place > _Place(-earlier))
+                places[task] = min(following, default=max(by_host[task.host], default=_Place(-earlier)))
         return places
 
 

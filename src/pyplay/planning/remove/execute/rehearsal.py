@@ -18,7 +18,8 @@ from pyplay.run.dependencies import analyses_of
 from pyplay.run.resume.pending_handlers import handler_key
 from pyplay.run.resume.pending_store import NOTIFY
 from pyplay.scheduler.context import Observer
-from pyplay.scheduler.graph.profiles import may_return_facts, names_set_by, sets_any_name
+from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
+from pyplay.scheduler.graph_run.targets import TaskNeeds
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -74,7 +75,8 @@ class Rehearsal(Observer):
         for play, missing in self._unvisited.items():
             # A failure may have ended the run before some plays.
             if missing and not (code and any(each.address == play for each in self._plays)):
-                self.errors[f"the play '{play}' is not in the playbook, or does not run there"] += sorted(missing)
+                problem = f"the play '{play}' is not in the playbook, or does not run there; restore its name and hosts"
+                self.errors[problem] += sorted(missing)
         if code:
             return
         runs.prepared.update(hosts)
@@ -98,8 +100,8 @@ class Rehearsal(Observer):
             return
         subject = f"the task '{task.label}', which sets variables,"
         skipped = (name for name in self._profiles[task].reads if name in self._runs.preparation.skipped)
-        if name := self._first_undefined(host, task, (*self._profiles[task].required, *skipped)):
-            self.errors[self._lacks(subject, name)].append(host)
+        if names := self._undefined(host, task, (*self._profiles[task].required, *skipped)):
+            self.errors[self._lacks(subject, names[0])].append(host)
         else:
             self.warnings[f"{subject} fails now{self._runs.describe_failure(result)}"].append(host)
 
@@ -112,11 +114,12 @@ class Rehearsal(Observer):
         if task is not play.flush_points[-1]:
             return
         for host in hosts:
-            tasks = self._due_handlers(host)
+            tasks = [self._needs_of(host, handler) for handler in self._due_handlers(host)]
             if host in self._unvisited.get(play.address, ()):
                 self._unvisited[play.address].remove(host)
-                tasks = [*tasks_of(play.pre_tasks), *tasks, *tasks_of(play.post_tasks)]
-            self._check(host, tasks)
+                pre, post = self._runs.preparation.sections[play.address]
+                tasks = [*pre, *tasks, *post]
+            self._check(host, task, tasks)
 
     def _due_handlers(self, host: str) -> list[Task]:
         """Return the play's handlers that are due on `host`, and count them as found."""
@@ -130,25 +133,29 @@ class Rehearsal(Observer):
                 due |= found
         return [handler for handler in all_handlers if handler in due]
 
-    def _check(self, host: str, tasks: Sequence[Task]) -> None:
+    def _needs_of(self, host: str, handler: Task) -> TaskNeeds:
+        undefined = self._undefined(host, handler, sorted(self._profiles[handler].required))
+        return TaskNeeds(str(handler.label), undefined, names_set_by(handler), sets_any_name(handler))
+
+    def _check(self, host: str, last_flush: Task, tasks: Sequence[TaskNeeds]) -> None:
         """Note the first of `tasks` that lacks a variable which none of the play's handlers or earlier `tasks` sets."""
         known = {name for handler in tasks_of([self._batch.handlers.block]) for name in names_set_by(handler)}
-        may_have_facts = False
+        may_be_set = False
         for task in tasks:
-            required = sorted(self._profiles[task].required - known)
-            if name := self._first_undefined(host, task, required):
-                is_certain = not may_have_facts and name not in self._runs.preparation.variables
-                (self.errors if is_certain else self.warnings)[self._lacks(f"'{task.label}'", name)].append(host)
+            if names := self._undefined(host, last_flush, (name for name in task.undefined if name not in known)):
+                # A variable may also come from a module's facts, or be set only after the rollback.
+                is_doubtful = (
+                    may_be_set or names[0].startswith("ansible_") or names[0] in self._runs.preparation.variables
+                )
+                (self.warnings if is_doubtful else self.errors)[self._lacks(f"'{task.label}'", names[0])].append(host)
                 return
-            if sets_any_name(task):
-                return
-            known.update(names_set_by(task))
-            may_have_facts |= may_return_facts(task)
+            known.update(task.sets)
+            may_be_set |= task.may_set_any
 
-    def _first_undefined(self, host: str, task: Task, names: Iterable[str]) -> str:
+    def _undefined(self, host: str, task: Task, names: Iterable[str]) -> list[str]:
         templar = self._batch.context.variables.templar(host, self._batch.play, task)
         builtins = cast("Collection[str]", templar.environment.jinja.globals)  # pyright: ignore[reportUnknownMemberType]
-        return next((name for name in names if name not in builtins and templar.scope.get(name) is MISSING), "")
+        return [name for name in names if name not in builtins and templar.scope.get(name) is MISSING]
 
     def _lacks(self, subject: str, name: str) -> str:
         text = f"{subject} needs the variable '{name}', which is undefined"

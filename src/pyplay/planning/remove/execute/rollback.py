@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.playbook.sections import Section
-from pyplay.language.playbook.walk import tasks_of
 from pyplay.ledger.runs import amend
 from pyplay.planning.model.removals import Disposition, by_machine
 from pyplay.planning.record.rollouts import unfinished_of
@@ -22,6 +21,7 @@ from pyplay.planning.remove.common.selection import PRE_POST_OPTION
 from pyplay.planning.remove.execute.in_batches import in_batches
 from pyplay.planning.remove.execute.remover import FAILED
 from pyplay.report.shown import join_names
+from pyplay.run.history.queries import failed_hosts
 from pyplay.run.resume.pending_store import NOTIFY
 
 if TYPE_CHECKING:
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.planning.model.removals import Removal
     from pyplay.planning.remove.execute.notifying import FindPlaybooks, RemovalHandlers
     from pyplay.planning.remove.execute.remover import Remover
+    from pyplay.scheduler.graph_run.targets import TaskNeeds
     from pyplay.scheduler.rollout import Rollout
 
 
@@ -59,8 +60,10 @@ class Rollback:
         self._pending = pending
         self._drains = drains
         self._unfinished = {play: set(hosts) for play, hosts in unfinished_of(remover.ledger, run).items()}
-        # Pending handlers also show a failure, even in the run of a release that recorded none.
-        schedule = Schedule(rollouts, failed={task.host for task in pending}.union(*self._unfinished.values()))
+        failed = set[str]().union(*self._unfinished.values())
+        if run.rollouts is None:  # its release has recorded no failures in the ledger
+            failed |= failed_hosts(run.name) | {task.host for task in pending}
+        schedule = Schedule(rollouts, failed)
         self._maybe_drained = [
             HostTask(host, play)
             for play, hosts in self._unfinished.items()
@@ -101,7 +104,7 @@ class Rollback:
         for address in rolling:
             play, name = self._plays.get(address), address.rpartition(SEPARATOR)[2]
             if self._drains and play:
-                yield from _section_lines(play, name)
+                yield from _section_lines(name, *self._handlers.runs.preparation.sections[address])
             elif not self._drains and (play is None or play.pre_tasks or play.post_tasks):
                 yield (
                     f"Warning: the rolling play '{name}' is undone without its pre_tasks and post_tasks, "
@@ -159,13 +162,13 @@ class Rollback:
         amend(self._remover.ledger, self._run.name, unfinished=unfinished or None)
 
 
-def _section_lines(play: Play, name: str) -> Iterator[str]:
-    if not (play.pre_tasks or play.post_tasks):
+def _section_lines(name: str, pre: Sequence[TaskNeeds], post: Sequence[TaskNeeds]) -> Iterator[str]:
+    if not (pre or post):
         yield f"The rolling play '{name}' has no pre_tasks or post_tasks."
         return
     yield f"Each batch of the play '{name}' also runs these tasks:"
-    yield from (f"    ! {task.label}  [before the undo]" for task in tasks_of(play.pre_tasks))
-    yield from (f"    ! {task.label}  [after the handlers]" for task in tasks_of(play.post_tasks))
+    for tasks, when in ((pre, "before the undo"), (post, "after the handlers")):
+        yield from (f"    {'  ' * task.depth}! {task.label}  [{when}]" for task in tasks)
 
 
 def _managed_by_post_tasks(removals: Sequence[Removal], play: Play) -> list[Removal]:
