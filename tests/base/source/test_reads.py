@@ -46,6 +46,7 @@ GENERAL = {
     "run/resume/routes.py": "a host's connection, address, port and user, only to compare them",
     "run/resume/fingerprints.py": "what templates name, to notice edits",
     "planning/predict/signatures.py": "what templates name, to notice edits",
+    "planning/remove/execute/rehearsal.py": "whether what templates name is defined",
     "commands/explain/place.py": "the variable that the user asks about, and what its templates name",
     "commands/explain/definitions.py": "as `commands/explain/place.py`",
     "commands/doctor/examine.py": "a host's connection and become method, only to report them",
