@@ -193,7 +193,7 @@ def _carry_out_destroy(
     handlers, hosts = RemovalHandlers(remover, stack, playbooks=()), {removal.claim.host for removal in removals}
     request = remover.project.request
     with guarding_logins(remover.project, remover.console, "destroy", auto_approve=auto_approve) as remover.guard:
-        if remover.guard.choice != WARN:  # a lockout can be taken back, but the work of handlers cannot
+        if remover.guard.choice != WARN:  # a lockout can be rolled back, but the work of handlers cannot
             around = handlers.around
         elif request.only:
             around = partial(handlers.around, find_playbooks=lambda: request.playbooks)

@@ -1,6 +1,6 @@
 """Record the debts that removals leave.
 
-Say that a `command` task with `when: rules is changed` loads a firewall's rules. Once the file of rules is reverted,
+For example, a `command` task with `when: rules is changed` loads a firewall's rules. Once their file is reverted,
 the host is owed that load, so the next apply reports the file's task as changed. Another debt is a service that keeps
 running without its unit file, and has yet to be stopped.
 """
