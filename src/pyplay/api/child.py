@@ -98,7 +98,7 @@ def _serve(verb: str, descriptor: int) -> int:
     if verb == "plan":
         warnings = _Warnings(descriptor)
         request = plan_and_apply.PlanRequest(run=RunRequest.of(options), out=options.get("out"))
-        document, console, _ = plan_and_apply.plan(request, Caller(reporters=[warnings]))
+        document, console, *_ = plan_and_apply.plan(request, Caller(reporters=[warnings]))
         PlanText(console.output).write(document)
         warnings.send("end", code=0, document=document)
         return 0

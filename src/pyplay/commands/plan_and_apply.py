@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 from contextlib import closing, contextmanager
 from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay import VERSION
@@ -24,6 +23,7 @@ from pyplay.planning.render.plan_text import PlanText, has_planned_hosts, summar
 from pyplay.report.names import MACHINE_READABLE, select_reporters
 from pyplay.run.opening import open_for_planning, open_project
 from pyplay.run.remembering.command import Remembering
+from pyplay.tasks.contract.exit_codes import INTERRUPTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
@@ -72,18 +72,23 @@ class ApplyRequest:
 
 
 class Planned(NamedTuple):
-    """A plan's document, the console on which to show it, and whether the ledger accepts the key of its apply."""
+    """A plan's document, and the console on which to show it.
+
+    `has_right_key` says whether the ledger accepts the key of its apply. `has_succeeded` is false if a host has failed
+    or is unreachable. As in a regular run, an inventory source that cannot be read is no failure.
+    """
 
     document: JsonObject
     console: Console
     has_right_key: bool
+    has_succeeded: bool
 
 
 def plan(request: PlanRequest, caller: Caller) -> Planned:
     """Make a plan. Raises AuthorError."""
     with Remembering() as history:
         planned = _plan(request, caller, partial(history.watch, kind="plan"))
-        history.planned(summary(planned.document), complete=planned.document["complete"])
+        history.planned(summary(planned.document), complete=planned.has_succeeded)
         return planned
 
 
@@ -96,7 +101,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
         with console.reporting():
             made = _make(project, console, destroy=request.destroy)
             document = making.describe(project, made, brief=request.brief and not project.options.verbosity)
-            return Planned(document, console, _check_key(project, made))
+            return Planned(document, console, _check_key(project, made), made.is_complete)
     from pyplay.planning.file import archive, plan_file  # noqa: PLC0415
 
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
@@ -106,7 +111,7 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
         hint = "others may read a saved plan; leave out -o, or unset PYPLAY_DIFF_REVEAL"
         raise OptionsError.of("plan-option", "a plan cannot be saved with the setting diff_reveal", help=hint)
     plan_file.write_proposal(request.out, proposal, key, VERSION)
-    return Planned(proposal.document, console, _check_key(project, proposal.plan))
+    return Planned(proposal.document, console, _check_key(project, proposal.plan), proposal.plan.is_complete)
 
 
 def _check_key(project: Project, made: Plan) -> bool:
@@ -133,10 +138,9 @@ def _make(project: Project, console: Console, early_locks: EarlyLocks | None = N
     if early_locks is not None:
         early_locks.take(project)
     made = making.make_plan(project, console, playbooks)
-    for source, is_read in () if made.hosts or project.inventory.hosts else project.inventory.parsed.items():
-        if not is_read and (project.request.inventory or Path(source).exists()):  # the default source may be absent
-            message = f"the plan has no hosts, and the inventory source {source} could not be read"
-            raise InventoryError.of("no-inventory", message, help="correct that source, or leave it out")
+    if (unread := made.overview.unread_sources) and not (made.hosts or project.inventory.hosts):
+        message = f"the plan has no hosts, and the inventory source {unread[0]} could not be read"
+        raise InventoryError.of("no-inventory", message, help="correct that source, or leave it out")
     return made
 
 
@@ -266,6 +270,7 @@ def carry_out(
         allow_unplanned_commands=request.allow_unplanned_commands,
         no_refresh=run.no_refresh,
         planned_at=proposal.snapshot.began.timestamp(),
+        is_saved=bool(proposal.fingerprint),
     )
     with (
         reopened(proposal, lambda: open_project(run, caller, earlier=earlier)) as (project, console),
@@ -293,4 +298,8 @@ def carry_out(
 
                 with closing(open_ledger(project)) as ledger:
                     check_drift_again(project, console, ledger, plan.ledger.stack, plan.hosts)
-            return code
+        if options.is_saved and code != INTERRUPTED:
+            from pyplay.planning.apply.new_hosts import warn_of_new_hosts  # noqa: PLC0415
+
+            warn_of_new_hosts(project, plan)
+        return code

@@ -75,6 +75,13 @@ def _here(path: str | Path = ".") -> Path:
     return Path(os.path.normpath(checkout / os.path.relpath(planned_in / path, planned_in)))
 
 
+def in_checkout(path: str) -> str:
+    """Return the absolute `path`, in the checkout in which a saved plan is applied if it is in the planned one."""
+    planned_in, _ = _other_checkout.get() or (Path.cwd(), None)
+    absolute = Path(os.path.normpath(planned_in / path))
+    return str(_here(path) if absolute.is_relative_to(planned_in) else absolute)
+
+
 def _with_ledger(start: Path) -> Path | None:
     """Return the nearest directory, from `start` upward, with a ledger that the user owns."""
     for directory in map(Path, directories_with_ledger(str(start))):

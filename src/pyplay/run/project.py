@@ -203,7 +203,7 @@ class Project:
     @cached_property
     def _parsed_inventory(self) -> Inventory:
         """The inventory without the vars plugins, which are known only once all roles have been read."""
-        return self._parse_inventory(fresh=self.options.flush_cache)
+        return self.parse_inventory(self.options.inventory_sources, self.warn, fresh=self.options.flush_cache)
 
     def prepare_direct_calls(self, inventory: Inventory) -> None:
         """Prepare to call modules on the hosts of `inventory` without a playbook."""
@@ -212,15 +212,16 @@ class Project:
 
     def load_inventory(self, *, fresh: bool = True) -> Inventory:
         """Load the inventory from its sources. If `fresh` is true, the caches of inventory plugins are bypassed."""
-        return self._with_plugin_variables(self._parse_inventory(fresh=fresh))
+        return self._with_plugin_variables(self.parse_inventory(self.options.inventory_sources, self.warn, fresh=fresh))
 
-    def _parse_inventory(self, *, fresh: bool) -> Inventory:
+    def parse_inventory(self, sources: Sequence[str], warn: Callable[[Diagnostic], None], *, fresh: bool) -> Inventory:
+        """Return the inventory of `sources`, without the variables of vars plugins. Raises AuthorError."""
         return load_inventory(
-            self.options.inventory_sources,
+            sources,
             self.settings,
             basedir=inputs.getcwd(),
             vault=self.vault,
-            on_warning=self.warn,
+            on_warning=warn,
             render=self.render,
             extra_vars=self.extra_vars,
             find_plugin=self.inventory_plugin,

@@ -17,7 +17,7 @@ from pyplay.scheduler.hidden_values import BlockSecrecy
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.render import Renderer
 from pyplay.scheduler.rollout import Rollout
-from pyplay.scheduler.state import Phase
+from pyplay.scheduler.state import Phase, without_rescues
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -139,6 +139,11 @@ class Batch:
         self.iterator.abort((host,))
         self._drop_failed((host,))
 
+    def forbid_rescue(self, host: str) -> None:
+        """Make the coming failure of `host` permanent, as `halt` does. But the host runs its `always` sections."""
+        self.context.failed_hosts.halted.add(host)
+        self.iterator.commit(host, without_rescues(self.iterator.state(host)))
+
     def fail_all(self, hosts: Iterable[str]) -> None:
         """Fail `hosts` at their current positions; enclosing blocks may rescue them, but do not retry."""
         live_hosts = [host for host in hosts if host in self.live]
@@ -207,9 +212,9 @@ class Batch:
         An unreachable host resumes after the task at which it became unreachable. A failed host that is still in an
         `always` section continues with the tasks after the block.
         """
-        self.iterator.clear_failures(self.live)
+        self.iterator.clear_failures(without(list(self.live), self.context.failed_hosts.halted))
         unreachable_hosts = self.context.failed_hosts.unreachable.copy()
-        self._cleared |= self._unrescued
+        self._cleared |= self._unrescued - self.context.failed_hosts.halted
         self.context.failed_hosts.clear()
         self.live = {host: None for host in self.hosts if host in self.live or host in unreachable_hosts}
 

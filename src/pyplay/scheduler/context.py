@@ -138,6 +138,11 @@ class Observer:
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Called with each task result, before the result is stored and counted."""
 
+    def runs_always(self, host: str) -> bool:
+        """Whether `host`, whose latest result `halts`, still runs the `always` sections of the blocks that it is in."""
+        del host
+        return False
+
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Called when `result` notifies `handlers`."""
 

@@ -152,7 +152,11 @@ class Results:
         host, is_rescued = result.host, False
         if result.retried and self.is_retried(task, host):  # a plan gives up instead
             return self.fail_host(task, host)
-        if result.halts:
+        if result.halts and self._context.observer.runs_always(host):
+            self._batch.forbid_rescue(host)
+            self.fail_host(task, host)
+            self._context.stats.failed(host)
+        elif result.halts:
             self._batch.halt(host)
             self._context.stats.failed(host)
         elif self.fail_host(task, host):

@@ -34,12 +34,14 @@ class Rollout:
         hosts: The play's hosts, in the order in which they are split into batches.
         sizes: The number of hosts in each batch. The last size repeats, and 0 takes all remaining hosts. It is empty if
             the play takes all hosts at once, however many there are.
+        serial: The sizes as they are written, if one is a percentage, whose size depends on `--limit`.
         throttle: The lowest `throttle` of the tasks that manage resources, or 0. Only the ledger knows it.
     """
 
     play: str = ""
     hosts: Sequence[str] = ()
     sizes: Sequence[int] = ()
+    serial: Sequence[str] = ()
     max_fail_percentage: float | None = None
     any_errors_fatal: bool = False
     throttle: int = 0
@@ -74,10 +76,13 @@ def rollout_of(play: Play, hosts: Sequence[str], renderer: Renderer, settings: S
     is_fatal = settings.any_errors_fatal
     if play.any_errors_fatal is not None:  # tasks render it with a host's variables, which are missing here
         is_fatal = without_effects(renderer.flag, play.any_errors_fatal, "any_errors_fatal", default=True)
+    is_rolling = sizes and sizes[0] > 0 and not _is_everything(serial[0])
+    has_percentage = any(re.fullmatch(_PERCENT, str(size)) for size in serial)
     return Rollout(
         play=play.address,
         hosts=hosts,
-        sizes=sizes if sizes and sizes[0] > 0 and not _is_everything(serial[0]) else (),
+        sizes=sizes if is_rolling else (),
+        serial=tuple("".join(str(size).split()) for size in serial) if is_rolling and has_percentage else (),
         max_fail_percentage=None if play.max_fail_percentage is None else percentage,
         any_errors_fatal=is_fatal,
     )

@@ -229,6 +229,15 @@ def give_up(state: HostState) -> HostState:
     return replace(state, frames=tuple(frames))
 
 
+def without_rescues(state: HostState) -> HostState:
+    """Return `state` without the `rescue` sections and further attempts that a failure would lead to."""
+    frames = (
+        replace(frame, block=replace(frame.block, rescue=[])) if frame.phase is Phase.TASKS else frame
+        for frame in give_up(state).frames
+    )
+    return replace(state, frames=tuple(frames))
+
+
 def end_loop(state: HostState) -> HostState:
     """Return the state after the innermost include, with all its remaining items."""
     depth = max(number for number, frame in enumerate(state.frames) if frame.route is not None)

@@ -96,7 +96,7 @@ def command(**params: Any) -> int:
     else:
         raise click.MissingParameter(param_type="argument", param_hint="'PLAYBOOK...'")
     request = plan_and_apply.PlanRequest(run=run, out=path, brief=output_format != "json", destroy=params["destroy"])
-    document, console, has_right_key = plan_and_apply.plan(request, o.caller(params))
+    document, console, has_right_key, has_succeeded = plan_and_apply.plan(request, o.caller(params))
     show(document, console.output, output_format, no_diff=params["no_diff"])
     if path and not has_right_key:
         console.write_note(f"Saved as {shlex.quote(path)}. To apply it, plan again with the ledger's key.\n")
@@ -104,7 +104,7 @@ def command(**params: Any) -> int:
         console.write_note(f"Saved. To apply this plan: pyplay apply {shlex.quote(path)}\n")
     elif path:
         console.write_note(f"Saved as {shlex.quote(path)}, but it covers no hosts.\n")
-    if not document["complete"]:
+    if not has_succeeded:
         return 1
     return 2 if params["exit_code"] and document["has_work"] else 0
 

@@ -18,6 +18,7 @@ from pyplay.planning.apply.task_checks import CAUSED_BY_PLAYBOOK, TaskChecks, co
 from pyplay.planning.calls.examine import Finding, Terms, examine
 from pyplay.planning.model.forecast import Forecast
 from pyplay.planning.model.steps import Call, Step, Verdict
+from pyplay.planning.model.values import may_become
 from pyplay.planning.predict.probes import without_uncertain_values
 from pyplay.planning.render.contradictions import describe_mismatch, edited_lines, has_same_state
 
@@ -94,6 +95,7 @@ class AppliedCalls:
         # A template file may turn out to use a variable that the plan could not know. The task then runs unchecked.
         key = _call_key(call.name, call.args)
         has_other_arguments = key in self._planned_calls and self._planned_calls[key].args != call.args
+        self._check_text(call)
         if self._checks.exemption.granted or (has_other_arguments and self._checks.may_differ()):
             self._planned_calls.clear()
         approved = self._planned_calls.pop(key, None)
@@ -121,10 +123,40 @@ class AppliedCalls:
             user_directories=None if brief else self._user_directories(call),
         )
         finding = await examine(call.remote, call.name, call.args, terms, **call.options)
+        if finding.contradicted and approved and self._is_done_by_other_host(approved, finding):
+            self._checks.exemption.granted = True  # the plan is wrong about the task's handlers and variables, too
+            unchanged = replace(approved, changed=False, resources=finding.resources)
+            terms = replace(terms, approved=unchanged, inventories=None)
+            finding = await examine(call.remote, call.name, call.args, terms, **call.options)
         if finding.contradicted:
             self._halt = contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
+
+    def _check_text(self, call: RemoteCall) -> None:
+        """Raise HaltError if the item has used a variable that a stopped host lacks, or if `call` writes other text.
+
+        The host compares a text that the plan knew in full. Of any other, the known parts are compared here.
+        """
+        step = self.step
+        is_compared = step is not None and not step.is_uncertain
+        lines = self._checks.lost_reads.objections(is_compared=is_compared)
+        content = call.options.get("blobs", {}).get("src")
+        if step and step.partial_text and isinstance(content, bytes) and not lines:
+            encoding = str((step.arguments or {}).get("output_encoding") or "utf-8")
+            if not (may_become(step.partial_text, content.decode(encoding, "replace")) or self._checks.may_differ()):
+                lines = ["the file would not get the text that the plan has shown", *self._checks.causes()]
+        if lines:
+            self._halt = contradiction(lines)
+            raise self._halt
+
+    def _is_done_by_other_host(self, planned: Call, finding: Finding) -> bool:
+        """Whether the `planned` change has been made already, which the apply's work on another host may explain.
+
+        An example is a database that is created on one node, and replicated to the others.
+        """
+        is_possible = self.step is not None and self.step.follows_other_hosts and not self._apply_options.strict
+        return is_possible and planned.changed and not any(resource.changes for resource in finding.resources)
 
     def _user_directories(self, call: RemoteCall) -> Mapping[str, str] | None:
         """Return the recorded directories whose owners the host checks, if `call` manages a user."""

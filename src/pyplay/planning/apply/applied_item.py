@@ -4,7 +4,7 @@ An item without a step, or with other arguments, is a contradiction, which stops
 (see `unplanned`). If the step replaces resources, `begin_replacement` first deals with the old ones. Then, in `_act`:
 
 - A read, such as `stat`, is repeated. If its result differs from the plan's, both are kept for later checks.
-- A task that failed in the plan is not run. It fails in the same way, unless it would now succeed.
+- A task that failed in the plan runs only in check mode. The host stops if it would now succeed.
 - Any other task runs, and `applied_calls` has the host compare each module call with the planned one. The state before
   the change must match only if the step is settled.
 
@@ -55,13 +55,14 @@ from pyplay.tasks.predictions import LACKS
 from pyplay.transport.shipping.call_status import CallState
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Mapping
 
     from pyplay.base.source.shapes import ModuleOptions, Result
     from pyplay.planning.lifecycle.item import ItemRules
     from pyplay.planning.model.steps import Transfer
     from pyplay.tasks.actions.base import ActionCall
     from pyplay.tasks.interception import InterceptedRemote
+    from pyplay.tasks.remote import TaskRemote
 
 
 class AppliedItem:
@@ -220,6 +221,8 @@ class AppliedItem:
         self._attempted = True
         step = None
         if contacts_host(call.task) and not is_retry:
+            if lines := self._checks.lost_reads.objections():
+                raise contradiction(lines)
             step = self._find_planned_step(call.args)
         # The item needs no host, is a retry, or may run without a step. Only `--strict` still restricts it.
         if step is None:
@@ -236,10 +239,7 @@ class AppliedItem:
             return await proceed(replace(call, remote=cast("InterceptedRemote", call.remote).plain))
         self._item.unexpected_facts.update(step.unexpected_facts)  # these must not replace the user's variables
         if step.answer is not None:
-            # The plan has seen this task fail, and the user has approved what follows from that.
-            answer = to_stored(step.answer)  # a copy
-            await self._verify_failure(call, step, lacks=answer.pop(LACKS, None))
-            return answer
+            return await self._repeat_failure(call, to_stored(step.answer))
         changes_nothing = step.verdict is Verdict.NONE
         starts_job = step.detached  # with `poll: 0`; the plan cannot supply the job's id
         if self._apply_options.no_refresh and changes_nothing and step.settled and not starts_job:
@@ -330,22 +330,28 @@ class AppliedItem:
             raise contradiction([line, *self._calls.strict_lines(step)])
         return answer
 
-    async def _verify_failure(self, call: ActionCall, step: Step, lacks: Sequence[str] | None) -> None:
-        """Raise HaltError if the module that failed in the plan would now succeed. It runs only in check mode.
+    async def _repeat_failure(self, call: ActionCall, planned: Result) -> Result:
+        """Return the failure of a task that had the `planned` one, since the user has approved what follows from that.
 
-        If the plan has inferred the failure, `lacks` is the kind and identity of the resource that was missing.
+        The task runs only in check mode. Raises what the action raises, or HaltError if it would now succeed.
         """
-        if lacks:
+        if lacks := planned.pop(LACKS, None):  # the plan has inferred the failure from this missing resource
             refuse_ahead()
             remote = self._item.context.remote(self._recorder.probe_request())
             missing = ResourceId(*lacks)
             finding = await examine(remote, *observing_call([missing], {missing: {"content": False}}), Terms())
             if any(resource.before is not None for resource in finding.resources):
                 raise contradiction([f"the {missing.kind} {missing.identity} was missing in the plan, but now exists"])
-        elif step.calls and step.calls[-1].failed:
-            answer = await self._in_check_mode(call)
-            if not answer.get("failed"):
-                raise contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
+            return planned
+        extra_call = self._extra_call(call)
+        if traits_of(call.task.resolved_action).name in ("raw", "script"):  # they contact no host in check mode
+            await cast("TaskRemote", extra_call.remote).reach()
+        answer = await action_of(call.task.resolved_action)(extra_call)
+        if answer.get("failed"):
+            return {**answer, "changed": False}
+        if planned.get("unreachable"):
+            raise contradiction(["the host was unreachable in the plan, but answers now"])
+        raise contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
 
     async def _in_check_mode(self, call: ActionCall) -> dict[str, Any]:
         return await action_of(call.task.resolved_action)(self._extra_call(call))

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import VERSIONS, Versions
 from pyplay.planning.apply.applied_item import AppliedItem
 from pyplay.planning.apply.changed_reads import ReadTracker
@@ -30,6 +31,7 @@ from pyplay.planning.model.steps import Step, Verdict
 from pyplay.planning.record.attachments import Attachments, notes_of, steps_of
 from pyplay.planning.record.task_recorder import TaskRecorder
 from pyplay.planning.render.contradictions import halting_result
+from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.outcome import without_internal_keys
 from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.loops import has_loop
@@ -42,12 +44,12 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import Result, Variables
     from pyplay.language.variables.store import Store
+    from pyplay.planning.apply.stopped_hosts import LostReads
     from pyplay.planning.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.lifecycle.triggers import TaskRunFactory
     from pyplay.planning.model.approvals import Approvals
     from pyplay.planning.record.ledger_view import LedgerView
-    from pyplay.tasks.contract.messages import TaskResult
     from pyplay.tasks.item_run import ItemRun
     from pyplay.tasks.loops import Loop
 
@@ -65,6 +67,7 @@ class AppliedTask(TaskHooks):
         exemption: PlanExemption,
         action_run: TaskRunFactory | None,
         removals: RemovalCheck | None,
+        lost_reads: LostReads,
     ) -> None:
         self._run = run
         self._recorder = TaskRecorder(run, ledger_view)
@@ -73,11 +76,13 @@ class AppliedTask(TaskHooks):
         # Until a variable has `Versions`, no read has changed, so there is nothing to track.
         tracker = ReadTracker(store) if store is not None and VERSIONS in store.used else None
         # Both the exemption and the tracker depend on which variables the task's templates read.
-        run.base = exemption.watching(run.base)
+        run.base = lost_reads.watching(exemption.watching(run.base))
         if tracker:
             run.base = tracker.watching(run.base)
         # Each item whose result differs from the plan's adds it to `rereads`.
-        self._checks = TaskChecks(run, approvals, options, exemption, tracker, rereads={}, removals=removals)
+        self._checks = TaskChecks(
+            run, approvals, options, exemption, tracker, rereads={}, removals=removals, lost_reads=lost_reads
+        )
         self._deviations = DeviationCheck(run, tracker, approvals) if tracker else None
 
     async def run(self) -> TaskResult:
@@ -87,7 +92,7 @@ class AppliedTask(TaskHooks):
             if skipped := self.skipped():
                 return skipped
             result = await self._recorder.run_items(self)  # calls `evaluate_loop` and `run_item`
-            return self._with_versions(self._mark_if_exempt(result))
+            return self._with_versions(self._mark_if_exempt(self._unless_lost_reads(result)))
 
     def _watching_sources(self) -> AbstractContextManager[None]:
         checks = self._checks
@@ -102,7 +107,7 @@ class AppliedTask(TaskHooks):
         """
         with self._watching_sources():
             result = self._recorder.skipped()
-        if result is None:
+        if result is None or self._checks.lost_reads.objections():
             return None
         try:
             # `[{}]` is a single item without loop variables.
@@ -149,6 +154,23 @@ class AppliedTask(TaskHooks):
         return AppliedItem(recorder, self._checks, rules).run()
 
     # -- 3. its result -------------------------------------------------------------------------------------------
+
+    def _unless_lost_reads(self, result: TaskResult) -> TaskResult:
+        """Stop the host if a variable that a stopped host lacks has decided `result`, as by skipping the task."""
+        lines = self._checks.lost_reads.objections()
+        if result.halts or not lines or traits_of(self._run.task.resolved_action).name == "debug":
+            return result
+        return TaskResult(
+            host=result.host,
+            task_id=result.task_id,
+            result=halting_result(lines),
+            failed=True,
+            halts=True,
+            private=result.private,
+            name=result.name,
+            action=result.action,
+            attachments=result.attachments,
+        )
 
     def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
         """If the task was not checked, add a step that says so. Tasks that use its variables are then exempt, too."""

@@ -34,6 +34,7 @@ from pyplay.planning.apply.changed_reads import (
     source_of,
 )
 from pyplay.planning.apply.first_check import FirstCheck
+from pyplay.planning.apply.stopped_hosts import StoppedHosts
 from pyplay.planning.apply.task_checks import CAUSED_BY_PLAYBOOK, ApplyOptions
 from pyplay.planning.apply.transfers import unlisted_deletions, unlisted_files
 from pyplay.planning.apply.unplanned import UnplannedTasks
@@ -109,8 +110,9 @@ class Applier(Observer):
         self._store = store
         self._is_strict = options.strict
         self._approvals = Approvals(plan)  # finds the planned steps of a task
-        self._first_check = FirstCheck(plan, no_refresh=options.no_refresh)  # compares each host before its tasks
+        self._first_check = FirstCheck(plan, options)  # compares each host before its tasks
         self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
+        self._stopped = StoppedHosts(plan)
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.answers: dict[tuple[str, str], object] = {}
         self.reached_with_triggers: set[Key] = set()  # the resources whose `replace_triggered_by` has been evaluated
@@ -120,6 +122,7 @@ class Applier(Observer):
         self.actions = 0
         self.failed_actions = 0
         self.failed_steps: set[tuple[str, str]] = set()  # host and address
+        self.changed_hosts: set[str] = set()  # for which a resource has changed, or an action that is not routine ran
         self.successors: Counter[str] = Counter()  # by host, the resources that `create_before_destroy` has created
         self.contradicted: dict[str, TaskResult] = {}
         self.unshown: defaultdict[str, list[str]] = defaultdict(list)
@@ -136,9 +139,7 @@ class Applier(Observer):
     @property
     def may_have_acted(self) -> bool:
         """Whether any task may have changed something so far. One whose answer is missing may have."""
-        if self._has_acted:
-            return True
-        return not all(self._has_changed_nothing(host, task) for (host, _), task in self._unanswered.items())
+        return self._has_acted or bool(self.unanswered_hosts())
 
     def _has_changed_nothing(self, host: str, task: Task) -> bool:
         """Whether there is evidence that `task` has changed nothing on `host`, although it has not answered."""
@@ -167,7 +168,16 @@ class Applier(Observer):
         del iterator
         if not _only_reads(task):
             self._unanswered.update({(host, task.address): task for work in rounds for host in work.hosts})
-        return self._first_check.rounds(task, rounds) or self.unplanned.rounds(task, rounds)
+        return self._first_check.rounds(task, rounds) or self._stopped.rounds(self.unplanned.rounds(task, rounds))
+
+    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
+        """Note the hosts of the play."""
+        del play
+        self._stopped.play_began(hosts, self.contradicted)
+
+    def runs_always(self, host: str) -> bool:
+        """Whether `host` has stopped at a contradiction. Its `always` tasks may return it to a load balancer."""
+        return host in self.contradicted
 
     def prompt(self, play: Play, entry: Mapping[str, Any], ask: Callable[[], Any]) -> Any:
         """Remember the answer, for the handlers of a prune."""
@@ -247,8 +257,10 @@ class Applier(Observer):
             self._first_check.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
         # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.
-        if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
-            self.contradicted[result.host] = result
+        is_contradiction = result.halts and (planned is None or planned.status is HostStatus.PLANNED)
+        if is_contradiction:
+            self.contradicted.setdefault(result.host, result)
+        self._stopped.result_received(result, is_contradiction=is_contradiction)
         if self.replacing is not None:
             self.replacing.result_received(task, result)
         for step in steps_of(result):
@@ -270,6 +282,8 @@ class Applier(Observer):
         for step in steps_of(result):
             self._count_changes(result.host, step)
             self._count_actions(task, result, step)
+            if result.host not in self.changed_hosts and self._is_change(task, result, step):
+                self.changed_hosts.add(result.host)
             if step.verdict is Verdict.FAILURE:
                 has_run = result.ignored
                 self.failed_steps.add((result.host, stable_address(step.address)))
@@ -281,6 +295,20 @@ class Applier(Observer):
                 self._done[result.host][stable_address(step.address)] += 1
                 if step.arguments is not None:  # `AppliedItem` leaves them out if the ledger already has the step
                     self._items_run[result.host, step.address].add(step.item)
+
+    def _is_change(self, task: Task, result: TaskResult, step: Step) -> bool:
+        """Whether `step` has changed a resource, or may have run an action that the last apply did not."""
+        if any(resource.changes for resource in step.resources):
+            return True
+        has_failed = step.verdict is Verdict.FAILURE and not (step.inert or result.halts)
+        if not (has_failed or (step.verdict is Verdict.ACTION and result.changed and not result.check_mode)):
+            return False
+        planned = self._approvals.own_steps(result.host, step.address, step.item)
+        return not (_only_reads(task) or any(each.standing or each.harmless for each in planned))
+
+    def unanswered_hosts(self) -> set[str]:
+        """Return the hosts on which a task may have changed something, although it has not answered."""
+        return {host for (host, _), task in self._unanswered.items() if not self._has_changed_nothing(host, task)}
 
     def has_run(self, host: str, planned: Step) -> bool:
         """Whether the `planned` action or undecided step has run on `host`."""

@@ -3,7 +3,8 @@
 - An ordinary task runs as an `AppliedTask`, which stops the host if it would not do what the plan showed.
 - A `ComparisonRound` is no real task. It asks for a whole host to be compared with what the plan saw (`comparing`).
 - An `UncheckedRound` says that the host has tasks which the plan could not predict. If this task is one of them, or
-  reads their variables, it runs without the checks (`unplanned`).
+  reads their variables, it runs without the checks (`unplanned`). It also says which variables the stopped hosts lack
+  (`stopped_hosts`).
 
 `begin` gets each round first, and keeps those two kinds for `task_run`.
 """
@@ -18,6 +19,7 @@ from pyplay.base.fork_safety import cached_property
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.planning.apply.applied_task import AppliedTask
 from pyplay.planning.apply.comparing import ComparisonRun, ComparisonTerms
+from pyplay.planning.apply.stopped_hosts import LostReads
 from pyplay.planning.apply.unlisted_removals import RemovalCheck
 from pyplay.planning.apply.unplanned import PlanExemption, note_result
 from pyplay.planning.model.approvals import Approvals
@@ -97,6 +99,7 @@ class ApplyMode(RunMode):
             planned_at=options.planned_at,
             strict=options.strict,
             no_refresh=options.no_refresh,
+            is_saved=options.is_saved,
         )
 
     @cached_property
@@ -117,6 +120,10 @@ class ApplyMode(RunMode):
             task = replace(task, attempt=replace(task.attempt, is_repeated=False))
         return self._checked(TaskRun(context, task, host, gate), self.ledger_view, exemption)
 
+    def _lost_reads_of(self, run: TaskRun) -> LostReads:
+        work = self._open_ended_rounds.get((run.host, run.task.id))
+        return LostReads(run.host, work.lost or {}, work.departed) if work else LostReads(run.host, {}, ())
+
     def _exemption_of(self, task: Task, host: str) -> PlanExemption:
         """Return what may exempt `task` from the plan. Under `strict`, reading a variable does not."""
         if (work := self._open_ended_rounds.get((host, task.id))) is None:
@@ -135,6 +142,7 @@ class ApplyMode(RunMode):
             exemption=exemption,
             action_run=action_run,
             removals=self._removals,
+            lost_reads=self._lost_reads_of(run),
         )
 
     def _action_run(self, exemption: PlanExemption, context: TaskContext, action: Task, host: str) -> RunnableTask:

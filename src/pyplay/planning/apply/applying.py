@@ -31,6 +31,7 @@ from pyplay.planning.model.approvals import Approvals
 from pyplay.planning.model.removals import by_scope
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import HostStatus, Plan, Step
+from pyplay.planning.record.applied_actions import AppliedActions
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import loads_among
 from pyplay.planning.record.task_reads import ReadLoggingMode
@@ -124,20 +125,20 @@ def apply_plan(
             raise
         except (AuthorError, KeyboardInterrupt):  # such as a wrong vault password, or Ctrl-C while the workers start
             progress.end(finished=())
+            _record_changed_hosts(recording, applier)
             if recording is not None and not applier.may_have_acted:
                 recording.release_plan()
             elif recording is not None:
                 recording.recorder.taint_triggered(applier.reached_with_triggers)
             raise
 
+        _record_changed_hosts(recording, applier)
         # The plan was marked as applied beforehand, because after a crash nobody could tell whether it had been.
         # If the apply has changed nothing, the mark is taken back, and the plan can be used again.
         is_carried_out = code == 0 and plan.has_work  # the mark then stays: the plan's removals are still to come
         if recording is not None and not applier.may_have_acted and not is_carried_out:
             recording.release_plan()
-        if recording is not None and recording.recorder.changed:
-            console.write_note(f"Recorded as run {recording.run}.\n")
-        _write_summary(project, console, applier, code)
+        _write_summary(project, console, applier, code, recording)
 
         retried = _hosts_to_retry(applier, progress, guard, code)
         has_run_all_tasks = code == 0 or bool(retried)
@@ -148,7 +149,7 @@ def apply_plan(
         if recording is not None and pruner is not None:
             outcome = _outcome_of_tasks(applier, progress, code, retried)
             code = _end_recording(pruner, playbooks, recording, applier, outcome)
-            AppliedSteps(recording.ledger, recording.stack).end(plan, progress.succeeded, applier.has_run)
+            _record_actions(project, recording, applier, progress.succeeded)
             recording.unread_trees.record(progress.succeeded if is_whole_run else (), project.secrets.mask)
         if has_run_all_tasks and code != INTERRUPTED:
             progress.removals_ended()
@@ -162,6 +163,23 @@ def _prepare_recorder(recording: ApplyRecording, project: Project, plan: Plan, p
     recording.recorder.is_partial = bool(restricting_option(project))
     # If a loop stops early, the recorder must know which items have not started, since they may have intents.
     recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
+
+
+def _record_changed_hosts(recording: ApplyRecording | None, applier: Applier) -> None:
+    if recording is not None:
+        recording.last_changes.end(applier.changed_hosts | applier.unanswered_hosts(), recording.run)
+
+
+def _record_actions(project: Project, recording: Recording, applier: Applier, succeeded: Collection[str]) -> None:
+    """Record what the apply has run, so that the next plan can show what differs."""
+    AppliedSteps(recording.ledger, recording.stack).end(applier.plan, succeeded, applier.has_run)
+    AppliedActions(recording.ledger, recording.stack, project.secrets.mask).record(
+        applier.plan,
+        succeeded,
+        applier.has_run,
+        has_all_tasks=not restricting_option(project),
+        has_all_hosts=not project.options.limit,
+    )
 
 
 def _has_removals(plan: Plan) -> bool:
@@ -243,7 +261,11 @@ def _items_from(project: Project, plan: Approvals, host: str, task_id: int, posi
     return [(address, key) for key in plan.keys_from(host, address, position)]
 
 
-def _write_summary(project: Project, console: Console, applier: Applier, code: int) -> None:
+def _write_summary(
+    project: Project, console: Console, applier: Applier, code: int, recording: Recording | None = None
+) -> None:
+    if recording is not None and recording.recorder.changed:
+        console.write_note(f"Recorded as run {recording.run}.\n")
     advice = _advice_lines(project, applier) if applier.contradicted else ()
     lines = (*_contradiction_lines(applier), *advice, *_summary_lines(applier, code))
     console.write_note("".join(one_line(project.secrets.mask(line)) + "\n" for line in lines))

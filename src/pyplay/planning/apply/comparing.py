@@ -7,7 +7,8 @@ The resources are read by name, with one call for each way of logging in. A reso
 as a git checkout, is probed again with its planned call. Whatever cannot be probed yet is left to its task's own check.
 
 The same round compares the commands for network devices and what `synchronize` would send. It also repeats some reads,
-so that a later difference can be put down to the playbook itself (`_confirm_answers`).
+so that a later difference can be put down to the playbook itself (`_confirm_answers`). A saved plan is also bound
+to the identity of each machine.
 
 A step's machine is `step.scope or host`, since `scope` is empty unless the task runs elsewhere, as on a delegate.
 """
@@ -23,11 +24,11 @@ from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.machines import MIXED, is_reached
+from pyplay.ledger.machines import MIXED, is_other_machine, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT, SENT_FILES
 from pyplay.ledger.resources.model import Change
 from pyplay.planning.apply.device_commands import changed_commands, configures_device
-from pyplay.planning.apply.observations import Observation, observations_of, planned_contents_of
+from pyplay.planning.apply.observations import Observation, may_follow_other_hosts, observations_of, planned_contents_of
 from pyplay.planning.apply.rereads import repeats
 from pyplay.planning.apply.task_checks import call_of
 from pyplay.planning.apply.transfers import changed_push, is_repeatable_push
@@ -82,6 +83,7 @@ class ComparisonTerms:
     planned_at: float
     strict: bool
     no_refresh: bool
+    is_saved: bool
 
 
 class ComparisonRun:
@@ -95,6 +97,7 @@ class ComparisonRun:
         self._work = work
         self._terms = terms
         self._mismatches: dict[tuple[str, ResourceId], Mismatch] = {}
+        self._identities: dict[str, JsonObject] = {}  # of the machines that have answered, by name
         self._unprobed: set[str] = set()  # the machines that cannot be reached yet; a later play tries again
 
     def skipped(self) -> None:
@@ -109,21 +112,57 @@ class ComparisonRun:
                 await self._compare(login)
             except _CANNOT_PROBE:
                 self._unprobed.add(login.machine)
+        await self._check_identities()
         await self._confirm_answers()
-        mismatches = (*self._mismatches.values(), *await self._compare_devices(), *await self._compare_pushes())
+        differing = self._rebuilt_machines() or self._mismatches.values()
+        mismatches = (*differing, *await self._compare_devices(), *await self._compare_pushes())
         result = {COMPARISON: Comparison(mismatches, frozenset(self._unprobed))}
         return TaskResult(host=self._host, task_id=self._task.id, result=result)
 
-    async def _confirm_answers(self) -> None:
-        """Repeat the reads that follow a task which the plan took to write nothing, and note those that are unchanged.
+    async def _check_identities(self) -> None:
+        """For a saved plan, ask the machines for their identities that no comparison has reached."""
+        planned = self._planned_identities
+        for step in self._terms.plan.hosts[self._host].steps if planned else ():
+            machine = step.scope or self._host
+            if machine not in planned or machine in self._identities or machine in self._unprobed:
+                continue
+            try:
+                finding = await examine(self._remote_of(step), *observing_call(()), Terms(identify=True))
+                self._identities[machine] = finding.machine
+            except _CANNOT_PROBE:
+                self._unprobed.add(machine)
 
-        Say that a `stat` follows a command with `changed_when: false`. If it finds the same now as in the plan, but
+    @property
+    def _planned_identities(self) -> Mapping[str, JsonObject]:
+        """The identities that a saved plan has for the machines of this round. Any controller may apply it."""
+        basis = self._terms.plan.ledger
+        if basis is None or not self._terms.is_saved:
+            return {}
+        return {name: basis.machines[name] for name in self._work.machines - {CONTROLLER} if name in basis.machines}
+
+    def _rebuilt_machines(self) -> list[Mismatch]:
+        """Return a mismatch for each machine that answers at its planned address, but is another one."""
+        return [
+            Mismatch((f"{name} is not the machine that the plan was made for: it was rebuilt or replaced",), "")
+            for name, planned in self._planned_identities.items()
+            if (seen := self._identities.get(name))
+            and self._is_planned_machine(name, seen)
+            and is_other_machine(planned, seen)
+        ]
+
+    async def _confirm_answers(self) -> None:
+        """Repeat the reads that the apply itself may come to change, and note those that are unchanged so far.
+
+        For example, a `stat` follows a command with `changed_when: false`. If it finds the same now as in the plan, but
         something else when its turn comes, then the command is the cause, and not a change from outside.
         """
         for step in self._terms.plan.hosts[self._host].steps:
             machine = step.scope or self._host
-            # Such a step is `guessed`. One with resources is compared through those, and not by its answer.
-            if not (step.guessed and step.settled and step.rests_on_answer) or configures_device(step):
+            is_exposed = step.guessed or may_follow_other_hosts(step)
+            # A step with resources is compared through those, and not by its answer.
+            if not (is_exposed and step.settled and step.rests_on_answer) or configures_device(step):
+                continue
+            if self._terms.approvals.is_confirmed(self._host, step):
                 continue
             is_skipped = self._terms.no_refresh and step.answer is None
             if is_skipped or machine not in self._work.machines or machine in self._unprobed:
@@ -204,6 +243,8 @@ class ComparisonRun:
             machine = step.scope or self._host
             if machine not in self._work.machines or (machine, observation.resource.id) in self._work.left_out:
                 continue
+            if self._terms.approvals.is_confirmed(self._host, step) and not self._terms.strict:
+                continue  # it was compared before the other hosts began
             task = self._task_of(step)
             if task.vars or task.block_vars or task.delegate_to:
                 variables_owner = str(task.id)
@@ -245,26 +286,39 @@ class ComparisonRun:
         # A resource with an `endpoint` is on a server or in a cloud, where only its own module can read it.
         on_machine = [observation for observation in observations if not observation.resource.endpoint]
         read_by_name, machine_identity = await self._read_by_name(remote, on_machine)
+        if machine_identity:
+            self._identities[machine] = machine_identity
         if not self._is_planned_machine(machine, machine_identity):
             self._unprobed.add(machine)
             return
         probes: dict[int, Mapping[ResourceId, Resource]] = {}  # by the id of a call, so that each is repeated once
         strict = self._terms.strict
+        matching: list[Step] = []  # of those that the work of other hosts may affect later
         for observation in observations:
             resource_id = observation.resource.id
             if observation.step.probes and observation.call.binding != machine_identity.get("binding"):
                 continue  # the plan has probed another machine: a task has yet to set the address
             if resource_id in read_by_name and not observation.resource.endpoint:
-                differences = observation.differences_from(read_by_name[resource_id], strict=strict)
+                current = read_by_name[resource_id]
+                differences = observation.differences_from(current, strict=strict)
             elif observation.resource.change is Change.READ or observation.call.failed or not observation.step.route:
                 continue  # the planned call is not repeated here, so the task's own check must do
             else:
                 if id(observation.call) not in probes:
                     probes[id(observation.call)] = await self._probe_again(observation)
-                probed = probes[id(observation.call)].get(resource_id)
-                differences = observation.differences(probed.before, exact=True, strict=strict) if probed else []
+                current = probes[id(observation.call)].get(resource_id)
+                differences = observation.differences(current.before, exact=True, strict=strict) if current else []
+            if current and not differences and may_follow_other_hosts(observation.step):
+                matching.append(observation.step)
+            if current and self._may_be_done_by_other_host(observation.step) and observation.is_done_in(current.before):
+                continue
             if differences and (machine, resource_id) not in self._mismatches:
                 self._mismatches[machine, resource_id] = await self._mismatch(remote, observation, differences)
+        for step in matching:
+            self._terms.approvals.confirm(self._host, step)
+
+    def _may_be_done_by_other_host(self, step: Step) -> bool:
+        return step.follows_other_hosts and self._work.has_begun and not self._terms.strict
 
     async def _mismatch(self, remote: TaskRemote, observation: Observation, lines: list[str]) -> Mismatch:
         """Return the mismatch that reports `lines`. `no_log` hides them, and only the first few get a diff."""

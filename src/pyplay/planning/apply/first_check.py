@@ -7,6 +7,9 @@ What the apply itself has changed must not count as a difference. Say that web1 
 `serial`, and both edit a file on a load balancer. When web2 begins, web1 has changed that file, so it is left out. To
 make up for that, web2's resources on the load balancer are also compared earlier, before web1 begins.
 
+Likewise, web1's restart may make web2 the leader of their cluster. So the reads of web2 that other hosts may affect are
+repeated before web1 begins. If they still match the plan then, a later difference is the apply's own work.
+
 A step's machine is `step.scope or host`. One machine may have several such names, so this module keeps track of it by
 `_machine_id`, which is the same for all of them.
 """
@@ -17,10 +20,11 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.playbook.model import Block
 from pyplay.ledger.resources.model import Change
-from pyplay.planning.apply.observations import observations_of
+from pyplay.planning.apply.observations import may_follow_other_hosts, observations_of
 from pyplay.planning.apply.transfers import ALL_TRANSFERS, BUILT_TRANSFERS
 from pyplay.planning.model.basis import planned_hosts
 from pyplay.planning.model.forecast import OPAQUE, Effect, Forecast
@@ -34,7 +38,8 @@ if TYPE_CHECKING:
 
     from pyplay.language.playbook.model import Play, Task
     from pyplay.ledger.resources.model import ResourceId
-    from pyplay.planning.model.steps import Plan
+    from pyplay.planning.apply.task_checks import ApplyOptions
+    from pyplay.planning.model.steps import Plan, Step
     from pyplay.scheduler.context import RunContext
     from pyplay.scheduler.iterator import PlayIterator
     from pyplay.tasks.contract.messages import Round, TaskResult
@@ -45,16 +50,17 @@ _NOT_COMPARED = Comparison((Mismatch(("it was not compared, because its worker w
 
 
 class FirstCheck:
-    """Compares the hosts of `plan`. `no_refresh` leaves out the settled steps that change nothing."""
+    """Compares the hosts of `plan`."""
 
-    def __init__(self, plan: Plan, *, no_refresh: bool) -> None:
+    def __init__(self, plan: Plan, options: ApplyOptions) -> None:
         self._plan = plan
-        self._no_refresh = no_refresh
+        self._no_refresh = options.no_refresh  # omit the settled steps that change nothing
         self._machine_ids = _machine_ids(plan)
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting: dict[str, set[str]] = {}
+        identified = plan.ledger.machines.keys() - {CONTROLLER} if plan.ledger and options.is_saved else set[str]()
         for name, host in planned_hosts(plan):
-            probed = (step for step in host.steps if step.calls or step.probes or step.transfer or step.guessed)
+            probed = (step for step in host.steps if _is_probed(step) or (step.scope or name) in identified)
             self._waiting[name] = {step.scope or name for step in probed}
         self._waiting_ids: set[str] = set()  # the ids of those machines
         self._touched_ids: set[str] = set()  # the ids of the machines that a batch may have changed
@@ -79,6 +85,8 @@ class FirstCheck:
         self._touched_ids |= newly_touched
         # Later hosts are compared now on the machines that this batch is about to change.
         later_hosts = self._waiting_at(newly_touched, context) if newly_touched else {}
+        if self._task is None:  # this is the first batch
+            later_hosts |= self._waiting_for_other_hosts(context)
         # A round needs a task. This one is a placeholder: the worker runs `ComparisonRun` instead of `ping`.
         task = self._task = context.loader.make_task(
             play, "ansible.builtin.ping", {}, name=NAME, any_errors_fatal=play.keywords.get("any_errors_fatal")
@@ -92,9 +100,16 @@ class FirstCheck:
             if comparison:
                 self._note_comparison(host, comparison, new_hosts)
         self._waiting_ids = {self._machine_id(machine) for machines in self._waiting.values() for machine in machines}
-        differing = [host for host in hosts if self._mismatches.get(host)]
-        if differing:
-            iterator.insert(Block(tasks=[task]), dict.fromkeys(differing, (0,)))  # each runs the block's task 0
+        if differing := [host for host in hosts if self._mismatches.get(host)]:
+            _stop_after_facts(iterator, task, differing)
+
+    def _waiting_for_other_hosts(self, context: RunContext) -> dict[str, set[str]]:
+        """Return the waiting hosts whose reads the work of other hosts may change, each with its machines."""
+        return {
+            host: machines
+            for host, machines in self._waiting.items()
+            if any(map(may_follow_other_hosts, self._plan.hosts[host].steps)) and context.inventory.get_host(host)
+        }
 
     def _machines_changed_by(self, hosts: Iterable[str]) -> set[str]:
         """Return the ids of the machines on which the plan has work for `hosts`."""
@@ -147,7 +162,7 @@ class FirstCheck:
                 scope = resource.endpoint or self._machine_id(machine)
                 if (scope, resource.id) in self._handled or (effects and effects.may_affect(resource)):
                     left_out.add((machine, resource.id))
-        return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out))
+        return ComparisonRound(task.id, (host,), position, comparable_machines, frozenset(left_out), self._has_begun)
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round] | None:
         """If `task` is the one that stops the hosts that differ, return its rounds. Otherwise return None."""
@@ -186,6 +201,24 @@ class FirstCheck:
                 self._effects[machine_id].add(Effect(task=task.label, resources=changed, marks=marks))
                 self._handled.update((machine_id, resource.id) for resource in step.resources)
             self._handled.update((resource.endpoint, resource.id) for resource in managed if resource.endpoint)
+
+
+def _is_probed(step: Step) -> bool:
+    return bool(step.calls or step.probes or step.transfer or step.guessed or step.follows_other_hosts)
+
+
+def _stop_after_facts(iterator: PlayIterator, stop: Task, hosts: Sequence[str]) -> None:
+    """Make the task `stop` the next of `hosts`. They gather their facts first, which other hosts may need."""
+    routes: dict[str, tuple[int, ...]] = {}  # the indexes of each host's tasks in the new block
+    gathering = stop
+    for host in hosts:
+        after, task = iterator.peek(host)
+        routes[host] = (1,)
+        if task is not None and task.implicit and traits_of(task.resolved_action).gathers_facts:
+            iterator.commit(host, after)
+            gathering = task
+            routes[host] = (0, 1)
+    iterator.insert(Block(tasks=[gathering, stop]), routes)
 
 
 def _machine_ids(plan: Plan) -> Mapping[str, str]:

@@ -63,6 +63,15 @@ class Observation(NamedTuple):
                 lines = ["it has changed since the plan"]
         return [f"{self.resource.id.kind} {self.resource.id.identity}: {line}" for line in lines]
 
+    def is_done_in(self, now: Mapping[str, Any] | None) -> bool:
+        """Whether the planned change has been made already, according to the attributes `now`."""
+        after = self.resource.after
+        if self.resource.change is Change.READ:  # the `creates` or `removes` of a command that was to run
+            return self.step.counts_as_work
+        if not self.resource.changes or now is None or after is None:
+            return self.resource.changes and now == after
+        return all(now.get(name, value) == value for name, value in after.items())
+
     def differences_from(self, current: Resource, *, strict: bool) -> list[str]:
         """Like `differences`, for the resource as the host has just read it by its name."""
         return self.differences(current.before, exact=False, strict=strict) or added_lines(current)
@@ -108,6 +117,14 @@ def planned_contents_of(resource: Resource, planned_at: float) -> Mapping[str, A
         return resource.contents
     writes_whole_tree = f"{resource.id.identity}/" in resource.writes
     return {"since": planned_at} if writes_whole_tree else None
+
+
+def may_follow_other_hosts(step: Step) -> bool:
+    """Whether work on another host may give `step` any other result: it is a read, or has a third-party module.
+
+    A built-in change, such as that of a file, may only turn out to be made already.
+    """
+    return step.follows_other_hosts and (step.answer is not None or traits_of(step.action).is_third_party)
 
 
 def may_write_anywhere(step: Step) -> bool:

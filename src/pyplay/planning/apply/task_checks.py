@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.base.source.shapes import ModuleOptions
     from pyplay.planning.apply.rereads import Reread
+    from pyplay.planning.apply.stopped_hosts import LostReads
     from pyplay.planning.apply.unlisted_removals import RemovalCheck
     from pyplay.planning.apply.unplanned import PlanExemption
     from pyplay.planning.model.approvals import Approvals
@@ -42,6 +43,7 @@ class ApplyOptions:
         allow_unplanned_commands: Let a network device get commands that its plan did not show.
         no_refresh: Skip settled steps that change nothing, instead of checking them on the host again.
         planned_at: When the plan was made, in seconds since the epoch.
+        is_saved: The plan comes from a file, so its machines may have been rebuilt since it was made.
     """
 
     strict: bool = False
@@ -49,6 +51,7 @@ class ApplyOptions:
     allow_unplanned_commands: bool = False
     no_refresh: bool = False
     planned_at: float = 0
+    is_saved: bool = False
 
 
 CAUSED_BY_PLAYBOOK = "the playbook itself has brought this about, and --strict allows only what the plan has shown"
@@ -80,6 +83,7 @@ class TaskChecks:
         tracker: Finds the changed reads on which the task depends. None as long as no read has changed.
         rereads: By loop position, the results that differ from the plan. The items add them.
         removals: Under `strict`, stops the removals that the plan has not listed.
+        lost_reads: Notices if the task reads a variable that a stopped host lacks.
     """
 
     run: TaskRun
@@ -89,6 +93,7 @@ class TaskChecks:
     tracker: ReadTracker | None
     rereads: dict[int, Reread]
     removals: RemovalCheck | None
+    lost_reads: LostReads
 
     def hides_values(self) -> bool:
         """Whether messages about the task must not show values, which may come from a task with `no_log`."""

@@ -1,7 +1,8 @@
 """What an apply does in the ledger: take locks, reject a stale plan, and let a saved plan be applied only once.
 
-A plan is stale if another run has since recorded a resource that it changes, or wanted one that it removes. That is
-checked after the hosts are locked, so no other apply can come between the check and the changes.
+A plan is stale if another run has since recorded a resource that it changes, or wanted one that it removes. It is also
+stale if its playbook has since changed one of its hosts, or if the ledger now has another machine under a host's name.
+That is checked after the hosts are locked, so no other apply can come between the check and the changes.
 
 A second apply of one plan would repeat its actions. So the plan is marked as applied before the first task, and the
 mark is taken back only if nothing can have changed.
@@ -12,6 +13,7 @@ mark is taken back only if nothing can have changed.
 from __future__ import annotations
 
 from contextlib import ExitStack, closing, contextmanager
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from pyplay.base.user import who_am_i
@@ -19,12 +21,13 @@ from pyplay.ledger import machines
 from pyplay.ledger.documents import APPLIED, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.locks import Locks, now, scope_lock
-from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.model import CONTROLLER, Document, Transaction
 from pyplay.ledger.store.trimming import trim
 from pyplay.planning.model.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import tasks_to_load
 from pyplay.planning.record.hosts import hosts_of, resolve_intents
+from pyplay.planning.record.last_changes import LastChanges
 from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_key, locks_of, open_ledger, project_of, stack_of, uses_ledger
@@ -33,7 +36,7 @@ from pyplay.planning.record.unread_trees import UnreadTrees
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable
+    from collections.abc import Generator, Iterable, Iterator
 
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Basis, Plan
@@ -64,9 +67,12 @@ class EarlyLocks(ExitStack):
 class ApplyRecording(Recording):
     """The ledger's record of an apply. Unlike a plain run, an apply holds `locks` and writes intents."""
 
-    def __init__(self, project: Project, ledger: Ledger, stack: str, locks: Locks, basis: Basis | None) -> None:
+    def __init__(
+        self, project: Project, ledger: Ledger, stack: str, locks: Locks, *, basis: Basis | None, changes: LastChanges
+    ) -> None:
         super().__init__(project, ledger, stack, "apply", locks, basis=basis)
         self.locks = locks
+        self.last_changes = changes
         self._fingerprint = ""  # that of the saved plan, once `claim_plan` has marked it
         self.last_reading = LastReading(project, ledger, stack, refreshes=not project.request.no_refresh)
         self.unread_trees = UnreadTrees(ledger, stack)
@@ -121,16 +127,18 @@ def record_apply(
         # ever since, no other apply can have crashed on them.
         if locks is None:
             resolve_intents(project, ledger)
-        _refuse_stale(_why_stale(project, plan, ledger, fingerprint), "nothing was applied")
+        changes = LastChanges(ledger, stack, fingerprint)
+        _refuse_stale(_why_stale(project, plan, ledger, changes, fingerprint), "nothing was applied")
 
         owner = plan.ledger.project if plan.ledger else project_of(project)
         join_stack(project, ledger, stack, owner)
-        recording = ApplyRecording(project, ledger, stack, held_locks, plan.ledger)
+        recording = ApplyRecording(project, ledger, stack, held_locks, basis=plan.ledger, changes=changes)
         steps = (step for _, host in planned_hosts(plan) for step in host.steps)
         recording.begin((step.name for step in steps if step.irreversible or step.may_write), tasks_to_load(plan.debts))
         # Record which resources are still wanted, so that an older plan that removes one of them becomes stale.
         recording.want(dict(planned_hosts(plan)), plan.orphans.unwanted)
         AppliedSteps(ledger, stack).begin(plan)
+        changes.begin(plan, recording.run)
         if plan.ledger is not None:
             recording.expect_machines(plan.ledger)
         if fingerprint:
@@ -154,13 +162,23 @@ def _scopes_to_lock(plan: Plan) -> list[str]:
     return [*hosts, *hosts_by_scope(plan), *pruned]
 
 
-def _why_stale(project: Project, plan: Plan, ledger: Ledger, fingerprint: str) -> Iterable[str]:
+def _why_stale(project: Project, plan: Plan, ledger: Ledger, changes: LastChanges, fingerprint: str) -> Iterable[str]:
     """Return the reasons why `plan` can no longer be applied, if there are any."""
     reasons = list(stale_reasons(plan, ledger, trusts_unchanged=project.request.no_refresh))
-    reasons = reasons or outdated_removals(plan, ledger)
+    reasons = reasons or list(chain(outdated_removals(plan, ledger), changes.stale_reasons(plan)))
+    if fingerprint and plan.ledger is not None:
+        reasons = reasons or list(_replaced_machines(plan.ledger, ledger))
     if fingerprint and (applied := ledger.document(APPLIED, fingerprint).body):
         return ["it was already applied, in run {run} by {who} at {began}".format_map(applied)]
     return reasons
+
+
+def _replaced_machines(basis: Basis, ledger: Ledger) -> Iterator[str]:
+    """Yield a message for each name that the ledger has given to another machine since the plan was made."""
+    recorded = machines.known_machines(ledger)
+    for name, planned in basis.machines.items():
+        if name != CONTROLLER and name not in basis.void and machines.is_other_machine(recorded.get(name), planned):
+            yield f"{name} is no longer the machine that the plan was made for"
 
 
 def _refuse_stale(reasons: Iterable[str], consequence: str) -> None:

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.planning.file.archive import UPGRADE, plan_file_error, read_archive, write_archive
 from pyplay.planning.model.codec import decode, encode
+from pyplay.planning.model.overview import NO_OVERVIEW
 from pyplay.planning.snapshot.view import secret_variables
 from pyplay.remote.module_utils.no_log import MASK
 
@@ -28,7 +29,8 @@ if TYPE_CHECKING:
 def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:
     """Save `proposal` as a plan file. `version` is the version of pyplay. Raises AuthorError."""
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
-    stripped = replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())
+    plan = replace(proposal.plan, overview=NO_OVERVIEW)  # the document has it
+    stripped = replace(proposal, plan=plan, document={}, snapshot=proposal.snapshot.without_passwords())
     files = {
         "document": encode(proposal.document, share_maps=True).encode(),
         "plan": _without_own_secrets(encode(stripped)).encode(),

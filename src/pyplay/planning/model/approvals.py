@@ -56,17 +56,22 @@ class Approvals:
         return [step for step in steps if step.address == address] or steps
 
     def confirm(self, host: str, step: Step) -> None:
-        """Note that the read of `step` gave its planned answer again, when it was repeated before the first task."""
+        """Note that `step` found the same as in the plan, when it was checked before the host's first task."""
         self._confirmed.add((host, id(step)))
+
+    def is_confirmed(self, host: str, step: Step) -> bool:
+        """Whether `confirm` has been called for `step`."""
+        return (host, id(step)) in self._confirmed
 
     def may_be_caused_by_playbook(self, host: str, step: Step) -> bool:
         """Whether a difference at `step` can be put down to an earlier task of this apply, and so is no contradiction.
 
         That needs an earlier task whose effects the plan could not predict, such as a command that counts as no
-        change. And what the step has found must have been unchanged when the apply began. For resources, the check
-        before the first task has made sure of that. For a module's answer, `confirm` must have been called.
+        change, or work on another host. And what the step has found must have been unchanged when the apply began. For
+        the resources of a `guessed` step, the check before the first task has made sure of that. Otherwise `confirm`
+        must have been called.
         """
-        return step.guessed and (not step.rests_on_answer or (host, id(step)) in self._confirmed)
+        return (step.guessed and not step.rests_on_answer) or self.is_confirmed(host, step)
 
     def awaits(self, host: str, attempt: Attempt | None) -> bool:
         """Whether the plan has an undecided step in the retried block of `attempt`, so that its reads may change."""

@@ -19,6 +19,7 @@ from pyplay.base.dataclass import dataclass
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import CONTROLLER as CONTROLLER  # noqa: PLC0414  # re-exported for `Step.scope`
 from pyplay.ledger.resources.model import Change
+from pyplay.planning.model.overview import NO_OVERVIEW, Overview
 from pyplay.planning.model.removals import Orphans
 
 if TYPE_CHECKING:
@@ -84,6 +85,7 @@ class Step:
         place: The task's file, line and column.
         action: The full name of the task's module.
         scope: The machine on which the step runs: a delegate or `CONTROLLER`. Empty for the host itself.
+        delegate: In a plan, the inventory name of the delegate, or "". Unlike `scope`, it is set for a local one too.
         arguments: The rendered arguments, with `values.Pending` for unknown values. None if all are unknown.
         shown_arguments: If `arguments` is None, those that can be rendered one by one, and the others as written.
         shown_keywords: For an action or an undecided step, its `become_user` and a command's `environment`, if set.
@@ -106,12 +108,15 @@ class Step:
         decided_by: A task whose result would decide this step, if the plan were allowed to run that task.
         answer: A result that the apply reuses instead of running the step again.
         diffs: The changes to file contents, in the format of a result's `diff`.
+        partial_text: The text of a file whose content is only partly known, with placeholders (see `values`).
         transfer: What `synchronize` sends and deletes.
         harmless: The step counts as no change, whether or not it runs. Examples are an undecided `stat`, and a command
             with `changed_when: false`.
         may_write: The step reports no change, but may make one, as a command with `changed_when: false` does.
         guessed: An earlier step on its machine counts as no change, but the plan has not run it. This step was
             predicted as if the earlier one wrote nothing. The apply does not rely on that assumption.
+        follows_other_hosts: The plan has earlier work on another machine, which may affect what the step has found.
+            For example, a restart moves a cluster's leader, or a new database is replicated.
         ran: The plan has run the step for real, since it only reads.
         irreversible: No undo takes back what the step changes, as with a command.
         private: The task has `no_log`.
@@ -147,6 +152,7 @@ class Step:
     place: str = ""
     action: str = ""
     scope: str = ""
+    delegate: str = ""
 
     # Its arguments, and the calls that were made with them.
     arguments: ModuleOptions | None = None
@@ -173,10 +179,12 @@ class Step:
     decided_by: str = ""
     answer: ResultView | None = None
     diffs: tuple[Mapping[str, Any], ...] = ()
+    partial_text: str = ""
     transfer: Transfer | None = None
     harmless: bool = False
     may_write: bool = False
     guessed: bool = False
+    follows_other_hosts: bool = False
     ran: bool = False
     irreversible: bool = False
 
@@ -305,11 +313,17 @@ class HostStatus(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HostPlan:
-    """The steps of one host in order, and the addresses of the plays that it went through."""
+    """The steps of one host in order, and the addresses of the plays that it went through.
+
+    `facts` names the facts that its tasks return, and `variables` counts how often they set each other variable. If
+    the apply stops the host early, it tells from them what other hosts can no longer read (see `apply.stopped_hosts`).
+    """
 
     steps: tuple[Step, ...] = ()
     plays: tuple[str, ...] = ()
     status: HostStatus = HostStatus.PLANNED
+    facts: frozenset[str] = frozenset()
+    variables: Mapping[str, int] = field(default_factory=dict[str, int])
 
 
 @dataclass(frozen=True, slots=True)
@@ -368,6 +382,7 @@ class Plan:
         locations: The inventory names that share their SSH address with another, each with a digest of that address.
         destroys: Whether the plan is that of `destroy`. It then has no hosts, and `orphans` holds its removals.
         unreached: The hosts that had plays left when the failure of other hosts ended the planning.
+        overview: What the plan's document says about the run as a whole. It is empty in a plan from a file.
     """
 
     hosts: Mapping[str, HostPlan]
@@ -380,6 +395,7 @@ class Plan:
     locations: Mapping[str, str] = field(default_factory=dict[str, str])
     destroys: bool = False
     unreached: tuple[str, ...] = ()
+    overview: Overview = NO_OVERVIEW
 
     @property
     def is_complete(self) -> bool:

@@ -23,6 +23,8 @@ if TYPE_CHECKING:
 
 TEMPORARY_PATH = "(temporary path)"
 """How a plan displays the path that `tempfile` will return."""
+PLAY_HOSTS = frozenset({"ansible_play_batch", "ansible_play_hosts", "play_hosts"})
+"""The variables that list the hosts which still take part in a play."""
 PATH_IN_COMMAND = re.compile(r"""(?<![^\s='"<])/[\w.][^\s'"|;&<>,]*""")
 """Finds the absolute paths in a command line."""
 

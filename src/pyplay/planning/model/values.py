@@ -1,19 +1,24 @@
 """Values in the form that a plan stores: plain data, with `Pending` for values that only the apply will know.
 
 An apply checks a task's arguments against the planned ones. If the plan has `{dest: /etc/motd, content: Pending}`, any
-content agrees with it, but no other `dest`. Both sides go through `to_stored` first, so that a tuple equals a list, and
-a date its text. That loses types on purpose; `codec` is what keeps them.
+content with the known parts of that text agrees with it, but no other `dest`. Both sides go through `to_stored` first,
+so that a tuple equals a list, and a date its text. That loses types on purpose; `codec` is what keeps them.
 """
 
 from __future__ import annotations
 
 import datetime as dt
+import re
 from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
-from pyplay.language.templating.unknowns.value import Unknown
+from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown
+from pyplay.planning.model.traits import TEMPORARY_PATH
 from pyplay.tasks.contract.value_types import JSON_SCALARS
+
+# The placeholder of a whole `{% if %}` has a line of its own, although the block may turn out to be empty.
+_PLACEHOLDER = re.compile(rf"{re.escape(AFTER_APPLY)}(?:\r?\n|\r)?|{re.escape(TEMPORARY_PATH)}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,10 +60,30 @@ def is_known(value: object) -> bool:
     return not isinstance(value, Pending)
 
 
+def may_become(partial_text: str, text: str) -> bool:
+    """Whether `partial_text` equals `text` for some values of its placeholders. Final newlines are ignored."""
+    first, *others = _PLACEHOLDER.split(partial_text.rstrip("\r\n"))
+    if not others:
+        return text.rstrip("\r\n") == first
+    if not text.startswith(first):
+        return False
+    *middle, last = others
+    position = len(first)
+    for known_text in middle:
+        position = text.find(known_text, position)
+        if position < 0:
+            return False
+        position += len(known_text)
+    return text[position:].rstrip("\r\n").endswith(last)
+
+
 def agrees(planned: object, actual: object) -> bool:
-    """Whether `actual` matches `planned`. A `Pending` matches any value, and also a value removed by `omit`."""
+    """Whether `actual` matches `planned`.
+
+    A `Pending` matches a text that has its known parts, any other value, and also a value removed by `omit`.
+    """
     if isinstance(planned, Pending):
-        return True
+        return not isinstance(actual, str) or may_become(planned.text, actual)
     if is_map(planned) and is_map(actual):
         return not differences(planned, actual)
     if is_list(planned) and is_list(actual):

@@ -1,8 +1,11 @@
 """Assemble a plan from the steps that the workers report.
 
-Two things can be done only here, where the steps of all hosts meet. Equal steps become one object, which keeps the plan
-of a large fleet small. And if several hosts change the same resource, as on a shared delegate, their steps are marked
-as unsettled: each was predicted as if it came first.
+Three things can be done only here, where the steps of all hosts meet:
+
+- Equal steps become one object, which keeps the plan of a large fleet small.
+- If several hosts change the same resource, as on a shared delegate, their steps are marked as unsettled. Each was
+  predicted as if it came first.
+- The steps that work on another machine may affect are marked with `follows_other_hosts`.
 """
 
 from __future__ import annotations
@@ -11,13 +14,16 @@ from collections import Counter, defaultdict, deque
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.planning.model.set_variables import SetVariables, add_set_variables
 from pyplay.planning.model.steps import Expectation, HostPlan, HostStatus, Plan, Step, Verdict
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from pyplay.ledger.resources.model import ResourceId
+    from pyplay.tasks.contract.messages import TaskResult
 
 _MAX_VARIANTS = 8  # how many variants of one step are kept for deduplication
 
@@ -40,6 +46,8 @@ class PlanBuilder:
         self._unreached: tuple[str, ...] = ()
         self._undecided: dict[str, str] = {}
         self._unknown_variables: defaultdict[str, set[str]] = defaultdict(set)
+        self._variables: defaultdict[str, SetVariables] = defaultdict(SetVariables)  # by host
+        self._first_work: dict[str, tuple[str, str]] = {}  # for the first two machines with work, the host and address
         # By task address and loop position, the latest distinct steps.
         self._variants: defaultdict[tuple[str, int], deque[Step]] = defaultdict(lambda: deque(maxlen=_MAX_VARIANTS))
 
@@ -60,15 +68,36 @@ class PlanBuilder:
                 if address in plays:
                     plays.remove(address)
 
-    def add(self, host: str, step: Step) -> None:
-        """Add the next step of `host`."""
+    def add(self, host: str, step: Step, *, is_used: bool = False) -> None:
+        """Add the next step of `host`. `is_used` means that its task registers its result."""
+        machine = step.scope or host
+        if len(self._first_work) < 2 and machine not in self._first_work and _may_affect_others(step):
+            self._add_first_work(machine, host, step)
+        if any(other != machine for other in self._first_work):
+            step = _after_other_hosts(step, is_used=is_used)
+        self._steps[host].append(self._shared(step))
+
+    def _add_first_work(self, machine: str, host: str, step: Step) -> None:
+        for other_host, address in self._first_work.values():
+            if address == step.address:  # both hosts run this task, so either may come first in the apply
+                self._steps[other_host] = [
+                    self._shared(_after_other_hosts(each, is_used=False)) if each.address == address else each
+                    for each in self._steps[other_host]
+                ]
+        self._first_work[machine] = host, step.address
+
+    def _shared(self, step: Step) -> Step:
+        """Return an equal step that another host already has, or else `step`."""
         variants = self._variants[step.address, step.item]
         for variant in variants:
             if variant.arguments == step.arguments and variant == step:
-                self._steps[host].append(variant)
-                return
+                return variant
         variants.appendleft(step)
-        self._steps[host].append(step)
+        return step
+
+    def add_variables(self, result: TaskResult) -> None:
+        """Record the facts and variables that `result` sets."""
+        add_set_variables(self._variables, result)
 
     def add_unknown_variable(self, address: str, name: str) -> None:
         """Record that the task at `address` sets the variable `name` to a value that is not fully known."""
@@ -89,12 +118,21 @@ class PlanBuilder:
         aliases = {name: location for name, location in locations.items() if name_counts[location] > 1}
         contested = self._contested_tasks(aliases)
         hosts: dict[str, HostPlan] = {}
+        fact_names: dict[frozenset[str], frozenset[str]] = {}  # hosts of one kind share one set
         for host, steps in self._steps.items():
             marked = [
                 _mark_unsettled(step) if (host, step.scope, step.address) in contested else step for step in steps
             ]
             status = self._statuses.get(host, HostStatus.PLANNED)
-            hosts[host] = HostPlan(steps=tuple(marked), plays=tuple(self._plays[host]), status=status)
+            variables = self._variables[host]
+            facts = frozenset(variables.facts)
+            hosts[host] = HostPlan(
+                steps=tuple(marked),
+                plays=tuple(self._plays[host]),
+                status=status,
+                facts=fact_names.setdefault(facts, facts),
+                variables=dict(variables.counts),
+            )
         unknown = {address: tuple(sorted(names)) for address, names in self._unknown_variables.items()}
         return Plan(
             hosts=hosts,
@@ -134,6 +172,23 @@ class PlanBuilder:
             if len(users[target]) > 1:
                 contested.update((host, scope, target.address) for host, scope in users[target])
         return contested
+
+
+def _may_affect_others(step: Step) -> bool:
+    return (step.counts_as_work or step.may_write) and not step.is_expected_idle
+
+
+def _after_other_hosts(step: Step, *, is_used: bool) -> Step:
+    """Return `step`, marked if it is a read whose result `is_used`, a change, or the call of a third-party module.
+
+    Other steps describe only their own machine, or are not compared with the plan anyway.
+    """
+    if not step.settled or step.verdict is Verdict.FAILURE:
+        return step
+    is_used_read = is_used and step.answer is not None
+    if is_used_read or traits_of(step.action).is_third_party or (step.counts_as_work and step.calls):
+        return replace(step, follows_other_hosts=True)
+    return step
 
 
 def _subjects_of(step: Step) -> list[ResourceId | str]:

@@ -87,7 +87,8 @@ class ItemDraft:
         self.probe.machine()  # the forecast log must know the location of every machine that has a step
         ran = self.probe.is_read_only_run and not self.recorder.is_check_mode
         guessed = bool(self.probe.forecast.task_with_mark(UNSEEN))
-        return self.recorder.step(verdict, guessed=guessed, ran=ran, **fields)
+        delegate = str.__str__(self.item.target) if self.item.target != self.item.host else ""
+        return self.recorder.step(verdict, guessed=guessed, ran=ran, delegate=delegate, **fields)
 
     def is_harmless(self, args: ModuleOptions) -> bool:
         """Whether running the task counts as no change, as for a command with `changed_when: false`."""

@@ -19,23 +19,28 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source import inputs
 from pyplay.language.playbook.addresses import SEPARATOR, spellings, stable_address
 from pyplay.ledger.drift import contents_by_stack
+from pyplay.ledger.location import path_in_project
 from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.ledger.resources.declarations import own_declarations
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.edit.editing import matches
 from pyplay.planning.git import git_of
 from pyplay.planning.model.basis import compare_with_ledger
+from pyplay.planning.model.overview import Overview
 from pyplay.planning.model.read_only_tasks import declaration_warnings
 from pyplay.planning.model.reports import key_of
 from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.predict.builder import PlanBuilder
+from pyplay.planning.predict.changed_actions import ChangedActions
 from pyplay.planning.predict.forecast_log import ForecastLog
 from pyplay.planning.predict.lookups import planned_in_scheduler
 from pyplay.planning.predict.modes import plan_mode
 from pyplay.planning.predict.planner import Planner
 from pyplay.planning.predict.standing import StandingSteps, without_standing
+from pyplay.planning.record.applied_actions import AppliedActions
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import ended_units, loads_among
 from pyplay.planning.record.hosts import resolve_intents, review_machines
@@ -44,6 +49,7 @@ from pyplay.planning.record.ledger_view import LedgerView
 from pyplay.planning.record.opening import check_stack, is_new_workspace, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.planning.record.pending_handlers import PendingNotifications, all_owed
 from pyplay.planning.record.protection import check_tasks, refuse
+from pyplay.planning.record.rollouts import latest_rollouts
 from pyplay.planning.record.sources import sources_of
 from pyplay.planning.remove.orphans.trace import Trace
 from pyplay.planning.remove.prune_plan import check_options, with_removals
@@ -63,6 +69,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.resources.model import Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.model.steps import Call, Step
+    from pyplay.planning.predict.guards import Guards
     from pyplay.run.console import Console
     from pyplay.run.project import Project
     from pyplay.scheduler.run import LoadedPlaybook
@@ -118,7 +125,29 @@ def _run_planning(
             project.warn(warning)
         if exit_code:  # a failure may have ended the run early
             builder.set_unreached(planner.unreached_hosts([play for _, plays in playbooks for play in plays]))
-        return builder.build(journal.locations())
+        rollouts = planner.rollouts
+        overview = Overview(
+            plays=tuple(rollouts.plays.values()), restarts=rollouts.restarts, unread_sources=unread_sources(project)
+        )
+        return replace(builder.build(journal.locations()), overview=overview)
+
+
+def unread_sources(project: Project) -> tuple[str, ...]:
+    """Return the inventory sources that could not be read. The default source may be absent."""
+    unread = (source for source, is_read in project.inventory.parsed.items() if not is_read)
+    return tuple(path_in_project(each) for each in unread if project.request.inventory or inputs.exists(each))
+
+
+def _compared_with_last_apply(project: Project, ledger: Ledger, stack: str, plan: Plan, guards: Guards) -> Overview:
+    """Return the overview of `plan`, with the differences from the last apply in rollouts and actions."""
+    previous = {rollout.play: rollout for rollout in latest_rollouts(ledger, stack)}
+    mask = project.secrets.mask
+    plays = tuple(play._replace(previous=previous.get(mask(play.rollout.play))) for play in plan.overview.plays)
+    actions = ChangedActions(project, plan, guards, AppliedActions(ledger, stack, mask))
+    moved = actions.moved()
+    return replace(
+        plan.overview, plays=plays, moved_actions=tuple(moved), dropped_actions=tuple(actions.dropped(moved))
+    )
 
 
 def describe(project: Project, plan: Plan, *, brief: bool = False) -> dict[str, Any]:
@@ -134,7 +163,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
 
     The ledger adds:
 
-    - the cause of each change, and which actions are just as in the last apply;
+    - the cause of each change, and how the rollouts and actions differ from the last apply;
     - the replacements and the orphans;
     - the versions of the ledger's entries, which the apply checks to detect a stale plan.
     """
@@ -163,7 +192,7 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         # the plan is `only_shown`, that is, neither saved nor applied.
         tracker.ledger_view.signs_steps = not (request.only_shown and applied.is_empty)
         owing = {host for host in owed if owed[host]} | {host for host in debts if debts[host]}
-        standing = StandingSteps(applied, owing) if tracker.ledger_view.signs_steps else None
+        standing = StandingSteps(applied, owing)
         plan = _run_planning(
             project, console, playbooks, tracker, owed, trace=trace if has_entries else None, standing=standing
         )
@@ -177,7 +206,8 @@ def _plan_with_ledger(project: Project, console: Console, playbooks: Sequence[Lo
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
         # The scopes whose entries may describe another machine. `--prune` removes nothing from them.
         void = tuple(sorted(replaced | review_machines(project, recorded, contacted)))
-        plan = without_standing(plan, void)
+        plan = without_standing(plan, applied.rebuilt_hosts(contacted).union(void))
+        plan = replace(plan, overview=_compared_with_last_apply(project, ledger, stack, plan, standing.guards))
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
         OtherStacks(plan, ledger, stack, project.warn).warn_of_conflicts()
         plan = with_secret_diffs_marked(plan, project.secret_files, ledger)

@@ -23,6 +23,7 @@ from pyplay.language.playbook.addresses import SEPARATOR
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.planning.model.steps import CONTROLLER, WHOLE_TASK, Expectation, HostStatus, Step, Verdict
+from pyplay.planning.predict.planned_rollouts import PlannedRollouts
 from pyplay.planning.record.attachments import steps_of
 from pyplay.run.resume.journal import names_set_by
 from pyplay.scheduler.context import Observer
@@ -56,6 +57,7 @@ class Planner(Observer):
         self._builder = builder
         self._trace = trace
         self._standing = standing
+        self.rollouts = PlannedRollouts()
 
         # What the tasks so far mean for later ones.
         self._uncertainties = Uncertainties()  # of the current play
@@ -83,6 +85,7 @@ class Planner(Observer):
         """Record that the plan has reached the hosts of `batch`."""
         self._batch = cast("Batch", batch)
         self._waiting.difference_update(self._batch.hosts)
+        self.rollouts.add_batch(self._batch)
         if self._trace is not None:
             self._trace.add_batch(self._batch)
 
@@ -208,8 +211,11 @@ class Planner(Observer):
         steps = self._standing.steps_of(task, result) if self._standing else steps_of(result)
         if task.repeat is not None and result.private:  # only the scheduler knows that it has read a hidden value
             steps = [replace(step, private=True) for step in steps]
+        self.rollouts.add_steps(task, host, steps)
+        self._builder.add_variables(result)
         for step in steps:
-            self._builder.add(host, _with_titles(step, self._titles[host]) if host in self._titles else step)
+            titled = _with_titles(step, self._titles[host]) if host in self._titles else step
+            self._builder.add(host, titled, is_used=bool(task.register))
             if step.verdict is Verdict.ACTION and (step.scope or host) == CONTROLLER:
                 self._local_action = self._local_action or step.name
         new_variables = result.store.get("set_facts", {}).get(host, {})

@@ -26,6 +26,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.unknowns.environment import FileText
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.planning.calls.examine import Finding, Terms, examine
@@ -106,6 +107,12 @@ class ItemProbe:
         self.expected_work = InTurn()
         # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
         self._own_forecast = Forecast()
+
+    @property
+    def partial_text(self) -> str:
+        """The text of a template whose output is partly known, unless an earlier task may rewrite the template."""
+        is_known_in_part = isinstance(self.unknown_content, FileText) and self.unknown_source() is None
+        return cast("FileText", self.unknown_content).text if is_known_in_part else ""
 
     @property
     def forecast(self) -> Forecast:

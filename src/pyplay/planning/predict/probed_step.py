@@ -67,6 +67,8 @@ def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, judgem
     step = draft.new_step(
         verdict, settled=not reason, reason=reason, harmless=harmless, diffs=diffs, transfer=draft.probe.transfer
     )
+    if draft.probe.partial_text and not draft.recorder.only_shown:
+        step = replace(step, partial_text=draft.probe.partial_text)
     # A file that looks right now must still be written, if an earlier task removes its directory.
     gone = recreated(step.resources, draft.probe.forecast) if cause else ()
     if gone:

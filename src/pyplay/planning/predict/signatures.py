@@ -120,6 +120,8 @@ def _task_inputs(item: ItemRun, step: Step | None, variables: _NamedVariables) -
         variables.add_conditions(conditions, without=task.register)  # these read the item's own result
 
     unrendered: list[Any] = [getattr(task, keyword) for keyword in _KEYWORDS]
+    if task.throttle is not None:
+        unrendered.append(task.throttle)
     if item.arguments is None or unknown_in(item.arguments) is not None:
         unrendered += [task.args, task.module_defaults]
     if is_uncertain and task.delegate_to is not None:

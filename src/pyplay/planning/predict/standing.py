@@ -6,6 +6,9 @@ successful apply has left in the ledger.
 
 A step is also new if it follows from a new one. The restart after a changed file is listed, although the last apply
 has restarted that service, too. So this module follows variables, notifications and includes from step to step.
+
+Only a routine action can be standing: one that runs on a converged host. If the host's state guards it (see `guards`),
+one run is no evidence of that. A cluster's bootstrap has also run in the last apply, if that was the first.
 """
 
 from __future__ import annotations
@@ -18,6 +21,7 @@ from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.planning.model.steps import Expectation, Verdict
+from pyplay.planning.predict.guards import Guard, Guards
 from pyplay.planning.record.attachments import steps_of
 from pyplay.run.resume.journal import names_set_by
 
@@ -60,19 +64,22 @@ class StandingSteps:
     def __init__(self, applied: AppliedSteps, owing: Collection[str]) -> None:
         self._applied = applied
         self._owing = owing
+        self.guards = Guards(owing)
         self._hosts: defaultdict[str, _Host] = defaultdict(_Host)
         self._shared: dict[str, _Origin] = {}  # the variables that a task sets for other hosts, as with `run_once`
 
     def steps_of(self, task: Task, result: TaskResult) -> list[Step]:
         """Return the steps of `result` with their signatures, and with the standing ones marked."""
         host = self._hosts[result.host]
+        guard = self.guards.guard_of(task, result)
         signatures = result.attachments.signatures if result.attachments else ()
         by_item = {signature.item: self._with_dependencies(task, host, signature) for signature in signatures}
         candidates = {signature.item for signature in signatures if signature.may_stand}
         steps = [
-            self._marked(result.host, step, by_item[step.item]) if step.item in candidates else step
+            self._marked(result.host, step, by_item[step.item], guard) if step.item in candidates else step
             for step in steps_of(result)
         ]
+        self.guards.add(task, result, guard, steps)
 
         is_new = any(step.is_new for step in steps) or any(each.is_new for each in by_item.values())
         host.has_new_step = host.has_new_step or any(step.is_new for step in steps)
@@ -110,11 +117,21 @@ class StandingSteps:
         tables = host.variables, self._shared
         return [table[name] for name in sorted(names) for table in tables if name in table]
 
-    def _marked(self, host: str, step: Step, origin: _Origin) -> Step:
+    def _marked(self, host: str, step: Step, origin: _Origin, guard: Guard) -> Step:
         if step.verdict is Verdict.FAILURE:  # its `failed_when` holds, for example
             return step
         step = replace(step, signature=origin.digest)
-        return replace(step, standing=not origin.is_new and self._is_as_before(host, step))
+        is_standing = not origin.is_new and self._is_as_before(host, step) and self._is_routine(host, step, guard)
+        return replace(step, standing=is_standing)
+
+    def _is_routine(self, host: str, step: Step, guard: Guard) -> bool:
+        """Whether nothing says that `step` runs only because its host has not converged."""
+        if not guard.reads_state or step.is_expected_idle:
+            return True
+        if guard.follows_change:
+            return False
+        is_expected_to_run = step.verdict is Verdict.ACTION or step.expected is Expectation.RUNS
+        return not is_expected_to_run or self._applied.was_repeated(host, step)
 
     def _is_as_before(self, name: str, step: Step) -> bool:
         """Whether the last apply has run `step` in the same order, or has skipped it and nothing says it runs now."""
@@ -136,11 +153,12 @@ def _digest(parts: Sequence[object]) -> str:
 
 
 def without_standing(plan: Plan, machines: Collection[str]) -> Plan:
-    """Return `plan` without standing steps on `machines`, which are not those that the last apply has reached."""
+    """Return `plan` without standing steps on or for `machines`, which are new since the last apply."""
     if not machines:
         return plan
     hosts = dict(plan.hosts)
     for name, host in plan.hosts.items():
-        steps = (replace(step, standing=False) if (step.scope or name) in machines else step for step in host.steps)
+        is_rebuilt = name in machines
+        steps = (replace(step, standing=False) if is_rebuilt or step.scope in machines else step for step in host.steps)
         hosts[name] = replace(host, steps=tuple(steps))
     return replace(plan, hosts=hosts)

@@ -22,6 +22,7 @@ from pyplay.planning.record.opening import stack_of
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+    from pyplay.language.inventory.model import Inventory
     from pyplay.ledger.store.sql import Ledger
     from pyplay.run.project import Project
 
@@ -37,15 +38,18 @@ def resolve_intents(project: Project, ledger: Ledger, hosts: Collection[str] | N
         recover(project, ledger, hosts_of(project) if hosts is None else hosts, stack)
 
 
-def hosts_of(project: Project) -> set[str]:
-    """Return the hosts of the project's plays, as far as they are known before the run."""
+def hosts_of(project: Project, inventory: Inventory | None = None) -> set[str]:
+    """Return the hosts of the project's plays, as far as they are known before the run.
+
+    They are selected from `inventory`, which is the project's by default.
+    """
     hosts: set[str] = set()
     for play in project.loader.plays.values():
         with suppress(AuthorError):  # the run reports the error
             rendered = project.render(_as_list(play.hosts), {**play.vars, **project.extra_vars})
             # An element such as "{{ web_servers }}" may itself render to a list.
             patterns = [str(pattern) for element in _as_list(rendered) for pattern in _as_list(element)]
-            names = select_names(project.inventory, patterns, limit=project.options.limit)
+            names = select_names(inventory or project.inventory, patterns, limit=project.options.limit)
             hosts.update(map(str.__str__, names))  # as plain strings, without their origin in the YAML
     return hosts
 

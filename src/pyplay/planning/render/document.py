@@ -18,13 +18,15 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import SEPARATOR
+from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
 from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.planning.model.reversibility import is_saved, why_irreversible
 from pyplay.planning.model.steps import HostPlan, HostStatus, Plan, Step, Verdict
+from pyplay.planning.model.values import may_become
 from pyplay.planning.render.arguments import ShownArguments
+from pyplay.planning.render.overview import overview_document
 from pyplay.planning.render.removals_document import orphans_document, owed_document, removal_document
 from pyplay.planning.render.secret_diffs import file_names
 from pyplay.report.old_text import Writer
@@ -53,12 +55,13 @@ def document_of(
     groups = _host_groups(plan, hide, _diff_texts(plan, hide, diff_text, files), files, brief=brief)
     return {
         "format_version": FORMAT_VERSION,
-        "complete": plan.is_complete,
+        "complete": plan.is_complete and not plan.overview.unread_sources,
         **_if_set(destroy=plan.destroys, hides_old_text=files.has_hidden),
         "has_work": plan.has_work,
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
         **_if_set(unreached=hide(list(plan.unreached)), owed=hide(owed_document(plan.debts))),
+        **_if_set(**hide(overview_document(plan.overview))),
         "orphans": orphans_document(plan.orphans, hide, diff_text),
         "groups": groups,
     }
@@ -87,6 +90,8 @@ def _host_groups(
         for step in listed:
             if id(step) not in json_by_step:
                 as_json = _step(step, hide, diffs.get(id(step), ""), files, has_ledger=plan.ledger is not None)
+                if step.counts_as_work and (concurrency := plan.overview.restarts.get(stable_address(step.address))):
+                    as_json["concurrency"] = concurrency._asdict()
                 json_by_step[id(step)] = as_json
                 number_by_step[id(step)] = number_by_json.setdefault(repr(as_json), len(number_by_json))
         step_numbers = [number_by_step[id(step)] for step in listed]
@@ -346,7 +351,7 @@ def without_unknown_deletions(diff: Mapping[str, Any]) -> Mapping[str, Any]:
     after = diff.get("after")
     if not (before and isinstance(before, str) and isinstance(after, str) and AFTER_APPLY in after):
         return diff
-    if _may_become(after, before):  # the file may stay exactly as it is, so the diff is empty
+    if may_become(after, before):  # the file may stay exactly as it is, so the diff is empty
         return {**diff, "before": after}
     old = before.splitlines(keepends=True)
     new = after.splitlines(keepends=True)
@@ -368,17 +373,3 @@ def _old_lines_to_show(old: list[str], new: list[str]) -> list[str]:
     old_text = "".join(old)
     unchanged = [line for line in unknown if line.partition(AFTER_APPLY)[0] in old_text]
     return [*replaced, *unchanged]
-
-
-def _may_become(template: str, text: str) -> bool:
-    """Whether `template` equals `text` for some values of its placeholders."""
-    first, *middle, last = template.removesuffix("\n").split(AFTER_APPLY)
-    if not text.startswith(first):
-        return False
-    position = len(first)
-    for known_text in middle:
-        position = text.find(known_text, position)
-        if position < 0:
-            return False
-        position += len(known_text)
-    return text.removesuffix("\n")[position:].endswith(last)

@@ -35,6 +35,7 @@ from pyplay.planning.render.document import NO_WAY_BACK
 from pyplay.planning.render.file_edits import joined_edits
 from pyplay.planning.render.folding import folded
 from pyplay.planning.render.lines import INDENT, Kind, Line, detail, diff_lines, remark, title
+from pyplay.planning.render.overview import concurrency_text
 from pyplay.planning.render.quiet_steps import counted_at_causes, is_expected_handler, previewed_resources
 from pyplay.planning.render.removals_text import removal_lines
 from pyplay.planning.render.resource_text import described, format_loss, format_value
@@ -356,6 +357,8 @@ def _task_label(step: JsonObject) -> str:
         label += f", item {step['item']}"
     if step["scope"]:
         label += f", on {step['scope']}"
+    if "concurrency" in step:
+        label += f"; {concurrency_text(step['concurrency'])}"
     return label
 
 

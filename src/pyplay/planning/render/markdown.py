@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from pyplay.base.dataclass import replace
 from pyplay.planning.render import drift_text, plan_text
 from pyplay.planning.render.lines import INDENT
+from pyplay.planning.render.overview import overview_lines
 from pyplay.planning.render.sections import ARROW
 
 if TYPE_CHECKING:
@@ -33,7 +34,11 @@ _BLOCK_OVERHEAD = 200  # bytes for a block's tags and its remark about omitted l
 
 def write_plan(document: JsonObject, output: Output) -> None:
     """Write the document of a plan."""
-    _write(output, lambda plain: plan_text.PlanText(plain).write_paragraphs(document), "`pyplay show` or `pyplay plan`")
+
+    def write_as_text(plain: Output) -> list[str]:
+        return [*overview_lines(document, plain), *plan_text.PlanText(plain).write_paragraphs(document)]
+
+    _write(output, write_as_text, "`pyplay show` or `pyplay plan`")
 
 
 def write_drift(document: JsonObject, output: Output) -> None:

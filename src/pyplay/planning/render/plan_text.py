@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from pyplay.planning.render.entries import SIGNS, Paragraphs
 from pyplay.planning.render.lines import INDENT
 from pyplay.planning.render.merging import HostLines
+from pyplay.planning.render.overview import overview_lines
 from pyplay.planning.render.quiet_steps import shown_totals, step_totals
 from pyplay.planning.render.removals_text import cause_lines, owed_lines, totals_text, write_removals
 from pyplay.planning.render.sections import Sections
@@ -44,11 +45,13 @@ class PlanText:
 
     def write(self, document: JsonObject) -> None:
         """Write the plan: each change once, under its hosts, and then the totals."""
+        if overview := overview_lines(document, self._output):
+            self._output.line("\n".join(overview) + "\n")
         for line in self.write_paragraphs(document):
             self._output.line(line)
 
     def write_paragraphs(self, document: JsonObject) -> list[str]:
-        """Write the plan without the lines that sum it up, and return those."""
+        """Write the plan without its overview and the lines that sum it up, and return the latter."""
         orphans = {**document["orphans"], "host_groups": document.get("host_groups", {})}
         heading = "" if document.get("destroy") else "Orphans on "
         write_removals(self._output, orphans, heading, is_probed=orphans["prunes"])
@@ -111,6 +114,14 @@ def has_planned_hosts(document: JsonObject) -> bool:
 
 def summary(document: JsonObject) -> str:
     """Return the last line of a plan."""
+    if unread := document.get("unread_sources"):
+        return (
+            f"Incomplete plan: {pluralize(len(unread), 'inventory source')} could not be read. {_totals_line(document)}"
+        )
+    return _totals_line(document)
+
+
+def _totals_line(document: JsonObject) -> str:
     if document.get("destroy"):
         return f"Destroy: {totals_text(document['orphans']) or 'nothing to do'}."
     totals = shown_totals(document)

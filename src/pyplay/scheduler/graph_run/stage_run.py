@@ -15,6 +15,8 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.footprints import database_of
+from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.build import Draft, build
 from pyplay.scheduler.graph.preview import Preview
 from pyplay.scheduler.graph.slots import PER_HOST, HostBarriers, Job, SlotRequest, Slots
@@ -27,7 +29,7 @@ from pyplay.tasks.contract.executor import Notice, Progress, WorkerLost
 from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.language.playbook.model import Task
     from pyplay.scheduler.graph.analysis import Analysis, HostGroup
@@ -82,6 +84,8 @@ class StageRun:
         self._tasks = {number: node.task for number, node in enumerate(nodes) if node.task is not None}
         self._names: dict[Task, str] = {}  # each task's name, as rendered when the task began
         self._running: dict[tuple[str, int], Job] = {}
+        self._units = analysis.items
+        self._sent: defaultdict[Task, set[str]] = defaultdict(set)  # the hosts to which each task was sent
 
     def run(self) -> None:
         """Run tasks until every node has a result on every host."""
@@ -140,8 +144,9 @@ class StageRun:
         rounds: defaultdict[Task, list[str]] = defaultdict(list)
         for job in self._slots.start():
             host, task = self._hosts[job.host], self._tasks[job.node]
-            if host.name in self._batch.live:
+            if host.name in self._batch.live and self._may_start(host.name, task):
                 self._running[host.name, task.id] = job
+                self._sent[task].add(host.name)
                 rounds[task].append(host.name)
             else:  # the host was halted or has become unreachable
                 self._slots.release(job)
@@ -154,6 +159,15 @@ class StageRun:
             plain = Round(task.id, tuple(hosts), context.recorder.position)
             for work in context.observer.rounds(self._batch.iterator, task, [plain]):
                 context.pool.dispatch(work)
+
+    def _may_start(self, host: str, task: Task) -> bool:
+        """Whether `host` may start `task`. A halted host only runs the `always` sections of blocks that it began."""
+        if host not in self._context.failed_hosts.halted:
+            return True
+        for block in _blocks_of(self._units):
+            if task in tasks_of(block.always) and any(host in self._sent[each] for each in tasks_of(block.tasks)):
+                return True
+        return host not in self.failed  # the whole stage is in an `always` section
 
     def _announce(self, task: Task, host: str) -> None:
         if task not in self._names:
@@ -217,10 +231,18 @@ class StageRun:
         failed = (result.failed or result.unreachable) and not result.ignored
         if failed and result.unreachable:
             self.lost.setdefault(host.name, task)
-        elif failed and task not in self._rescued:
+        elif failed and (result.halts or task not in self._rescued):
             self.failed.setdefault(host.name, self._names[task])
         self._mark_done(task)
         return host.walk.end(node, failed=failed)
+
+
+def _blocks_of(items: Iterable[Task | Block]) -> Iterator[Block]:
+    """Yield the blocks among `items`, at any depth."""
+    for item in items:
+        if isinstance(item, Block):
+            yield item
+            yield from _blocks_of((*item.tasks, *item.rescue, *item.always))
 
 
 def _hosts_of(analysis: Analysis, groups: Iterable[HostGroup], names: Sequence[str]) -> list[_Host]:

@@ -50,11 +50,13 @@ class ComparisonRound(Round):
     Attributes:
         machines: The machines whose resources are compared.
         left_out: The machine and id of each resource that the apply itself may have changed.
+        has_begun: Whether the apply has run a task that may write something, on any host.
         found: If this is not empty, nothing is compared, and the host stops with these lines.
     """
 
     machines: frozenset[str] = frozenset()
     left_out: frozenset[tuple[str, ResourceId]] = frozenset()
+    has_begun: bool = False
     found: tuple[str, ...] = ()
 
 

@@ -191,7 +191,7 @@ class TaskResult:
     diff: bool = False  # whether to show the result's diff
     action: str = ""  # the full name of the module that ran; if empty, use the task's action
     upstream: str = ""  # the name of the task whose failure skipped this one, under the graph strategy
-    halts: bool = False  # the failure ends the host's run: no rescue, always or handler follows
+    halts: bool = False  # the failure ends the host's run: no rescue or handler follows; see `runs_always`
     attachments: Any = None  # what the workers' mode sends to its observers in the controller
     began: float = field(default=0.0, compare=False)
     ended: float = field(default=0.0, compare=False)

@@ -7,8 +7,13 @@ tasks or variables that could not be predicted.
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from pyplay.base.dataclass import dataclass
 from pyplay.tasks.contract.messages import Round
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
 
 MAY_NOT_CHANGE = "_ansible_may_not_change"
 """A key in the predicted result of a task, present only if the result is partly unknown.
@@ -56,11 +61,15 @@ ANY_VARIABLE = "*"
 
 @dataclass(frozen=True, slots=True)
 class UncheckedRound(Round):
-    """A round that is sent during an apply, for a host whose plan is open-ended.
+    """A round that is sent during an apply, for a host whose plan is open-ended, or after a host has stopped.
 
     `unplanned` means that the task is not part of the plan. `variables` names the variables that may differ from the
     plan. `ANY_VARIABLE` in that set stands for all variables.
+
+    `lost` names, by stopped host, the variables that it will not set. `departed` are the stopped hosts of the play.
     """
 
     unplanned: bool = False
     variables: frozenset[str] = frozenset()
+    lost: Mapping[str, frozenset[str]] | None = None
+    departed: tuple[str, ...] = ()

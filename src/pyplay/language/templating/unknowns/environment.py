@@ -3,8 +3,8 @@
 An *unknown* is a value that is known only after apply, such as a registered result; see `value.Unknown`.
 
 Only the smallest enclosing expression becomes unknown: in `[1, x + 1]`, the first item stays known. `and` and `or` use
-three-valued logic, so `unknown or true` is true. If `{% if %}` or `{% for %}` depends on an unknown, the output is
-unknown from that point on.
+three-valued logic, so `unknown or true` is true. If `{% if %}` or `{% for %}` depends on an unknown, its output is
+unknown. So is all the text after it, unless the block has no other effect (see `blocks`).
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ from pyplay.language.templating.compiler.calls import CallTable
 from pyplay.language.templating.compiler.codegen import NativeCodeGenerator
 from pyplay.language.templating.environment import Compiled, JinjaEnvironment, TemplateEnvironment
 from pyplay.language.templating.undefined import Undefined, is_failed
-from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.language.templating.unknowns.blocks import ends_with_newline, has_only_output
+from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown, UnknownUseError, unknown_in
 from pyplay.language.templating.values import text_of
 
 if TYPE_CHECKING:
@@ -61,9 +62,28 @@ item's type, and so return a wrong result without raising.
 """
 
 
+_MAX_SKIPPABLE_DEPTH = 3  # Python allows only 20 nested loops and `try` statements
+
+
+class FileText(Unknown):
+    """The partly known output of a whole template file."""
+
+    __slots__ = ()
+
+
+class _SkippedBlock(Unknown):
+    """The output of an `{% if %}` or `{% for %}` that depends on an unknown."""
+
+    __slots__ = ()
+
+
 class _CodeGenerator(NativeCodeGenerator):
+    _skippable_depth = 0
+
     def visit(self, node: nodes.Node, *args: Any, **kwargs: Any) -> Any:
         """Write a node. An operator is wrapped in `attempt`, so that an unknown operand gives an unknown result."""
+        if isinstance(node, (nodes.If, nodes.For)) and args[0].buffer is None and has_only_output(node):
+            return self._write_skippable(node, *args)
         if not isinstance(node, _OPERATORS) or _mutates(node):
             return super().visit(node, *args, **kwargs)
         self.write("environment.attempt(lambda: ")
@@ -72,6 +92,22 @@ class _CodeGenerator(NativeCodeGenerator):
         else:
             super().visit(node, *args, **kwargs)
         return self.write(")")
+
+    def _write_skippable(self, node: nodes.If | nodes.For, frame: Frame) -> None:
+        """Write a block that yields an unknown for the rest of its output, if it uses one."""
+        if self._skippable_depth >= _MAX_SKIPPABLE_DEPTH:
+            super().visit(node, frame)
+            return
+        self._skippable_depth += 1
+        self.writeline("try:", node)
+        self.indent()
+        super().visit(node, frame)
+        self.outdent()
+        self.writeline("except environment.unknown_use as use:")
+        self.indent()
+        self.writeline(f"yield environment.skipped_block(use, {ends_with_newline(node)})")
+        self.outdent()
+        self._skippable_depth -= 1
 
     def visit_Compare(self, node: nodes.Compare, frame: Frame) -> None:  # noqa: N802  # Jinja's name
         """Write a comparison."""
@@ -111,6 +147,12 @@ class UnknownAwareTable(CallTable):
 class _JinjaEnvironment(JinjaEnvironment):
     code_generator_class = _CodeGenerator
     table_class = UnknownAwareTable
+    unknown_use = UnknownUseError
+
+    def skipped_block(self, use: UnknownUseError, ends_line: bool) -> Unknown:  # noqa: FBT001  # generated code calls it
+        """Return the output of a block that has used an unknown."""
+        text = AFTER_APPLY + self.newline_sequence * ends_line
+        return _SkippedBlock(use.unknown.reason, use.unknown.decided_by, text=text)
 
     @staticmethod
     def attempt(expression: Callable[[], Any]) -> Any:
@@ -187,6 +229,12 @@ class _Compiled(Compiled):
             parts.extend(super().parts(templar))
         except UnknownUseError as use:
             parts.append(use.unknown.derived())
+        except Exception:
+            # Leave an error after a skipped block to the apply, like any error inside that block.
+            skipped = next((part for part in parts if isinstance(part, _SkippedBlock)), None)
+            if skipped is None:
+                raise
+            parts.append(skipped.derived())
         if {str}.issuperset(map(type, parts)):
             return iter(parts)
         parts = [part for part in parts if part is not None] or parts
@@ -198,7 +246,8 @@ class _Compiled(Compiled):
         if unknown is None:
             return iter(texts)
         partial_text = "".join(text.text if isinstance(text, Unknown) else text for text in texts)
-        return iter([unknown.derived(defined=True, text=partial_text)])
+        kind = FileText if getattr(self.template.environment, "checks_output", False) else Unknown
+        return iter([kind(unknown.reason, unknown.decided_by, defined=True, text=partial_text)])
 
 
 def _text(part: Any, text_of: Callable[[Any], str]) -> str | Unknown:
