@@ -181,12 +181,13 @@ def _may_affect_others(step: Step) -> bool:
 def _after_other_hosts(step: Step, *, is_used: bool) -> Step:
     """Return `step`, marked if it is a read whose result `is_used`, a change, or the call of a third-party module.
 
-    Other steps describe only their own machine, or are not compared with the plan anyway.
+    Other steps describe only their own machine.
     """
-    if not step.settled or step.verdict is Verdict.FAILURE:
+    if step.verdict is Verdict.FAILURE:
         return step
     is_used_read = is_used and step.answer is not None
-    if is_used_read or traits_of(step.action).is_third_party or (step.counts_as_work and step.calls):
+    is_change = step.counts_as_work and (step.calls or step.probes)
+    if is_used_read or is_change or traits_of(step.action).is_third_party:
         return replace(step, follows_other_hosts=True)
     return step
 

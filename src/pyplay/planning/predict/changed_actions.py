@@ -65,7 +65,7 @@ class ChangedActions:
             is_excluded = self._project.options.limit and source not in self._plan.hosts
             if source and len(targets) == 1 and source not in targets and not is_excluded:
                 host, step = steps[0]
-                if step.delegate or self._selects_host(address, host):
+                if step.counts_as_work and (step.delegate or self._selects_host(address, host)):
                     moved.append(MovedAction(step.title or step.name, address, source, min(targets)))
         return moved
 

@@ -1,9 +1,10 @@
 """Show a plan's `Overview`: as keys of its document, and as the lines at the top of its text and Markdown.
 
-Changed since the last apply:
-  - 'Join the pool' no longer runs on web1, web2, web3.
+For example:
 
-'Deploy' runs in 3 batches: web1; web2; web3. It stops if a whole batch fails.
+    Changed since the last apply:
+      * 'Join the pool' no longer runs on web1, web2, web3.
+    The play 'Deploy' runs in 3 batches: web1; web2; web3. It stops if any host fails.
 """
 
 from __future__ import annotations
@@ -94,9 +95,10 @@ def _change_lines(document: JsonObject, names: HostNames) -> Iterator[str]:
         if (previous := play.get("previous")) is None:
             continue
         if previous["serial"] != play["serial"]:
-            yield f"The play '{play['play']}' now runs {_serial_text(play)}, instead of {_serial_text(previous)}."
-        if _limit_text(previous) != _limit_text(play):
-            yield f"The play '{play['play']}' now stops {_limit_text(play)}, instead of {_limit_text(previous)}."
+            yield f"The play '{play['play']}' now runs {_serial_text(play)}. It last ran {_serial_text(previous)}."
+        has_other_limit = any(previous[name] != play[name] for name in ("max_fail_percentage", "any_errors_fatal"))
+        if has_other_limit and _limit_text(previous) != _limit_text(play):
+            yield f"The play '{play['play']}' now stops {_limit_text(play)}. Before, it stopped {_limit_text(previous)}."
     for action in document.get("moved_actions", ()):
         yield f"'{action['task']}' now runs on {action['to']}. It last ran on {action['from']}."
     for action in document.get("dropped_actions", ()):
@@ -115,12 +117,12 @@ def _serial_text(keywords: JsonObject) -> str:
 
 def _limit_text(keywords: JsonObject) -> str:
     percentage = keywords["max_fail_percentage"]
-    if keywords["any_errors_fatal"] or percentage == 0:
+    if keywords["any_errors_fatal"] or percentage == 0 or keywords["serial"] == ["1"]:
         return "if any host fails"
-    hosts = "a batch" if keywords["serial"] else "the hosts"
+    hosts = "a batch's hosts" if keywords["serial"] else "the hosts"
     if percentage is not None:
         return f"if more than {percentage:g}% of {hosts} fail"
-    return "if all hosts of a batch fail"
+    return "if all hosts of a batch fail" if keywords["serial"] else "if all hosts fail"
 
 
 def _batches_text(batches: list[list[str]], names: HostNames, *, is_brief: bool) -> str:
@@ -136,5 +138,7 @@ def concurrency_text(concurrency: JsonObject) -> str:
     if concurrency["at_once"] == 1:
         return "one host at a time"
     if concurrency["at_once"] == concurrency["hosts"]:
-        return f"on all {concurrency['hosts']:,} hosts at once"
+        return (
+            "on both hosts at once" if concurrency["hosts"] == 2 else f"on all {concurrency['hosts']:,} hosts at once"
+        )
     return f"on up to {concurrency['at_once']:,} hosts at once"
