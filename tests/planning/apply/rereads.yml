@@ -174,10 +174,18 @@ undecided:
   tasks:
     - {slurp: {src: "{{ d }}/word"}, register: r}
     - {command: echo late, register: c, changed_when: false}
-    - {set_fact: {both: "{{ c.stdout }}-{{ r.content | b64decode }}"}}
+    - {set_fact: {both: "{{ c.stdout ~ '-' ~ r.content | b64decode }}"}}
     - {copy: {dest: "{{ d }}/new", content: "{{ both }}"}, when: "c.stdout ~ r.content | b64decode == 'latetwo'"}
   edits: {word: two}
   after: {new: late-two}
+known_part:
+  before: {word: one}
+  tasks:
+    - {slurp: {src: "{{ d }}/word"}, register: r}
+    - {command: echo late, register: c, changed_when: false}
+    - {copy: {dest: "{{ d }}/new", content: "{{ c.stdout }}-{{ r.content | b64decode }}"}}
+  edits: {word: two}
+  says: [the option content differs from the plan]
 lookup_once:
   before: {word: one}
   tasks:

@@ -1,10 +1,12 @@
 """A random project that runs without a failure can be planned, and its apply ends as the run does."""
 
 import re
+import shutil
 
 import pytest
-from random_projects.applies import APPLY, drop_failing_tasks, outcome, working_project
+from random_projects.applies import APPLY, drop_failing_tasks, files_left, outcome, working_project
 from random_projects.controller_reads import reading_project
+from random_projects.dependent_hosts import WEB, site
 from random_projects.file_tasks import file_project
 from random_projects.generate import project
 from random_projects.repeats import with_repeats
@@ -44,3 +46,38 @@ def test_tasks_read_what_earlier_ones_have_written_on_the_controller(pyplay, see
         # Only of a task that the plan has listed as uncertain may the details come as news.
         news = NAMED_TASK.findall(run.partition("but not shown as a change in the plan")[2])
         assert set(news) <= set(UNCERTAIN_TASK.findall(plan)), output
+
+
+@pytest.mark.sample(4)
+@pytest.mark.parametrize("seed", seeds(range(12), fresh=40))
+def test_hosts_that_depend_on_each_other_fare_no_worse_than_in_a_run(pyplay, seed):
+    """Between the plan and its apply, nothing happens, a file is edited, a host goes down, or a host returns."""
+    event, host = ("nothing", "edit", "down", "return")[seed % 4], WEB[seed % 3]
+    down = {f"down.{host}": ""}
+    at_apply = {"edit": {f"w/{host}.conf": "edited\n"}, "down": down}.get(event, {})
+
+    def start(files):
+        shutil.rmtree(pyplay.root)
+        pyplay.write(site(seed) | files)
+
+    def run(files):
+        start(files)
+        return pyplay("site.yml").code, files_left(pyplay.root)
+
+    code, ran = run(at_apply)
+    _, reviewed = run(down) if event == "return" else (code, ran)
+    start(down if event == "return" else {})
+    before = files_left(pyplay.root)
+    pyplay("plan", "site.yml", "-o", "site.plan")
+    (pyplay.root / f"down.{host}").unlink(missing_ok=True)
+    pyplay.write(at_apply)
+    applied = pyplay("apply", "site.plan")
+    left = files_left(pyplay.root)
+
+    if event == "nothing" or applied.code == 0:
+        assert (applied.code, left) == (code, ran), applied.out + applied.err
+    assert applied.code in (0, 4, 6), applied.out + applied.err
+    assert left["w/lb.conf"] in [files["w/lb.conf"] for files in (before, ran, reviewed)], applied.out
+    assert [left[f"w/{name}.pool"][2] for name in WEB if event != "down" or name != host] == [b"in\n"] * (
+        2 if event == "down" else 3
+    ), applied.out

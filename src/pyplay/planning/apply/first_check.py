@@ -214,7 +214,8 @@ def _stop_after_facts(iterator: PlayIterator, stop: Task, hosts: Sequence[str]) 
     for host in hosts:
         after, task = iterator.peek(host)
         routes[host] = (1,)
-        if task is not None and task.implicit and traits_of(task.resolved_action).gathers_facts:
+        is_put_first = len(iterator.state(host).frames) > 1  # by `gather_facts`, and not among the play's tasks
+        if task is not None and is_put_first and traits_of(task.resolved_action).gathers_facts:
             iterator.commit(host, after)
             gathering = task
             routes[host] = (0, 1)
