@@ -209,6 +209,22 @@ def test_a_rebuilt_host_is_recorded_in_full_by_its_first_run(site: Site) -> None
 
 
 @pytest.mark.long
+def test_a_saved_plan_and_its_routine_actions_belong_to_one_machine(site: Site) -> None:
+    site.tasks("    - {name: Deploy, command: echo wombat}")
+    site.pyplay.write({"other.yml": (site.pyplay.root / "site.yml").read_text()})
+    site.lie("result['_machine'] = ['old', 'old']")
+    assert site("apply site.yml -l demo1 --auto-approve").code == 0
+    assert "1 action as in the last apply" in site("plan site.yml -l demo1 -o site.plan").out
+
+    site.lie("result['_machine'] = ['new', 'new']")
+    applied = site("apply site.plan")
+    assert (applied.code, "rebuilt or replaced" in applied.out, site.heard("wombat")) == (6, True, False)
+    assert site("apply other.yml -l demo1 --auto-approve").code == 0
+    assert "demo1 is no longer the machine" in site("apply site.plan").err
+    assert "! command echo wombat" in site("plan site.yml -l demo1").out
+
+
+@pytest.mark.long
 def test_an_unchanged_delegate_is_not_taken_for_a_former_name(site: Site) -> None:
     site.tasks(
         """
