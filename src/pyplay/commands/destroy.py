@@ -42,6 +42,7 @@ from pyplay.planning.model.steps import Basis, Plan
 from pyplay.planning.record.last_wanted import outdated_removals
 from pyplay.planning.record.opening import check_stack, check_workspace, open_ledger, project_of, stack_of
 from pyplay.planning.record.protection import RULE, check_removals, refuse
+from pyplay.planning.record.rebuilt_hosts import forget_rebuilt
 from pyplay.planning.record.rollouts import latest_rollouts
 from pyplay.planning.remove.common.batches import Schedule, batch_notes, combined
 from pyplay.planning.remove.common.dispositions import describe
@@ -206,6 +207,7 @@ def _carry_out_destroy(
         code = conclude(remover, removals, "destroy")
         if not code and not request.only:
             handlers.debts.drop_all(hosts)
+            forget_rebuilt(remover.ledger, stack, hosts)
         handlers.debts.report(hosts)
         read_after_removals(remover, stack)
     if not code:

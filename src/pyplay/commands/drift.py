@@ -23,14 +23,17 @@ from pyplay.ledger.readings import expected_state
 from pyplay.ledger.shown import attributes_of
 from pyplay.ledger.writer import Writer
 from pyplay.planning.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.planning.drift.command_paths import CommandPath
 from pyplay.planning.drift.comparing import compare, with_drift_accepted
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import StateReader, deciding_claim
 from pyplay.planning.model.steps import CONTROLLER
+from pyplay.planning.record.done_commands import forget_command_path, record_command_paths, recorded_command_paths
 from pyplay.planning.record.hosts import resolve_intents
 from pyplay.planning.record.last_reading import LastReading
 from pyplay.planning.record.last_wanted import is_superseded, is_unwanted
 from pyplay.planning.record.opening import key_problem, locks_of, open_ledger, stack_of
+from pyplay.planning.record.rebuilt_hosts import forget_rebuilt, missing_stacks
 from pyplay.planning.record.unread_trees import unread_trees
 from pyplay.planning.render.host_names import host_groups
 from pyplay.report import old_text
@@ -49,6 +52,8 @@ if TYPE_CHECKING:
     from pyplay.run.project import Project
 
 FORMAT_VERSION = 1
+
+_NOT_DECLARED = "it has changed, but no task declares it any more"
 
 
 def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
@@ -89,7 +94,10 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
     hosts = {*select_names(project.inventory, ["all", CONTROLLER], limit=project.options.limit)}
     resolve_intents(project, ledger, hosts)
     scopes, not_in_inventory = _scopes_by_machine(ledger, stack, hosts, project.inventory.hosts)
-    if not scopes:
+    command_paths = _command_paths_by_machine(ledger, stack, hosts)
+    scopes = {machine: list[str]() for machine in command_paths} | scopes
+    missing = missing_stacks(ledger, stack, hosts)
+    if not (scopes or missing):
         message = f"the ledger's workspace {ledger.workspace} has no entries for these hosts"
         hint = "apply a playbook first, or check -i, --limit, --stack, --workspace and the current directory"
         raise LedgerError.of("empty-ledger", message, help=hint)
@@ -107,7 +115,8 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
                     files.add_public(answer.diffs[key].get("before", ""))
         machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
         files.add_old_secrets(ledger)
-        machines[machine]["stacks"] = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
+        own_stacks = [name for name in stacks if not stacks[name].isdisjoint(scopes[machine])]
+        machines[machine]["stacks"] = sorted({*own_stacks, *(each.stack for each in command_paths[machine])})
 
     with locks_of(project, ledger, "drift --accept") as locks:
         names = {scope_lock(scope) for machine_scopes in scopes.values() for scope in machine_scopes}
@@ -118,13 +127,21 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
             project.warn(Diagnostic("ledger-locked", describe(busy), help=hint, severity=Severity.WARNING))
         size = project.settings.max_diff_size if diffs else None
         readers = {
-            machine: StateReader(ledger, machine, own, stack, hosts, max_diff_size=size)
+            machine: StateReader(
+                ledger, machine, own, stack, hosts, max_diff_size=size, command_paths=command_paths[machine]
+            )
             for machine, own in scopes.items()
         }
         answers = call_hosts(project, ledger, readers, on_answer=add_report, zygote=project.caller.zygote)
         for machine, answer in answers.items():
             if machine not in machines:
                 add_report(machine, answer)
+    for owner, host in missing:
+        report = machines.setdefault(host, _empty_report() | {"stacks": []})
+        report["drifted"].append(_describe_missing_stack(owner, host))
+        report["stacks"] = sorted({*report["stacks"], owner})
+        if accepts:
+            forget_rebuilt(ledger, owner, [host])
     for host, tree in unread_trees(ledger, stack):
         if host in hosts:
             machines.setdefault(host, _empty_report() | {"stacks": []})["not_probed"].append(tree)
@@ -136,7 +153,11 @@ def find_drift(project: Project, ledger: Ledger, *, accepts: bool, diffs: bool) 
 
 
 def read_after_removals(remover: Remover, stack: str) -> None:
-    """Let the readings of the resources that stay follow the files that an undo or a destroy has changed."""
+    """Let the readings of the resources that stay follow the files that an undo or a destroy has changed.
+
+    The paths of commands may have gone with those files, so they are not checked until the next apply.
+    """
+    record_command_paths(remover.ledger, stack, {removal.claim.host for removal in remover.done}, ())
     reading = LastReading(remover.project, remover.ledger, stack)
     reading.read_after_removals(remover.done, remover.guard)
     for note in reading.record():
@@ -182,6 +203,16 @@ def _scopes_by_machine(
     return dict(scopes), not_in_inventory
 
 
+def _command_paths_by_machine(
+    ledger: Ledger, stack: str | None, hosts: Collection[str]
+) -> defaultdict[str, list[CommandPath]]:
+    command_paths = defaultdict[str, list[CommandPath]](list)
+    for command_path in recorded_command_paths(ledger, stack):
+        if command_path.host in hosts:
+            command_paths[command_path.machine].append(command_path)
+    return command_paths
+
+
 def _empty_report() -> dict[str, Any]:
     return {"status": "probed", "reason": "", "unchanged": 0, "drifted": [], "not_probed": []}
 
@@ -211,7 +242,9 @@ def _machine_report(
         observed, names = comparison.observed, comparison.names
         if comparison.has_drifted and _is_given_up(ledger, entry, is_gone=comparison.is_gone):
             continue
-        if comparison.has_drifted:
+        if comparison.has_drifted and is_unwanted(ledger, entry):
+            report.setdefault("notes", []).append(_describe_resource(entry) | {"reason": _NOT_DECLARED})
+        elif comparison.has_drifted:
             reason = {"reason": comparison.reason} if comparison.reason else {}
             diff = {"diff": answer.diffs.get(entry.key, {})}
             report["drifted"].append(
@@ -229,11 +262,44 @@ def _machine_report(
             report.setdefault("notes", []).append(_describe_resource(entry) | {"reason": comparison.note})
     if accepts:
         ledger.write(transaction)
+    _add_commands(ledger, report, answer, accepts=accepts)
     answer.observed.clear()  # saves memory: all answers are held until the last one arrives
     answer.versions.clear()
     answer.differences.clear()
     answer.trees.clear()
     return report
+
+
+def _add_commands(ledger: Ledger, report: dict[str, Any], answer: MachineState, *, accepts: bool) -> None:
+    """Add to `report` the paths in `creates` and `removes`. If `accepts` is true, stop checking those with drift."""
+    for command_path, is_done in answer.commands.items():
+        resource = {
+            "scope": command_path.machine,
+            "kind": "path",
+            "id": command_path.path or "(secret)",
+            "tasks": [command_path.task],
+            "for_hosts": sorted({command_path.host} - {command_path.machine}),
+            "stacks": [command_path.stack],
+        }
+        if is_done is True:
+            report["unchanged"] += 1
+        elif is_done is False:
+            drift = "gone" if command_path.option == "creates" else "appeared"
+            reason = f"its command has this path in `{command_path.option}`, and would run again"
+            report["drifted"].append(resource | _without_attributes(drift, reason))
+            if accepts:
+                forget_command_path(ledger, command_path)
+        else:
+            report["not_probed"].append(resource | is_done._asdict())
+
+
+def _describe_missing_stack(stack: str, host: str) -> dict[str, Any]:
+    resource = {"scope": host, "kind": "stack", "id": stack, "tasks": [], "for_hosts": [], "stacks": [stack]}
+    return resource | _without_attributes("gone", "the host was rebuilt, and this stack has not been applied since")
+
+
+def _without_attributes(drift: str, reason: str) -> dict[str, Any]:
+    return {"drift": drift, "attributes": [], "reason": reason, "diff": {}, "managed_by": None}
 
 
 def _is_given_up(ledger: Ledger, entry: LedgerEntry, *, is_gone: bool) -> bool:

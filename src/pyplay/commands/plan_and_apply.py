@@ -277,6 +277,7 @@ def carry_out(
         console.reporting(),
     ):
         watch(project, console)
+        console.shows_hidden_values = False
         if proposal.plan.destroys and proposal.plan.ledger is not None:
             from pyplay.commands.destroy import apply_destroy  # noqa: PLC0415
 

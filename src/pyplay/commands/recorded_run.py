@@ -7,13 +7,15 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.planning.lifecycle.modes import plain_mode
-from pyplay.planning.record.hosts import resolve_intents, review_machines
+from pyplay.planning.record.hosts import hosts_of, resolve_intents, review_machines
 from pyplay.planning.record.opening import (
     open_ledger,
     project_of,
     stack_of,
 )
+from pyplay.planning.record.rebuilt_hosts import forget_rebuilt
 from pyplay.planning.record.recorded_runs import Recording, join_stack
+from pyplay.planning.remove.prune_plan import restricting_option
 from pyplay.run.runs import run_playbooks
 
 if TYPE_CHECKING:
@@ -56,5 +58,7 @@ def run_recorded(
         )
         recording.recorder.taint_triggered()
         recording.end(wants_all=True)
+        if code == 0 and not restricting_option(project):
+            forget_rebuilt(ledger, stack, hosts_of(project) if project.options.limit else None)
         review_machines(project, recording.recorder.earlier_machines or {}, recording.recorder.machines)
         return code

@@ -31,7 +31,7 @@ from pyplay.executor.wire import (
     Stopped,
     VariablesRead,
 )
-from pyplay.language.templating.secrets import Derived
+from pyplay.language.templating.secrets import Derived, Hidden
 from pyplay.tasks.contract.executor import Notice, Progress, StoppedTask, WorkerLost
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
@@ -140,7 +140,7 @@ class WorkerPool:
             for host in hosts:
                 worker.running[host, work.task_id] = False
             worker_round = work if len(hosts) == len(work.hosts) else replace(work, hosts=tuple(hosts))
-            self._send(worker, self._encode(RunRound(worker_round)))
+            self._send(worker, self._encode(RunRound(worker_round, self._secrets.hidden_names)))
 
     @property
     def has_answers(self) -> bool:
@@ -277,8 +277,9 @@ class WorkerPool:
         return bool(data)
 
     def _learn_secrets(self, texts: Sequence[str]) -> None:
-        # A host can choose a derived secret, and must not decide what is masked for others.
-        new = tuple(text for text in texts if text not in self._secrets and not isinstance(text, Derived))
+        # A host can choose a derived secret, and must not decide what is masked for others, unless `no_log` says so.
+        shared = (text for text in texts if isinstance(text, Hidden) or not isinstance(text, Derived))
+        new = tuple(text for text in shared if text not in self._secrets)
         for text in texts:
             self._secrets.add(text)
         if new and self._relays_secrets:

@@ -17,9 +17,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class RunRound:
-    """Run one task on some of this worker's hosts."""
+    """Run one task on some of this worker's hosts. For `hidden_names`, see `SecretTexts`."""
 
     round: Round
+    hidden_names: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)

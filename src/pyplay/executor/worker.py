@@ -36,6 +36,7 @@ from pyplay.executor.wire import (
     Secrets,
     Stopped,
 )
+from pyplay.language.templating.secrecy.hidden import IS_UNSHOWN
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract import outcome
@@ -267,7 +268,8 @@ class Worker:
     async def take(self, message: Any) -> bool:
         """Handle a message; return False if it asks the worker to exit."""
         match message:
-            case RunRound(work):
+            case RunRound(work, hidden_names):
+                self._setup.environment.secrets.hidden_names = hidden_names
                 await self._begin(work)
             case Define():
                 self._setup.shared_tasks.learn(message)
@@ -337,6 +339,7 @@ class Worker:
             mode, self._access.visits.held = work.mode, work.held
         mode.begin(work)
         task = self._setup.shared_tasks.tasks[work.task_id]
+        IS_UNSHOWN.set(task.no_log is True)  # the coroutines that start here keep the value
         is_synchronous = may_run_synchronously(task, self._context.settings)
         for host in work.hosts:
             if self._context.evaluator.is_overdue:

@@ -70,6 +70,12 @@ CHANGED = "changed"
 TREES = "trees"
 """One document per stack and host, with the trees that rsync has sent there. See `planning.record.unread_trees`."""
 
+COMMANDS = "commands"
+"""One document per stack and host, with the paths in `creates` and `removes`. See `planning.record.done_commands`."""
+
+REBUILT = "rebuilt"
+"""One document per stack and rebuilt machine, until that stack has run on the new machine."""
+
 KEY = "key"
 """One document, whose body is a digest that identifies the key of the workspace's secrets."""
 

@@ -28,9 +28,11 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.shapes import is_list
-from pyplay.ledger.documents import INTENT, MACHINE, VOID
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import INTENT, MACHINE, REBUILT, VOID
 from pyplay.ledger.errors import abridged
-from pyplay.ledger.model import ACTION, Key, Transaction
+from pyplay.ledger.locks import now
+from pyplay.ledger.model import ACTION, Key, LedgerEntry, Transaction
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -239,6 +241,7 @@ def recording_transaction(ledger: Ledger, machines: Mapping[str, Machine], *, re
             body = updated(document.body, seen)
         elif replaces and is_other_machine(document.body, seen):
             earlier_record = _swap_entries(ledger, scope, document.body, seen, transaction)
+            _mark_rebuilt(ledger, scope, transaction)
             body = updated(earlier_record, seen)
         else:
             continue
@@ -270,6 +273,19 @@ def _swap_entries(
                 transaction.put.append(ledger.codec.read_entry(Key(scope, kind, stored_name), stored))
             return body["machine"]
     return None
+
+
+def _mark_rebuilt(ledger: Ledger, scope: str, transaction: Transaction) -> None:
+    """Record which stacks must still run on the new machine. `transaction` has swapped the entries of `scope`."""
+    entries = (row for row in transaction.put if isinstance(row, LedgerEntry) and row.key.scope == scope)
+    restored = {claim.stack for entry in entries for claim in entry.claims}
+    set_aside = {claim.stack for entry in ledger.entries(scope).values() for claim in entry.claims}
+    for stack in sorted(restored | set_aside):
+        document = ledger.document(REBUILT, dumps([stack, scope]))
+        if stack not in restored:
+            transaction.put.append(replace(document, body={"since": now()}))
+        elif document.version:
+            transaction.remove.append(document)
 
 
 def review(

@@ -97,7 +97,8 @@ class SecretFiles:
         if self._old_secrets is not None and not self._reveals:
             for text in texts_in(value):
                 for secret in set(self._old_secrets.found_in(text)):
-                    self._secrets.add(secret)
+                    if secret not in self._secrets:
+                        self._secrets.add(secret)
 
     def includes(self, names: Iterable[str]) -> bool:
         """Whether one of `names` is known to be such a file."""

@@ -39,6 +39,8 @@ _CI_VARIABLES = frozenset({
 })  # fmt: skip
 """Environment variables of programs that provide a terminal but record its output: CI services, ansible-runner."""
 
+_MESSAGE_ACTIONS = frozenset({"ansible.builtin.debug", "ansible.builtin.fail", "ansible.builtin.assert"})
+
 
 class Console:
     """Standard output and standard error of one command.
@@ -74,6 +76,7 @@ class Console:
         self.history: Callable[[], HistoryRecorder] | None = None
         self.before_dying: Callable[[], None] = lambda: None  # called if a signal is about to end the process
         self.project: Project | None = None
+        self.shows_hidden_values = not options.planning  # whether `debug` prints what a task with `no_log` has set
         self._diffs: EventDiffs | None = None
 
     @cached_property
@@ -176,6 +179,8 @@ class Console:
             return value
         from pyplay.report.masking import mask_event  # noqa: PLC0415  # few runs have secrets
 
+        if self.shows_hidden_values and ended is not None and getattr(value, "action", "") in _MESSAGE_ACTIONS:
+            return mask_event(value, self._secrets.mask_unless_hidden)
         return mask_event(value, self._remembering_mask)
 
     def _event_diffs(self, project: Project) -> EventDiffs:

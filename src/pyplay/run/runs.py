@@ -200,6 +200,7 @@ def run_plays(
     from pyplay.scheduler.announcer import Announcer  # noqa: PLC0415
     from pyplay.scheduler.changes import InventoryChanges  # noqa: PLC0415
     from pyplay.scheduler.context import Observer, RunContext  # noqa: PLC0415
+    from pyplay.scheduler.hidden_values import HiddenValues  # noqa: PLC0415
     from pyplay.scheduler.interactive.stepper import Stepper  # noqa: PLC0415
     from pyplay.scheduler.record import Recorder  # noqa: PLC0415
     from pyplay.scheduler.run import PlaybookRun  # noqa: PLC0415
@@ -241,6 +242,7 @@ def run_plays(
         find_strategy_plugin=lambda name: getattr(project.plugins.classes.find("strategy", name), "path", None),
         beat=console.beat,
         observer=observer or Observer(),
+        hidden_values=HiddenValues(project.secrets),
         playbook_ended=RetryFiles(project.settings, console.write_note, project.warn).write,
     )
     if project.caller.on_start is not None and not project.options.planning:

@@ -17,7 +17,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Computed, Trusted
 from pyplay.base.source.vault import Secret, as_secret
 from pyplay.language.playbook.model import Repeat
-from pyplay.language.templating.secrets import Derived
+from pyplay.language.templating.secrets import Derived, SecretTexts
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -47,9 +47,14 @@ def marked_as_secret(value: Any) -> Any:
 
 
 class HiddenValues:
-    """The variables of one run that come from a result under `no_log`."""
+    """The variables of one run that come from a result under `no_log`.
 
-    def __init__(self) -> None:
+    `secrets` is told those that were registered or set. Facts are left out: `no_log` often only shortens their output.
+    """
+
+    def __init__(self, secrets: SecretTexts | None = None) -> None:
+        self._secrets = SecretTexts() if secrets is None else secrets
+        self._secrets.hidden_names = frozenset()
         self._hosts: defaultdict[str, set[str]] = defaultdict(set)  # by variable
 
     def note(self, result: TaskResult) -> None:
@@ -57,6 +62,9 @@ class HiddenValues:
         if not (result.private or self._hosts):
             return
         names = {*filter(None, [result.register]), *(result.register_vars or ())}
+        for values in result.store.get("set_facts", {}).values():
+            names.update(values)
+        assigned_names = names - {_INTERPRETER}
         for by_host in result.store.values():
             names.update(name for values in by_host.values() for name in values)
         names.discard(_INTERPRETER)  # whichever task comes first brings it along
@@ -67,6 +75,10 @@ class HiddenValues:
                 self._hosts[name].add(result.host)
             elif name in self._hosts and name != "ansible_facts":  # further facts do not replace the hidden ones
                 self._hosts[name].discard(result.host)
+        if result.private:
+            self._secrets.hidden_names |= assigned_names
+        else:
+            self._secrets.hidden_names -= {name for name in assigned_names if not self._hosts.get(name)}
 
     def is_empty_for(self, task: Task) -> bool:
         """Whether there is no hidden variable that `task` could read."""

@@ -26,6 +26,7 @@ from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.language.templating import errors
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.omit import OMIT
+from pyplay.language.templating.secrecy.hidden import IS_UNSHOWN
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
 from pyplay.language.templating.values import text_of
@@ -65,11 +66,13 @@ def check(templar: Renderer, value: Any) -> ConditionResult:
     conditions = cast("list[Any]", value) if isinstance(value, (list, tuple)) else [value]
     view = VIEW.get()
     before = VIEW.set(View.FRESH if view is View.STORED else view)
+    was_unshown = IS_UNSHOWN.set(True)
     try:
         for condition in conditions:
             if not holds(templar, condition):
                 return ConditionResult(holds=False, condition=condition)
     finally:
+        IS_UNSHOWN.reset(was_unshown)
         VIEW.reset(before)
     return ConditionResult(holds=True)
 

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.base.fork_safety import cached_property
 from pyplay.base.source.text import Trusted
-from pyplay.language.templating.secrecy import exact, forms, index, short
+from pyplay.language.templating.secrecy import exact, forms, hidden, index, short
 from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
@@ -54,20 +54,38 @@ class DerivedWord(Derived, SecretWord):
     __slots__ = ()
 
 
+class Hidden(Derived):
+    """A secret only because a task with `no_log` has produced it; see `secrecy.hidden`. A `debug` task may show it."""
+
+    __slots__ = ()
+
+
+_ORIGINAL, _DERIVED, _HIDDEN = range(3)  # the ranks of secrets; one with a lower rank is masked in more places
+
+
+def _rank_of(secret: str) -> int:
+    if isinstance(secret, Derived):
+        return _HIDDEN if isinstance(secret, Hidden) else _DERIVED
+    return _ORIGINAL
+
+
 class SecretTexts:
     """The texts that must not be shown: decrypted vault values and values derived from them, in order of use.
 
     `expects_short` is set if the run has a vault password. Only then do templates look for secrets that are too short
-    to search for; see `secrecy.short`.
+    to search for; see `secrecy.short`. `hidden_names` are the variables that tasks with `no_log` have set.
     """
 
     def __init__(self) -> None:
         self.expects_short = False
-        self._texts: dict[str, bool] = {}  # secret -> True if it is only derived, False if it is an original
-        # all secrets in order; a derived one is appended again if it turns out to be an original
+        self.hidden_names = frozenset[str]()
+        self._hidden_values: dict[int, object] = {}  # by id, the values of those variables that were added
+        self._texts: dict[str, int] = {}  # secret -> its rank
+        # all secrets in order; one is appended again if it turns out to have a lower rank
         self._history: list[str] = []
-        self._originals: SecretTexts | None = None  # the texts that were not derived; made on first use
-        self._has_pairs = self._has_derived = False
+        self._subsets: dict[int, SecretTexts] = {}  # by rank, the secrets up to that rank; made on first use
+        self._highest_rank = _ORIGINAL
+        self._has_pairs = False
         self._short_values: dict[str, set[str]] = {}  # name -> its short secrets, in lower case
 
     @cached_property
@@ -91,10 +109,12 @@ class SecretTexts:
             self._remember(text)
             return
         is_word = isinstance(text, SecretWord)
-        derived = derived or isinstance(text, Derived)
-        if self._is_known(text.strip(), derived=derived):
+        rank = max(_rank_of(text), _DERIVED if derived else _ORIGINAL)
+        if self._is_known(text.strip(), rank):
             return
-        if derived:
+        if rank == _HIDDEN:
+            kind = Hidden
+        elif rank == _DERIVED:
             kind = DerivedWord if is_word else Derived
         else:
             kind = SecretWord if is_word else str
@@ -105,25 +125,49 @@ class SecretTexts:
             parts += forms.lines_of(text)
         for part in dict.fromkeys(parts):
             stripped = str.__str__(part).strip()
-            if len(stripped) < forms.MIN_LENGTH:
+            if len(stripped) < forms.MIN_LENGTH or (rank == _HIDDEN and hidden.is_common(stripped)):
                 continue
             secret = kind(stripped)
             if secret not in self._texts and not self._exact.add(stripped, is_word=is_word):
                 self._index.add(stripped, is_word=is_word)
             self._remember(secret)
 
-    def _is_known(self, secret: str, *, derived: bool) -> bool:
-        return secret in self._texts and (derived or not self._texts[secret])
+    def add_hidden(self, value: object) -> None:
+        """Add the texts in `value`, which is the unrendered value of one of the `hidden_names`."""
+        if id(value) not in self._hidden_values and not hidden.IS_UNSHOWN.get():
+            self._hidden_values[id(value)] = value
+            for text in hidden.hidden_texts(value):
+                self.add(Hidden(text))
+
+    def _is_known(self, secret: str, rank: int) -> bool:
+        return secret in self._texts and self._texts[secret] <= rank
 
     def _remember(self, secret: str) -> None:
-        derived = isinstance(secret, Derived)
-        if self._is_known(secret, derived=derived):
+        rank = _rank_of(secret)
+        if self._is_known(secret, rank):
             return
-        self._texts[secret] = derived
-        self._has_derived |= derived
+        self._texts[secret] = rank
+        self._highest_rank = max(self._highest_rank, rank)
         self._history.append(secret)
-        if self._originals is not None and not derived:
-            self._originals.add(secret)
+        for highest_rank, subset in tuple(self._subsets.items()):
+            if rank <= highest_rank:
+                subset.add(secret)
+
+    def _up_to(self, rank: int) -> SecretTexts:
+        """Return the secrets whose rank is at most `rank`."""
+        if self._highest_rank <= rank:
+            return self
+        if rank not in self._subsets:
+            subset = SecretTexts()
+            for secret in self:
+                if _rank_of(secret) <= rank:
+                    subset.add(secret)
+            self._subsets[rank] = subset
+        return self._subsets[rank]
+
+    def mask_unless_hidden(self, text: str) -> str:
+        """Return `text` with all secrets masked, except those that are only `Hidden`."""
+        return self._up_to(_DERIVED).mask(text)
 
     def mask_originals(self, text: str) -> str:
         """Return `text` with the original secrets masked, but not the derived ones.
@@ -131,15 +175,7 @@ class SecretTexts:
         Use this on finished output, whose values have already been through `mask`. A host may be able to choose a
         derived secret, so masking those here would let it hide pyplay's own messages.
         """
-        if not self._has_derived:
-            return self.mask(text)
-        if self._originals is None:
-            originals = SecretTexts()
-            for secret in self:
-                if not isinstance(secret, Derived):
-                    originals.add(secret)
-            self._originals = originals
-        return self._originals.mask(text)
+        return self._up_to(_ORIGINAL).mask(text)
 
     def replace(self, text: str, placeholder: str) -> str:
         """Return `text` with `placeholder` in place of each secret. Asterisks that `text` already holds are kept."""
@@ -198,6 +234,8 @@ class SecretTexts:
         masked_arguments = [self._mask_literals(text) for text in argument_texts]
         if masked_arguments == argument_texts:  # no argument contains a secret
             return
+        others = self._up_to(_DERIVED)
+        is_hidden = others is not self and all(others.mask(text) == text for text in argument_texts)
         joined = "\0".join(masked_arguments)
         new_texts = list(_texts_not_in(joined, _texts_of(result)))
         # Did the call transform a secret, so that it no longer appears literally in the result?
@@ -208,10 +246,10 @@ class SecretTexts:
         for text in new_texts:
             if text not in self._texts and (is_changed or self._mask_literals(text) == text):
                 for passage in _passages_between(public_lines, text):
-                    self.add(passage, derived=True)
+                    self.add(Hidden(passage) if is_hidden else passage, derived=True)
         if self.has_split_secret([result]):
-            self.add(str(result), derived=True)
-        if joined == MASK:  # the only argument was a secret as a whole
+            self.add(Hidden(result) if is_hidden else str(result), derived=True)
+        if joined == MASK and not is_hidden:  # the only argument was a secret as a whole
             self._add_short_items(result)
 
     def _is_opaque(self, text: str) -> bool:

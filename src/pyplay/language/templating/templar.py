@@ -336,6 +336,9 @@ class Templar:
         value = raw if kind in ATOMS else self._render_variable(name, raw)
         if name in _LOGIN_PASSWORDS and isinstance(value, str):
             self.environment.secrets.add(value)
+        if name in self.environment.secrets.hidden_names:
+            note_impure()  # whether the read counts depends on who reads
+            self.environment.secrets.add_hidden(raw)
         if self.environment.secrets.expects_short:
             self._track_short_variable(name, raw, value)
         return value

@@ -7,6 +7,7 @@ whose `before` and `after` differ in `mode`.
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Mapping
 from dataclasses import field
 from enum import StrEnum
@@ -49,6 +50,9 @@ class Change(StrEnum):
 _NO_CHANGE = Change.NONE, Change.READ
 
 
+_DIGEST_IN_IDENTITY = re.compile(r"(?:(?<=#line:)|(?<=#edit:)|^)[0-9a-f]{12}(?=\*|$)")
+
+
 class ResourceId(NamedTuple):
     """Identifies a resource on its machine or endpoint, for example `("package", "nginx")`."""
 
@@ -59,6 +63,11 @@ class ResourceId(NamedTuple):
     def file(self) -> str:
         """The path of the resource itself, or of the file that it is a part of. A `#` in that stays escaped."""
         return self.identity if self.kind == "path" else self.identity.partition("#")[0]
+
+    @property
+    def without_digest(self) -> str:
+        """The identity without the digest of a task's text, against which a reader could test guesses at a secret."""
+        return _DIGEST_IN_IDENTITY.sub("(hidden)", self.identity) if self.kind in ("part", "at_job") else self.identity
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -505,7 +505,7 @@ def unshown_changes(done: Step, planned: Sequence[Step]) -> Iterator[str]:
         # The parents of what the plan has shown come with it, and so do the files of an archive.
         comes_along = resource.implied and (resource.id.identity in parents or resource.id.identity.startswith(trees))
         if resource.id not in shown and not may_have_new_id and not comes_along:
-            identity = HIDDEN if done.private else resource.id.identity
+            identity = HIDDEN if done.private else resource.id.without_digest
             yield f"{_SIGNS.get(resource.change, '~')} {resource.id.kind} {identity}"
     if not changed and not shown and not any(map(_is_announced, planned)):
         yield f"! {short_name(done.action)}"  # an action without resources, such as a command

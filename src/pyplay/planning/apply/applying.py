@@ -34,6 +34,8 @@ from pyplay.planning.model.steps import HostStatus, Plan, Step
 from pyplay.planning.record.applied_actions import AppliedActions
 from pyplay.planning.record.applied_steps import AppliedSteps
 from pyplay.planning.record.debts import loads_among
+from pyplay.planning.record.first_reading import read_unchecked
+from pyplay.planning.record.rebuilt_hosts import findings_of_rebuilt, forget_rebuilt
 from pyplay.planning.record.task_reads import ReadLoggingMode
 from pyplay.planning.remove.common.batches import RemovalBatch, Schedule
 from pyplay.planning.remove.common.order import in_order
@@ -148,9 +150,9 @@ def apply_plan(
         progress.end(finished=plan.hosts if is_whole_run else (), keeping_handlers=retried)
         if recording is not None and pruner is not None:
             outcome = _outcome_of_tasks(applier, progress, code, retried)
-            code = _end_recording(pruner, playbooks, recording, applier, outcome)
-            _record_actions(project, recording, applier, progress.succeeded)
-            recording.unread_trees.record(progress.succeeded if is_whole_run else (), project.secrets.mask)
+            code = _end_recording(pruner, playbooks, recording, applier, outcome, succeeded=progress.succeeded)
+            _record_actions(project, recording, applier, progress.succeeded, is_whole_run=is_whole_run)
+            _record_rebuilt_hosts(project, console, recording, plan, progress)
         if has_run_all_tasks and code != INTERRUPTED:
             progress.removals_ended()
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
@@ -163,6 +165,8 @@ def _prepare_recorder(recording: ApplyRecording, project: Project, plan: Plan, p
     recording.recorder.is_partial = bool(restricting_option(project))
     # If a loop stops early, the recorder must know which items have not started, since they may have intents.
     recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
+    if not (recording.recorder.is_partial or project.request.no_refresh):
+        recording.last_reading.intact = read_unchecked(project, recording.ledger, recording.stack, plan)
 
 
 def _record_changed_hosts(recording: ApplyRecording | None, applier: Applier) -> None:
@@ -170,7 +174,9 @@ def _record_changed_hosts(recording: ApplyRecording | None, applier: Applier) ->
         recording.last_changes.end(applier.changed_hosts | applier.unanswered_hosts(), recording.run)
 
 
-def _record_actions(project: Project, recording: Recording, applier: Applier, succeeded: Collection[str]) -> None:
+def _record_actions(
+    project: Project, recording: ApplyRecording, applier: Applier, succeeded: Collection[str], *, is_whole_run: bool
+) -> None:
     """Record what the apply has run, so that the next plan can show what differs."""
     AppliedSteps(recording.ledger, recording.stack).end(applier.plan, succeeded, applier.has_run)
     AppliedActions(recording.ledger, recording.stack, project.secrets.mask).record(
@@ -180,6 +186,20 @@ def _record_actions(project: Project, recording: Recording, applier: Applier, su
         has_all_tasks=not restricting_option(project),
         has_all_hosts=not project.options.limit,
     )
+    recording.unread_trees.record(succeeded if is_whole_run else (), project.secrets.mask)
+    recording.last_reading.record_command_paths(succeeded, is_partial=bool(restricting_option(project)))
+
+
+def _record_rebuilt_hosts(
+    project: Project, console: Console, recording: Recording, plan: Plan, progress: ApplyProgress
+) -> None:
+    """Record which rebuilt hosts now have this stack, and tell the status which other playbooks they lack."""
+    if not restricting_option(project):
+        is_complete = not (project.options.limit or progress.unfinished)  # no other host is to get this stack
+        forget_rebuilt(recording.ledger, recording.stack, None if is_complete else progress.succeeded)
+    if console.history is not None:
+        for finding in findings_of_rebuilt(project, recording.ledger, recording.stack, plan.hosts):
+            console.history().add_finding(finding)
 
 
 def _has_removals(plan: Plan) -> bool:
@@ -238,6 +258,8 @@ def _end_recording(
     recording: ApplyRecording,
     applier: Applier,
     outcome: TaskOutcome,
+    *,
+    succeeded: Collection[str],
 ) -> int:
     """Remove the replaced resources and then the orphans, and record how that leaves the rest. Return the exit code."""
     replacer = Remover(pruner.project, pruner.console, pruner.ledger, pruner.guard)
@@ -250,7 +272,7 @@ def _end_recording(
     recording.recorder.taint_triggered(applier.reached_with_triggers)
     if _has_removals(applier.plan) and code != INTERRUPTED:
         reading.read_after_removals([*replacer.done, *pruner.done], pruner.guard)
-    for note in reading.record():
+    for note in reading.record(succeeded):
         pruner.console.write_note(note)
     return code
 

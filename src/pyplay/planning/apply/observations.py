@@ -61,7 +61,7 @@ class Observation(NamedTuple):
             lines = state_differences(old, new, self.resource.secret)
             if not lines and exact and old != new:
                 lines = ["it has changed since the plan"]
-        return [f"{self.resource.id.kind} {self.resource.id.identity}: {line}" for line in lines]
+        return [f"{self.resource.id.kind} {self.resource.id.without_digest}: {line}" for line in lines]
 
     def is_done_in(self, now: Mapping[str, Any] | None) -> bool:
         """Whether the planned change has been made already, according to the attributes `now`."""

@@ -88,7 +88,9 @@ class Secrecy:
         for name in secret_names:
             if "update" not in name:  # the "always" of `update_password` is no secret
                 secret_values += filter(None, _texts(call.args[name]))
-        resources = [self._mark_resource(each, secret_values, encrypted=bool(encrypted)) for each in call.resources]
+        resources = [
+            self._mark_resource(each, call, secret_values, encrypted=bool(encrypted)) for each in call.resources
+        ]
         if (encrypted or not self._shows_diff) and any(map(_has_text, resources)):
             markers = self._text_markers(call, content)
             resources = [_with_markers(each, markers) if _has_text(each) else each for each in resources]
@@ -135,7 +137,7 @@ class Secrecy:
     def _is_literal(self, name: str) -> bool:
         return name in self._raw_args and _is_literal(self._raw_args[name])
 
-    def _mark_resource(self, resource: Resource, values: Collection[str], *, encrypted: bool) -> Resource:
+    def _mark_resource(self, resource: Resource, call: Call, values: Collection[str], *, encrypted: bool) -> Resource:
         """Return `resource` with its secret attributes marked.
 
         `values` are the values of the call's secret arguments. `encrypted` means that some argument is encrypted.
@@ -157,7 +159,13 @@ class Secrecy:
             names |= {name for name in (*before, *after) if reveals_secret([before.get(name), after.get(name)])}
         if encrypted:
             names |= set(DIGESTS)
-        if reveals_secret([identity, *resource.needs]) or (self._private and not self._has_literal_name(identity)):
+        # A job of `at` is named by the digest of its command.
+        is_secret_job = resource.id.kind == "at_job" and reveals_secret(call.args)
+        if (
+            is_secret_job
+            or reveals_secret([identity, *resource.needs])
+            or (self._private and not self._has_literal_name(identity))
+        ):
             names.add(IDENTITY)  # the resource's whole name is secret
         elif (encrypted and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
             names.add(SELECTOR)  # only what follows the "#" is

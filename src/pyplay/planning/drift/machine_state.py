@@ -10,6 +10,7 @@ from pyplay.base.dataclass import dataclass
 if TYPE_CHECKING:
     from pyplay.ledger.model import Key
     from pyplay.ledger.resources.model import Attributes
+    from pyplay.planning.drift.command_paths import CommandPath
     from pyplay.planning.drift.differences import Difference
     from pyplay.planning.drift.prober import NotProbed
     from pyplay.planning.drift.trees import TreeState
@@ -30,6 +31,7 @@ class MachineState:
         differences: For recursive calls and entries without a reading: how their files differ from what is wanted.
         versions: The version of each ledger entry when it was read.
         diffs: The unmasked diffs of the edited files whose recorded text the ledger has.
+        commands: For each path in `creates` or `removes`, whether it makes its command unnecessary.
     """
 
     machine: str
@@ -41,3 +43,4 @@ class MachineState:
     differences: dict[Key, set[Difference]] = field(default_factory=dict["Key", "set[Difference]"])
     versions: dict[Key, int] = field(default_factory=dict["Key", int])
     diffs: dict[Key, dict[str, Any]] = field(default_factory=dict["Key", dict[str, Any]])
+    commands: dict[CommandPath, bool | NotProbed] = field(default_factory=dict["CommandPath", "bool | NotProbed"])

@@ -31,6 +31,7 @@ from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.planning.calls.examine import Terms, examine, place_of
 from pyplay.planning.calls.protocol import IDS, TREES, observing_call
+from pyplay.planning.drift.command_paths import CommandPath, is_done
 from pyplay.planning.drift.file_texts import MAX_BYTES, applied_text, diff_with_host
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.prober import (
@@ -92,7 +93,7 @@ class StateReader:
     With `max_diff_size`, the value of the setting of that name, the diffs of edited files are fetched, too.
 
     An apply has `requests` in place of scopes (see `planning.record.last_reading`). Without `probes`, no call is
-    repeated, and only what can be read by name is read.
+    repeated, and only what can be read by name is read. The `command_paths` are checked in either case.
     """
 
     ledger: Ledger
@@ -104,6 +105,7 @@ class StateReader:
     max_diff_size: int | None = None
     requests: Mapping[Key, Request] | None = None
     probes: bool = True
+    command_paths: Sequence[CommandPath] = ()
 
     async def __call__(self, connect: DirectAccess) -> MachineState:
         """Read the resources with one call per become user, and probe those that cannot be read so."""
@@ -131,6 +133,9 @@ class StateReader:
                 if not error.no_such_user and self.requests is None:
                     raise
                 answer.unprobed |= dict.fromkeys(claims, NotProbed(str(error)))
+        known = self.ledger.document(MACHINE, self.machine).body if self.command_paths else None
+        for command_path in self.command_paths:
+            answer.commands[command_path] = await is_done(connect, command_path, known)
         if self.max_diff_size is not None and not answer.is_replaced:  # no diffs from what may be another machine
             await self._add_diffs(connect, entries, answer)
         return answer

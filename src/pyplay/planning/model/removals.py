@@ -65,8 +65,8 @@ class Decision:
         kept: The digests under which the ledger stores the undo data, oldest first.
         new_claim: If the resource is kept because another one needs it, the new claim that ties it to that one.
             A directory is thus kept for a managed file in it, and goes when the file goes.
-        preserved: The resources that must be preserved: other parts of the same file, or services that this
-            resource may provide.
+        preserved: The resources that must be preserved: other parts of the same file, services that this
+            resource may provide, or packages whose dependency it may be.
         with_data: Whether the resource is removed even if it holds data.
         force: Whether the resource is removed even if pyplay has not made it, or it has changed since.
         sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.

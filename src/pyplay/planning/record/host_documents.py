@@ -7,13 +7,24 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import update
+from pyplay.ledger.documents import PROJECTS, update
 from pyplay.ledger.model import Document, Transaction
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
+    from collections.abc import Callable, Collection, Iterator
 
     from pyplay.ledger.store.sql import Ledger
+
+
+def documents_of_stacks(ledger: Ledger, kind: str, stack: str | None) -> Iterator[tuple[str, str, Any]]:
+    """Yield the stack, the host and the body of each document of `kind` that `stack` has, or any stack."""
+    if not (documents := ledger.documents(kind)):
+        return
+    stacks = [stack] if stack else [each.name for each in ledger.documents(PROJECTS)]  # not their former names
+    for document in documents:
+        owner, host = json.loads(document.name)
+        if owner in stacks:
+            yield owner, host, document.body
 
 
 class HostDocuments:
@@ -48,6 +59,11 @@ class HostDocuments:
 
         if hosts:
             update(self._ledger, transaction)
+
+    def remove(self, hosts: Collection[str] | None = None) -> None:
+        """Delete the documents of `hosts`, or of all hosts."""
+        stored = self._documents().keys()
+        self.write(stored if hosts is None else stored & hosts, lambda _host, _body: None)
 
     def _documents(self) -> dict[str, Document]:
         start = self._name_of("").removesuffix('"]')  # `["site.yml","`, with which the name for each host starts

@@ -6,6 +6,8 @@ every drift check would list that line. So the file is read again, and its state
 Nothing tells the work of that task from somebody's edit at the same time. So the apply lists whatever differs from a
 task's own result, once. From then on it is no drift.
 
+What a failed run leaves behind, such as a dead service, does not count as normal.
+
 `LastReading` works in three phases. `add` notes what each task has done. `read_in` or `read_after_removals` then asks
 the hosts. `record` writes the new readings, which `new_readings` works out.
 """
@@ -32,15 +34,23 @@ from pyplay.planning.drift.differences import Override
 from pyplay.planning.drift.machine_state import MachineState
 from pyplay.planning.drift.state_reader import Request, StateReader, deciding_claim
 from pyplay.planning.drift.trees import recursive_aspects
-from pyplay.planning.record.attachments import notes_of
-from pyplay.planning.record.new_readings import TreeTasks, altered_files, managed_in_tree, new_manifest, new_state
+from pyplay.planning.record.attachments import notes_of, steps_of
+from pyplay.planning.record.done_commands import command_paths_of, record_command_paths
+from pyplay.planning.record.new_readings import (
+    Intact,
+    TreeTasks,
+    altered_files,
+    managed_in_tree,
+    new_manifest,
+    new_state,
+    state_after_failure,
+)
 from pyplay.planning.record.own_changes import OwnChanges
 from pyplay.planning.record.secret_writes import SecretWrites
-from pyplay.planning.record.skipped_tasks import SkippedTasks
 from pyplay.report.shown import join_names, one_line
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Claim, Key, LedgerEntry
@@ -48,6 +58,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.lasting_runs import LastingRun
     from pyplay.planning.calls.login_guard import LoginGuard
+    from pyplay.planning.drift.command_paths import CommandPath
     from pyplay.planning.model.removals import Removal
     from pyplay.run.project import Project
     from pyplay.tasks.contract.messages import TaskResult
@@ -68,6 +79,7 @@ class LastReading:
     """Collects what one apply or removal of `stack` has done, and takes the readings at its end.
 
     `refreshes` is false under `--no-refresh`. The apply has then not looked at what it calls unchanged.
+    `intact` is the result of `first_reading`.
     """
 
     def __init__(self, project: Project, ledger: Ledger, stack: str, *, refreshes: bool = True) -> None:
@@ -75,6 +87,7 @@ class LastReading:
         self._ledger = ledger
         self._stack = stack
         self._refreshes = refreshes
+        self.intact: Mapping[Key, Intact] = {}
 
         # Filled by `add`, while the tasks run.
         # By resource and `Claim.claimant`: the tasks that have made it right or found it so, each with the
@@ -83,8 +96,7 @@ class LastReading:
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
         # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
-        self._skipped = SkippedTasks(stack)
-        self._unchecked: set[tuple[Key, tuple[str, ...]]] = set()  # the skipped tasks in `_ran`
+        self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)  # by machine
         self._written_trees: set[Key] = set()  # the archives and checkouts whose files this run has written
         self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
         self._busy: set[str] = set()  # the machines on which a task may still be running
@@ -97,6 +109,7 @@ class LastReading:
         self._answers: dict[str, object] = {}  # by machine: its `MachineState`, or a failure
 
         # Filled by `record`.
+        self._succeeded: Collection[str] = ()  # the hosts that have come through all their tasks
         self._altered: dict[str, list[str]] = {}  # by machine: the names of what has changed after its task
 
     # -- what the run has done -----------------------------------------------------------------------------------
@@ -108,9 +121,12 @@ class LastReading:
         if result.in_doubt:
             self._busy.update((result.host, result.delegate or result.host))
         contact = _Contact(result.host, result.delegate or result.host, result.task_id)
-        if self._refreshes and (task := self._project.loader.tasks.get(result.task_id)):
-            for machine in self._skipped.add(task, result):
-                self._contacts[machine, result.host] = contact
+        for step in steps_of(result):
+            if traits_of(step.action).runs_command:
+                self._contacts[step.scope or result.host, result.host] = contact
+                self._has_acted |= bool(self.intact)  # even if the task has `changed_when: false`
+            for command_path in command_paths_of(self._stack, result.host, step, self._project.secrets):
+                self._command_paths[command_path.machine].append(command_path)
         if (notes := notes_of(result)) is None:
             return
         if self._refreshes:
@@ -173,18 +189,28 @@ class LastReading:
         """Return a direct call for each machine that has something to read."""
         requests: defaultdict[str, dict[Key, Request]] = defaultdict(dict)
         changed = [name for name, own in self._own.items() if own]
-        for scope in {key.scope for key in self._ran}.union(changed, self._unreported, self._skipped.machines):
+        for scope in {key.scope for key in (*self._ran, *self.intact)}.union(changed, self._unreported):
             for entry in self._ledger.named_entries(scope).values():
                 self._count_unreported_as_run(entry)
-                self._count_skipped_as_run(entry)
                 if request := self._request_for(entry):
                     requests[request.claim.machine][entry.key] = request
+        command_paths = {machine: list(dict.fromkeys(paths)) for machine, paths in self._command_paths.items()}
+        for machine, paths in command_paths.items():
+            self._choose_contact(machine, machine, paths[0].host)
         # If nothing was changed, a repeated call would only find what its task has just found.
+        reader = partial(StateReader, self._ledger, scopes=(), probes=self._has_acted)
         return {
-            machine: StateReader(self._ledger, machine, (), requests=own, probes=self._has_acted)
-            for machine, own in requests.items()
+            machine: reader(machine, requests=requests[machine], command_paths=command_paths.get(machine, ()))
+            for machine in sorted({*requests, *command_paths})
             if may_read(machine) and machine not in self._busy
         }
+
+    def _choose_contact(self, machine: str, scope: str, host: str) -> None:
+        """Read `machine` through the connection with which `host` has worked on `scope`, unless it has one already."""
+        if contact := self._contacts.get((scope, host)):
+            # Each item of a loop may have its own delegate. Only the controller is also reached under other names.
+            is_local = machine == CONTROLLER and contact.target == contact.host
+            self._chosen_contacts.setdefault(machine, contact if is_local else contact._replace(target=machine))
 
     def _count_unreported_as_run(self, entry: LedgerEntry) -> None:
         """Have `entry` read if one of its tasks has run, but has not said what it changed."""
@@ -194,16 +220,6 @@ class LastReading:
         for claim in entry.claims:
             if _task_of(claim) in unreported and not claim.implied:
                 self._ran[entry.key].setdefault(claim.claimant, "")
-
-    def _count_skipped_as_run(self, entry: LedgerEntry) -> None:
-        """Have `entry` read as if its skipped tasks had run, if a task such as `shell` may have changed it."""
-        for claim in entry.claims:
-            if claim.claimant in self._ran.get(entry.key, ()) or claim.machine != entry.key.scope:
-                continue
-            if self._skipped.may_be_affected(claim):
-                self._ran[entry.key][claim.claimant] = ""
-                self._unchecked.add((entry.key, claim.claimant))
-                self._has_acted = True  # even if that task has `changed_when: false`
 
     def _request_for(self, entry: LedgerEntry) -> Request | None:
         """Return what to ask the host about `entry`, or None if its reading stays as it is."""
@@ -215,7 +231,7 @@ class LastReading:
         claim = deciding_claim(entry, None)  # the claim whose call and route are used to read the resource
         if claim is None:
             return None
-        if not ran:  # then it is read only if another task has changed its file, or one in its tree
+        if not (ran or key in self.intact):  # then only if another task has changed its file, or one in its tree
             is_affected = own and (own.may_concern(key.id.file) or self._has_changed_file_in(entry))
             if not is_affected:
                 return None
@@ -225,12 +241,7 @@ class LastReading:
             return None
         if ran and claim not in ran:
             claim = ran[-1]
-        if contact := self._contacts.get((key.scope, claim.host)):
-            # Each item of a loop may have its own delegate. Only the controller is also reached under other names.
-            is_local = claim.machine == CONTROLLER and contact.target == contact.host
-            if not is_local:
-                contact = contact._replace(target=claim.machine)
-            self._chosen_contacts.setdefault(claim.machine, contact)
+        self._choose_contact(claim.machine, key.scope, claim.host)
         tasks = self._tasks[key] = self._tree_tasks(entry, ran)
         needs_content = self._has_acted and self._secrets.are_in_use and key.id.file in own.contents
         return Request(entry, claim, tasks.listings, below=bool(tasks.below), content=needs_content)
@@ -270,8 +281,12 @@ class LastReading:
 
     # -- recording -----------------------------------------------------------------------------------------------
 
-    def record(self) -> list[str]:
-        """Write what has been read to the ledger. Return the lines that the operator must see."""
+    def record(self, succeeded: Collection[str] = ()) -> list[str]:
+        """Write what has been read to the ledger. Return the lines that the operator must see.
+
+        `succeeded` are the hosts that have come through all their tasks.
+        """
+        self._succeeded = set(succeeded)
         notes = defaultdict[str, list[str]](list)
         for machine, answer in sorted(self._answers.items()):
             if isinstance(answer, MachineState) and not answer.is_replaced:
@@ -285,6 +300,18 @@ class LastReading:
                 notes[f"{_NO_DRIFT}: {join_names(names, _MAX_NAMES)}"].append(machine)
         mask = self._project.secrets.mask
         return [f"On {join_names(names)}, {one_line(mask(note))}\n" for note, names in notes.items()]
+
+    def record_command_paths(self, succeeded: Collection[str], *, is_partial: bool) -> None:
+        """Write the paths that make commands of the hosts in `succeeded` unnecessary. Raises LedgerError.
+
+        `is_partial` says that the run has left out tasks, whose paths must stay.
+        """
+        states = {machine: answer for machine, answer in self._answers.items() if isinstance(answer, MachineState)}
+        unread = {
+            each.host for machine, paths in self._command_paths.items() if machine not in states for each in paths
+        }
+        done = [each for state in states.values() for each, is_done in state.commands.items() if is_done is not False]
+        record_command_paths(self._ledger, self._stack, set(succeeded) - unread, done, keeps_others=is_partial)
 
     def _transaction_for(self, answer: MachineState) -> Transaction:
         transaction = Transaction()
@@ -304,7 +331,7 @@ class LastReading:
         return transaction
 
     def _has_checked(self, key: Key, claim: Claim) -> bool:
-        return claim.claimant in self._ran.get(key, ()) and (key, claim.claimant) not in self._unchecked
+        return claim.claimant in self._ran.get(key, ())
 
     def _with_reading(
         self, entry: LedgerEntry, answer: MachineState, transaction: Transaction, altered: set[str]
@@ -322,22 +349,29 @@ class LastReading:
             return replace(entry, reading=AS_RECORDED, override="") if ran else entry
         old = Reading.of(entry)
         expected = expected_state(entry)
+        claims = ran or [claim for claim in entry.claims if claim.stack == self._stack and key in self.intact]
+        has_failed = any(claim.host not in self._succeeded for claim in claims)
+        intact = Intact() if has_failed else self.intact.get(key, Intact())
         state = expected
         if was_read:
-            state = new_state(entry, own_attributes(answer.observed[key]), ran, own)
+            state = new_state(entry, own_attributes(answer.observed[key]), ran, own, intact)
+        if has_failed and ran:
+            state = state_after_failure(entry, state)
         # Unmet: its task would change it again at once, or that is unknown. Drift then does not go by that task's call.
         is_unmet = key in answer.unmet or has_read_failed
-        if not ran:
+        if not ran or has_failed:
             is_unmet = old.is_unmet
         elif not self._has_acted and len(ran) < _count_of_tasks(entry):  # the others' calls have not been repeated
             is_unmet |= old.is_unmet
         reading = Reading.between(entry.attributes, state)._replace(is_unmet=is_unmet)
-        if ran and state != expected and drifted_attributes(entry, state):
+        if claims and state != expected and drifted_attributes(entry, state):
             altered.add(_name_of(entry))
         if tree := answer.trees.get(key):
             earlier = manifest_of(entry, self._ledger.content)
             tasks = self._tasks[key]
-            is_altered, paths = altered_files(earlier, tree, tasks, own)
+            is_altered, paths = altered_files(earlier, tree, tasks, own, intact)
+            if has_failed and paths:  # without a reading, drift compares the files with what the task wants
+                return replace(entry, reading="")
             is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
             if paths and is_secret:
                 altered.add(_name_of(entry))
@@ -345,16 +379,18 @@ class LastReading:
                 altered.update(paths)
             if not tasks.listings:  # no task has written the files anew, so an earlier alteration is still there
                 is_altered |= old.is_altered
-            manifest = new_manifest(earlier or {}, tree, tasks, own)
+            manifest = new_manifest(earlier or {}, tree, tasks, own, intact)
             digest = old.manifest if manifest == earlier else self._store_manifest(manifest, transaction)
             if tasks.are_all and not (tasks.listed or tasks.below):  # no task manages the files any more
                 digest = ""
             reading = reading._replace(manifest=digest, is_altered=is_altered)
         elif has_read_failed:
             reading = reading._replace(manifest=old.manifest, is_altered=old.is_altered)
-        override = Override.text(self._ledger.codec, answer.differences.get(key, ())) if ran else entry.override
+        override = entry.override
+        if ran and not has_failed:
+            override = Override.text(self._ledger.codec, answer.differences.get(key, ()))
         secret = entry.secret
-        if self._has_acted and key in self._ran:
+        if self._has_acted and (key in self._ran or key in self.intact):
             secret = self._secrets.markers_of(entry, answer.observed.get(key), own)
         return replace(entry, reading=reading.text, override=override, secret=secret)
 

@@ -94,15 +94,23 @@ def _is_unwanted_claim(ledger: Ledger, claim: Claim) -> bool:
 
 
 def is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
-    """Whether `entry` is an archive, a line or the like that no task wants, in whose place a later run has written."""
+    """Whether `entry` is an archive, a line or the like that no task wants, in whose place a later run has written.
+
+    Its own tasks may have done so, as when a release was tried once with `-e`. They then no longer want it either.
+    """
     kind = kind_of(entry.key.kind)
-    if not ((kind.saves_nothing or kind.is_part) and is_unwanted(ledger, entry)):
+    if not (kind.saves_nothing or kind.is_part):
         return False
+    successors: set[tuple[str, ...]] = set()
+    has_successor = False
     for other in ledger.entries(entry.key.scope).values():
         may_overwrite = kind.is_part or other.key.kind == entry.key.kind
         if may_overwrite and other.key.id.file == entry.key.id.file and other.run > entry.run:
-            return True
-    return False
+            has_successor = True
+            if other.key.kind == entry.key.kind:
+                successors.update(claim.claimant for claim in other.claims if not claim.implied)
+    is_replaced = not kind.is_part and all(claim.claimant in successors for claim in entry.claims)
+    return has_successor and (is_replaced or is_unwanted(ledger, entry))
 
 
 def outdated_removals(plan: Plan, ledger: Ledger) -> Iterator[str]:

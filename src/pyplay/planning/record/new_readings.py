@@ -2,7 +2,7 @@
 
 Only a task that has run has made sure of its resource. So a reading takes from the host what those tasks manage, and
 what the run has reported as its own change. Otherwise, an apply with `--tags` would accept every edit by hand.
-`skipped_tasks` has the one exception.
+It also takes what `first_reading` has found intact, because any difference in that has arisen during the apply.
 
 Say that one task manages the content of `app.conf`, and another its mode. If only the first has run, the new reading
 has the content that was found, and the old mode. A `chmod` by hand then still shows as drift.
@@ -43,6 +43,17 @@ class TreeTasks(NamedTuple):
     are_all: bool = False
 
 
+class Intact(NamedTuple):
+    """The `attributes` of a resource, and the `files` of its manifest, that had not drifted when the apply began.
+
+    `is_whole` says that no attribute had.
+    """
+
+    attributes: frozenset[str] = frozenset()
+    files: frozenset[str] = frozenset()
+    is_whole: bool = False
+
+
 def managed_in_tree(claim: Claim) -> frozenset[str]:
     """Return the attributes that `claim` manages of the files that its task writes into a tree."""
     ignored = claim.lifecycle.get("ignore_changes")
@@ -51,12 +62,17 @@ def managed_in_tree(claim: Claim) -> frozenset[str]:
     return frozenset(FILE_ATTRIBUTES).difference(ignored if is_list(ignored) else ())
 
 
-def new_state(entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim], own: OwnChanges) -> Attributes | None:
+def new_state(
+    entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim], own: OwnChanges, intact: Intact
+) -> Attributes | None:
     """Return the state to expect of `entry` from now on. `ran` has the claims whose tasks have run."""
     expected = expected_state(entry)
     file = entry.key.id.file
-    names = {name for claim in ran for name in claim.watched}  # the attributes to take from the host
-    is_checked = bool(ran)  # whether to take from the host, too, that the resource exists or does not
+    # The attributes to take from the host.
+    names = {name for claim in ran for name in claim.watched} | intact.attributes
+    is_checked = (
+        bool(ran) or intact.is_whole
+    )  # whether to take from the host, too, that the resource exists or does not
     if entry.key.kind == "path":
         names |= own.changed_attributes(file, (expected or {}).get("content"))
         if file in own.removed:  # a removal updates the entry's attributes, but not its old reading
@@ -77,6 +93,16 @@ def new_state(entry: LedgerEntry, found: Attributes | None, ran: Sequence[Claim]
     return state
 
 
+def state_after_failure(entry: LedgerEntry, state: Attributes | None) -> Attributes | None:
+    """Return `state` without what a failed run has left behind, which no task and no earlier apply has vouched for."""
+    recorded, expected = entry.attributes, expected_state(entry)
+    if state is None or recorded is None:
+        is_vouched_for = state in (recorded, expected)
+        return state if is_vouched_for else recorded
+    vouched = {name: value for name, value in state.items() if value == (expected or {}).get(name)}
+    return {**recorded, **vouched}
+
+
 def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked: Collection[str]) -> list[str]:
     """Return the groups of a user as they were `found`, apart from those that a task manages which has not run."""
     watched = {name for claim in entry.claims for name in claim.watched}
@@ -86,7 +112,7 @@ def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked
     return sorted(groups_of(found) | (groups_of(expected) & unchecked))
 
 
-def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChanges) -> Manifest:
+def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact) -> Manifest:
     """Return the manifest that follows `old`, now that the host has reported `tree`."""
     listed = {path for paths in tree.listed for path in paths}
     below = set(tree.below)
@@ -99,8 +125,7 @@ def new_manifest(old: Manifest, tree: TreeState, tasks: TreeTasks, own: OwnChang
         names: set[str] = set()  # the attributes to take from the host
         if earlier is not None:
             names = {name for name, value in zip(FILE_ATTRIBUTES, earlier, strict=True) if value is not None}
-            # A task that has nothing to do, as with `creates`, lists no files. They are still the same ones.
-            is_checked = tasks.are_all or path in own.removed
+            is_checked = path in intact.files or path in own.removed
             if not is_checked:
                 names &= own.changed_attributes(path, earlier[FILE_ATTRIBUTES.index("content")])
         if path in listed:
@@ -123,10 +148,12 @@ def _file_state(earlier: FileState | None, tree: TreeState, path: str, names: Co
     return [new if name in names else old for name, old, new in zip(FILE_ATTRIBUTES, kept, state, strict=True)]
 
 
-def altered_files(old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges) -> tuple[bool, list[str]]:
+def altered_files(
+    old: Manifest | None, tree: TreeState, tasks: TreeTasks, own: OwnChanges, intact: Intact
+) -> tuple[bool, list[str]]:
     """Return whether files of a tree have changed after their task, and those that no earlier apply has shown."""
     if not tasks.listings:
-        changed = changed_files(old or {}, tree.states) if tasks.are_all and tasks.listed else []
+        changed = [path for path in changed_files(old or {}, tree.states) if path in intact.files]
         return bool(changed), changed
     listed = [path for paths in tree.listed for path in paths]
     missing = [path for path in listed if path in tree.states and tree.states[path] is None]

@@ -5,17 +5,14 @@ They have no entry and no manifest, so drift can only count them as not probed.
 
 from __future__ import annotations
 
-import json
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
-from pyplay.base.dataclass import replace
-from pyplay.ledger.codec import dumps
-from pyplay.ledger.documents import PROJECTS, TREES, update
-from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.documents import TREES
 from pyplay.planning.calls.transfers import is_transfer
 from pyplay.planning.model.steps import Verdict
 from pyplay.planning.record.attachments import steps_of
+from pyplay.planning.record.host_documents import HostDocuments, documents_of_stacks
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator
@@ -50,30 +47,16 @@ class UnreadTrees:
     def record(self, finished: Collection[str], mask: Callable[[str], str]) -> None:
         """Write the trees. The hosts that have `finished` the whole playbook lose all others. Raises LedgerError."""
 
-        def transaction() -> Transaction:
-            stored = {document.name: document for document in self._ledger.documents(TREES)}
-            changes = Transaction()
-            for host in {*self._trees, *finished}:
-                name = dumps([self._stack, host])
-                document = stored.get(name) or Document(TREES, name)
-                kept: dict[str, str] = {} if host in finished else document.body or {}
-                body = kept | {mask(dest): mask(task) for dest, task in self._trees.get(host, {}).items()}
-                if body and body != document.body:
-                    changes.put.append(replace(document, body=body))
-                elif not body and document.version:
-                    changes.remove.append(document)
-            return changes
+        def new_body(host: str, old: dict[str, str] | None) -> dict[str, str]:
+            kept = {} if host in finished else old or {}
+            return kept | {mask(dest): mask(task) for dest, task in self._trees.get(host, {}).items()}
 
-        update(self._ledger, transaction)
+        HostDocuments(self._ledger, TREES, self._stack).write({*self._trees, *finished}, new_body)
 
 
 def unread_trees(ledger: Ledger, stack: str | None) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield each host with a tree of `stack`, or of any stack, and that tree as `pyplay drift` lists it."""
-    stacks = [stack] if stack else [each.name for each in ledger.documents(PROJECTS)]  # not their former names
-    for document in ledger.documents(TREES):
-        owner, host = json.loads(document.name)
-        if owner not in stacks:
-            continue
-        for dest, task in document.body.items():
+    for owner, host, trees in documents_of_stacks(ledger, TREES, stack):
+        for dest, task in trees.items():
             names = {"scope": host, "kind": "tree", "id": dest, "tasks": [task], "for_hosts": [], "stacks": [owner]}
             yield host, names | {"reason": _REASON, "missed": False}

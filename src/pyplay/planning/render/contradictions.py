@@ -73,7 +73,7 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
             differences = ["its local modifications have changed since the plan"]
         else:
             differences = _differences(planned[key], actual[key], settled=settled)
-        lines += [f"{key.kind} {key.identity}: {difference}" for difference in differences]
+        lines += [f"{key.kind} {key.without_digest}: {difference}" for difference in differences]
     if lines:
         return lines
     if approved.changed:

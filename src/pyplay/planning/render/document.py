@@ -20,6 +20,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import SEPARATOR, stable_address
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
+from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.planning.model.reversibility import is_saved, why_irreversible
@@ -119,6 +120,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         hide=None if step.private else hide,
         has_ledger=has_ledger,
         lacks_undo=step.irreversible and traits_of(step.action).is_third_party,
+        hides_text=_has_hidden_digest(step, hide),
     )
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None or step.recreated:
@@ -159,6 +161,16 @@ def _step(step: Step, hide: Callable[[Any], Any], diff: str, files: SecretFiles,
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": diff,
     }
+
+
+def _has_hidden_digest(step: Step, hide: Callable[[Any], Any]) -> bool:
+    """Whether a resource of `step` is named by the digest of a text that may not be shown."""
+    calls = (*step.calls, *step.probes)
+    resources = (*step.preview, *(resource for call in calls for resource in call.resources))
+    if all(resource.id.without_digest == resource.id.identity for resource in resources):
+        return False
+    arguments = [step.arguments, *(call.args for call in calls)]
+    return step.hides_diff or hide(arguments) != arguments
 
 
 def _shows_all_text(step: Step, diff: str) -> bool:
@@ -247,10 +259,12 @@ def _resource(
     *,
     has_ledger: bool,
     lacks_undo: bool,
+    hides_text: bool,
 ) -> dict[str, Any]:
     """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values.
 
-    `lacks_undo` says that its module cannot revert what the step does.
+    `lacks_undo` says that its module cannot revert what the step does. `hides_text` says that the step's text is not
+    shown in full.
     """
     described: dict[str, Any] = {
         "kind": resource.id.kind,
@@ -274,7 +288,10 @@ def _resource(
     if hide is None:
         return described
     attributes = _changing_attributes(resource, arguments.requested(resource), files, hide) if resource.changes else []
-    return described | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
+    identity = resource.id.identity
+    if hides_text or SECRET_TEXT in resource.secret:
+        identity = resource.id.without_digest
+    return described | {"id": hide(identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 
 
 def _changing_attributes(

@@ -29,6 +29,7 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
     "gone": ("-", "diff-", " is gone"),
     "appeared": ("+", "diff+", " has reappeared"),
 }
+_HOW_TO_ACCEPT = "An apply corrects drift, unless it skips the task. To keep the changes, run `pyplay drift --accept`."
 
 
 def write_drift(document: JsonObject, output: Output) -> None:
@@ -50,6 +51,8 @@ def write_paragraphs(document: JsonObject, output: Output) -> list[str]:
         output.line(one_line(f"In the ledger, but not in the inventory: {sections.names.of(others)}"))
     if document.get("hides_old_text"):
         output.line(HOW_TO_REVEAL)
+    if document["totals"]["drifted"] and not document["accepted"]:
+        output.line(_HOW_TO_ACCEPT)
     return [*sections.outlier_lines(), _summary(document)]
 
 

@@ -98,7 +98,8 @@ def _change_lines(document: JsonObject, names: HostNames) -> Iterator[str]:
             yield f"The play '{play['play']}' now runs {_serial_text(play)}. It last ran {_serial_text(previous)}."
         has_other_limit = any(previous[name] != play[name] for name in ("max_fail_percentage", "any_errors_fatal"))
         if has_other_limit and _limit_text(previous) != _limit_text(play):
-            yield f"The play '{play['play']}' now stops {_limit_text(play)}. Before, it stopped {_limit_text(previous)}."
+            now, before = _limit_text(play), _limit_text(previous)
+            yield f"The play '{play['play']}' now stops {now}. Before, it stopped {before}."
     for action in document.get("moved_actions", ()):
         yield f"'{action['task']}' now runs on {action['to']}. It last ran on {action['from']}."
     for action in document.get("dropped_actions", ()):

@@ -23,7 +23,7 @@ from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretF
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.secrecy.short import SecretPair
-from pyplay.language.templating.secrets import Derived, DerivedWord, SecretWord
+from pyplay.language.templating.secrets import Derived, DerivedWord, Hidden, SecretWord
 from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
 from pyplay.run.resume.configuration import Configuration
 from pyplay.run.resume.model import Checkpoint, Step, Stop
@@ -69,6 +69,7 @@ _TYPES: dict[type, tuple[str, ValueType]] = {
     VaultPath: ("vault path", ValueType(text_parts, VaultPath)),
     HostNames: ("host names", ValueType(text_parts, HostNames)),
     Derived: ("derived", ValueType(text_parts, Derived)),
+    Hidden: ("derived", ValueType(text_parts, Derived)),  # the format has one tag for both
     complex: ("complex", ValueType(lambda value: [value.real, value.imag], complex)),
     dt.timedelta: ("timedelta", ValueType(lambda value: [value.days, value.seconds, value.microseconds], dt.timedelta)),
     PosixPath: ("path", ValueType(lambda value: [str(value)], PosixPath)),

@@ -1,1 +1,1 @@
-"""Helpers of `templating.secrets`: the encoded forms of a secret, an index for many secrets, and short secrets."""
+"""Helpers of `templating.secrets`: encoded forms, an index for many secrets, short secrets, and `no_log` values."""

@@ -5,7 +5,7 @@ it, and a user while a task runs as that user. The orphan then gets a new claim 
 goes when that does.
 
 An implied resource, such as a package's dependency, stays for as long as a resource that it came with stays.
-`Claim.along` lists those.
+`Claim.along` lists those. But if one package of such a list goes, only the host knows whose dependency it is.
 
 A line that other tasks still manage is preserved when its neighbours go, and so is a service when a package or unit
 file goes.
@@ -18,6 +18,8 @@ from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.fork_safety import cached_property
+from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import text_digest
@@ -121,6 +123,29 @@ def _leave_with_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Remova
     return list(result.values())
 
 
+def task_of(claim: Claim) -> tuple[str, str, str]:
+    """Return the stack, the host and the address of the task of `claim`."""
+    return claim.stack, claim.host, stable_address(claim.address)
+
+
+def _undecided_dependencies(orphans: Mapping[ResourceId, Removal]) -> set[ResourceId]:
+    """Return the dependencies among `orphans` that came with a list of packages, of which one is removed now."""
+    packages = {name: removal for name, removal in orphans.items() if name.kind == "package"}
+    dropped = {
+        name
+        for name, removal in packages.items()
+        if removal.disposition is Disposition.REMOVE and not any(claim.along for claim in removal.claims)
+    }
+    tasks = {task_of(claim) for name in dropped for claim in packages[name].claims}  # `along` may be only a sample
+    return {
+        name
+        for name, removal in packages.items()
+        if any(
+            claim.along and (task_of(claim) in tasks or dropped.intersection(claim.along)) for claim in removal.claims
+        )
+    }
+
+
 class _ScopeDecider:
     """Works out which resources of one scope must stay.
 
@@ -157,6 +182,11 @@ class _ScopeDecider:
             {name.identity: name.kind for name in self.staying if name.kind == "service" and self._is_present(name)}
         )
 
+    @cached_property
+    def _services_and_packages(self) -> Preserved:
+        packages = (name for name in self.staying if name.kind == "package" and self._is_present(name))
+        return Preserved({**self._services.kinds, **{name.identity: name.kind for name in packages}})
+
     def _is_present(self, name: ResourceId) -> bool:
         """Whether the plan leaves the resource `name` in existence, or does not mention it."""
         planned = self._wanted.resources.get(name)
@@ -192,8 +222,9 @@ class _ScopeDecider:
     def _keep_dependencies(self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
         """Keep the orphans that the resources in `pending` need or imply, directly or indirectly."""
         implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
+        undecided = _undecided_dependencies(orphans)
         for name, removal in orphans.items():
-            for claim in removal.claims:
+            for claim in () if name in undecided else removal.claims:
                 for source in claim.along:
                     implied_by[source].append(name)
         implied = PathIndex((f"{name.identity}/", name) for name, orphan in orphans.items() if orphan.claim.implied)
@@ -248,7 +279,8 @@ class _ScopeDecider:
         kind = removal.key.kind
         may_provide_service = kind == "package" or is_unit_file(removal.key)
         if removal.disposition is Disposition.REMOVE and may_provide_service:
-            removal = replace(removal, preserved=self._services)
+            is_dependency = kind == "package" and any(claim.along for claim in removal.claims)
+            removal = replace(removal, preserved=self._services_and_packages if is_dependency else self._services)
         if not kind_of(kind).is_part or not removal.changes:
             return removal
         file = _file_of(removal.key.id)

@@ -4,7 +4,8 @@ pyplay knows no general way to remove a user or a database, but the module that 
 {state: absent}}`, the recorded call `{name: app}` is repeated as `{name: app, state: absent}`.
 
 A module does whatever it is told, so the call is first tried in check mode. It is not made if somebody has changed the
-resource since pyplay applied it, or if it would also affect a resource that stays.
+resource since pyplay applied it, or if it would also affect a resource that stays. A third-party module's word is not
+enough: its check mode must tell the resource from its absence, and must find nothing to do after the call.
 
 An undo brings a removed resource back in the same way: with its former version or attributes, or else by repeating the
 call that made it.
@@ -19,6 +20,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.model import SENT_FILES, Unreadable
@@ -185,6 +187,8 @@ class ModuleUndo:
         # With `if_unchanged`, the resource is reverted only if its original call would change nothing now.
         if outcome is None and self._removal.rule.if_unchanged and not (self._removal.force or self._is_absent):
             outcome = await self._reason_if_changed(remote)
+        if outcome is not None and outcome.status is Status.GONE and self._relies_on_check_mode:
+            outcome = await self._outcome_if_gone(remote)
         if outcome is not None:
             is_there = any(each.id == self._removal.key.id and each.before for each in probe.resources)
             if outcome.status is Status.GONE and is_there and self._removal.key.kind == "service":
@@ -203,6 +207,8 @@ class ModuleUndo:
             return _CHANGED
         if finding.result.get("failed"):
             return failure(finding.result)
+        if self._relies_on_check_mode and (await self._call(remote, self._args)).result.get("changed"):
+            return RemovalAnswer(Status.FAILED, quote="its module has reported success, but the resource still exists")
         if any("file" in each.kept for each in finding.resources if each.id == self._removal.key.id):
             save(self._change_among(finding.resources))  # only the real call shows how the file is edited
         warnings = self._ownership_warnings(finding.result)
@@ -253,6 +259,19 @@ class ModuleUndo:
         if result.get("failed") or result.get("skipped"):
             return failure(result)
         return _CHANGED if result.get("changed") else None
+
+    @property
+    def _relies_on_check_mode(self) -> bool:
+        """Whether this is a removal for which only a third-party module's check mode tells if the resource exists."""
+        is_removal = self._removal.disposition is Disposition.REMOVE
+        return is_removal and traits_of(self._module).is_third_party and IDS not in self._args
+
+    async def _outcome_if_gone(self, remote: Remote) -> RemovalAnswer:
+        """Confirm that the resource is gone: the call that made it must then have something to do."""
+        result = (await self._call(remote, self._original_args)).result
+        if self._removal.claim.present and not any(map(result.get, ("changed", "failed", "skipped"))):
+            return RemovalAnswer(Status.LEFT, "the check mode of its module does not show whether it exists")
+        return RemovalAnswer(Status.GONE)
 
     def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> RemovalAnswer | None:
         """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""

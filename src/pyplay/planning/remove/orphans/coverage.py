@@ -27,6 +27,7 @@ from pyplay.planning.remove.orphans.trace import entered_by
 
 if TYPE_CHECKING:
     from pyplay.base.source.read_log import Read
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.planning.git import Git
     from pyplay.planning.remove.execute.remover import Remover
@@ -53,6 +54,10 @@ class PlanCoverage:
         self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
         self._existing: dict[str, dict[ResourceId, list[tuple[str, Resource]]]] = {}  # by host
         self._reached: dict[str, tuple[set[str], set[str]]] = {}  # by host
+
+    def arguments_of(self, claim: Claim) -> ModuleOptions:
+        """Return the arguments of the call that has made `claim`, or none if they cannot be decrypted."""
+        return self._remover.ledger.arguments(claim.arguments) or {}
 
     @cached_property
     def loaded(self) -> LoadedTasks:

@@ -23,7 +23,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.planning.record.protection import RULE as PREVENT_DESTROY
 from pyplay.planning.remove.common.needs import needs_of, users_of
-from pyplay.planning.remove.common.staying import PlannedResources
+from pyplay.planning.remove.common.staying import PlannedResources, task_of
 from pyplay.planning.remove.orphans.evidence import Evidence, Ruling, judge
 from pyplay.planning.remove.orphans.possible_owners import PossibleOwners
 
@@ -153,7 +153,7 @@ class ScopeClaims:
         A task that installs nginx also gets an implied claim on its dependency nginx-common, whose `along` lists
         nginx. No plan makes that claim again, since a host reports a dependency only while installing it. So it counts
         as ended, and `staying.py` keeps nginx-common as long as a package of that list stays. A long list may be
-        incomplete, so the claim then lasts as long as its task instead.
+        incomplete, so the claim then lasts as long as its task names all its packages.
         """
         coverage = self._coverage
         name = entry.key.id
@@ -169,6 +169,8 @@ class ScopeClaims:
             return None  # the resource stays anyway, and dropping this claim would silently lift its protection
         if 0 < len(claim.along) < _MAY_BE_SAMPLE:  # an implied claim, as explained above
             return Ruling(has_ended=True, reason="")
+        if claim.along and name.kind == "package" and task_of(claim) in self._tasks_with_dropped_packages:
+            return Ruling(has_ended=True, reason="")
         # Any other implied claim lasts while the plan has its task.
         if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
             return None
@@ -177,6 +179,12 @@ class ScopeClaims:
         if ruling.has_ended and (newer := coverage.newer_checkout(entry, claim)):
             return Ruling(has_ended=False, reason=newer)
         return ruling
+
+    @cached_property
+    def _tasks_with_dropped_packages(self) -> set[tuple[str, str, str]]:
+        packages = (entry for entry in self._entries if entry.key.kind == "package" and not self.manages(entry))
+        named = ((entry, claim) for entry in packages for claim in entry.claims if not claim.along)
+        return {task_of(claim) for entry, claim in named if not claim.implied and self.ends(entry, claim)}
 
     def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
         coverage = self._coverage

@@ -29,6 +29,7 @@ from pyplay.planning.remove.orphans.evidence import Reason
 if TYPE_CHECKING:
     from collections.abc import Collection
 
+    from pyplay.base.source.shapes import ModuleOptions
     from pyplay.ledger.model import Claim, LedgerEntry
     from pyplay.ledger.resources.model import ResourceId
     from pyplay.planning.model.steps import Step
@@ -40,6 +41,8 @@ if TYPE_CHECKING:
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
 _NO_KEY = ("", "[]")  # the keys of hidden items, and of those without a name
+_SERVICE_OPTIONS = ("name", "service", "unit")
+_MANAGER_OPTIONS = frozenset({"daemon_reload", "daemon-reload", "daemon_reexec", "daemon-reexec", "scope", "no_block"})
 _MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are searched in each identity
 
 
@@ -77,6 +80,8 @@ class PossibleOwners:
         record = self._coverage.records.of(entry, claim)
         owners = self._owners_for(claim, record)
         candidates = owners.matching(entry.key.identity)
+        if entry.key.kind == "service":  # its task may name it by an alias, such as `mysql` for `mariadb.service`
+            candidates |= owners.matching(_subject_in(self._coverage.arguments_of(claim)))
         for owner, reads in owners.unless_item_is_gone:
             if record is None or not self.has_lost_its_item(claim, record, reads.item_keys):
                 candidates.add(owner)
@@ -152,11 +157,11 @@ class PossibleOwners:
             owners.unless_item_is_gone.add((owner, task.certain_loop))
         elif is_own or self._may_own_any_resource(task, claim):
             owners.always.add(owner)
-        elif _are_similar_modules(step.action, claim.action):
-            subject = _subject_of(step)
+        elif _are_similar_modules(step.action, claim.action) and not _names_no_service(step):
+            subject = _subject_in(step.arguments or {})
             if subject:
                 owners.by_ending["/" + subject.lstrip("/")].add(owner)
-            if self._may_be_renamed(task, claim, record):
+            if (claim.handler and step.handler) or self._may_be_renamed(task, claim, record):
                 # A looser match: `key` for `/etc/key`, `nginx` for `nginx=1.24`. An empty word fits every resource.
                 basename = subject.rpartition("/")[2]
                 word, _, _version = basename.partition("=")
@@ -181,7 +186,9 @@ class PossibleOwners:
             return True
         if task.is_unread and self._has_lost_its_include(claim):  # an include of unknown tasks may be the lost one
             return True
-        return claim.handler and step.handler and step.action == claim.action
+        # The handler of a service is matched by the service's name.
+        is_for_service = traits_of(step.action).named_by[:1] == ("service",)
+        return claim.handler and step.handler and step.action == claim.action and not is_for_service
 
     def _may_be_renamed(self, task: TaskWithDoubt, claim: Claim, record: ReadRecord | None) -> bool:
         """Whether `task` may be the task of `claim` under a new address. One that existed beside it is not."""
@@ -241,11 +248,16 @@ def _are_similar_modules(first: str, second: str) -> bool:
     return first == second or all(traits.whole_file or traits.downloads_file for traits in both_traits)
 
 
-def _subject_of(step: Step) -> str:
-    """Return the `dest`, `path` or `name` of `step`, or "" if that is not known as text."""
-    arguments = step.arguments or {}
-    subject = arguments.get("dest") or arguments.get("path") or arguments.get("name")
+def _subject_in(arguments: ModuleOptions) -> str:
+    """Return the option that names a task's resource, or "" if that is not known as text."""
+    subject = next(filter(None, map(arguments.get, ("dest", "path", *_SERVICE_OPTIONS))), None)
     return subject if isinstance(subject, str) else ""
+
+
+def _names_no_service(step: Step) -> bool:
+    """Whether `step` only addresses the service manager itself, as a bare `daemon_reload` does."""
+    arguments = step.arguments or {}
+    return bool(arguments) and arguments.keys() <= _MANAGER_OPTIONS
 
 
 def _innermost_include(address: str) -> str | None:

@@ -351,7 +351,7 @@ def _doubt_of_step(step: Step) -> str:
 
 def _step_from_text(task: Task) -> Step:
     """Return a step for `task`. Each argument is reduced to its literal end: `{{ dir }}/a.conf` becomes `/a.conf`."""
-    suffixes = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
+    suffixes = {name: value.rpartition("}")[2] if isinstance(value, str) else "" for name, value in task.args.items()}
     # Without a path or name, a `run_once` task would resemble every task with its module on the other hosts.
     is_vague = task.run_once and not any(map(suffixes.get, ("dest", "path", "name")))
     route = {"ansible_become_user": task.become_user} if isinstance(task.become_user, str) else {}

@@ -43,6 +43,11 @@ class DeclaredResources:
     def entries(self, result, check):
         """Return the entries for the module's `result`."""
         returned, desired = result.get("resources"), self.desired
+        if check and desired and desired["kind"] == "locale" and not (result.get("failed") or result.get("skipped")):
+            # The check mode of `locale_gen` reports no change, whatever the host has.
+            installed = _installed_locales()
+            has_each = [_normal_locale(name) in installed for name in desired["names"]]
+            result["changed"] = all(has_each) != desired["present"]
         if isinstance(returned, list) and returned and all(map(_is_entry, returned)):
             entries = [_with_defaults(entry) for entry in returned]
         elif desired is None or result.get("skipped"):
@@ -97,6 +102,18 @@ class DeclaredResources:
         ]
         new_file = self.file is not None and self.file.before is None
         return "create" if new_file or (any(creation_signs) and len(desired["names"]) == 1) else "update"
+
+
+def _installed_locales() -> set:
+    import subprocess  # noqa: PLC0415  # few tasks manage locales
+
+    listed = subprocess.run(["locale", "-a"], stdout=subprocess.PIPE, check=False).stdout  # as the module
+    return set(map(_normal_locale, listed.decode("utf-8", "replace").split()))
+
+
+def _normal_locale(name: str) -> str:
+    """Return a spelling that is the same for `de_DE.UTF-8` and `de_DE.utf8`."""
+    return name.lower().replace("-", "")
 
 
 def _is_entry(value):

@@ -36,6 +36,7 @@ def undo(context, items):
         objection = item.get("neighbours") and units.needed_by_service(item, manager.files(name))
         if objection:
             outcomes[name] = objection
+    outcomes.update(_still_wanted(manager, to_remove))
     while True:
         to_remove = {name: item for name, item in to_remove.items() if name not in outcomes}
         objections = _objections(manager, to_remove) if to_remove else {}
@@ -70,6 +71,27 @@ def _report(manager: object, to_remove: dict, outcomes: dict) -> None:
             paths = manager.files(name)
             context.reports[name]["units"] = units.defined_by(paths)
             context.purged.update(paths if outcomes[name] == DONE else ())
+
+
+def _still_wanted(manager: object, to_remove: dict) -> dict:
+    """Return a LeftInPlace for each dependency in `to_remove` that a managed package requires or recommends."""
+    lists = {id(item["neighbours"]): item["neighbours"] for item in to_remove.values() if item.get("neighbours")}
+    managed = sorted({name for pairs in lists.values() for kind, name in pairs if kind == "package"})
+    if not managed:
+        return {}
+    provides, wants = manager.relations()
+    remaining = {name for package in provides if package not in to_remove for name in provides[package]}
+    candidates = sorted(name for name, item in to_remove.items() if item["implied"])
+    objections = {}
+    for root in managed:
+        pending = [root]
+        while pending:
+            unmet = {name for choices in wants.get(pending.pop(), ()) if not choices & remaining for name in choices}
+            for name in candidates:
+                if name not in objections and unmet & provides[name]:
+                    objections[name] = LeftInPlace("the package %s needs it" % root, [root])
+                    pending.append(name)
+    return objections
 
 
 def _objections(manager, to_remove):
@@ -116,17 +138,22 @@ class Dpkg:
 
     def __init__(self, context):
         self.context, self.provides, self.depends, self.names = context, {}, {}, {}
-        self.database, self.gone = deb.DpkgDatabase(), []
+        self.database, self.gone, self.recommends = deb.DpkgDatabase(), [], {}
         self.automatic = self.database.automatic()
-        form = "${db:Status-Status}\\t${Package}:${Architecture}\\t${Provides}\\t${Pre-Depends},${Depends}\\n"
-        for line in self._query("-W", "-f", form).splitlines():
-            status, name, provides, depends = line.split("\t")
+        form = "${db:Status-Status}\\t${Package}:${Architecture}\\t${Provides}\\t${Pre-Depends},${Depends}\\t"
+        for line in self._query("-W", "-f", form + "${Recommends}\\n").splitlines():
+            status, name, provides, depends, recommends = line.split("\t")
             identity = self.database.identity(name)
             if identity in context.gone:
                 self.gone.append(identity)
             elif status not in ("not-installed", "config-files"):
                 self.names[identity], self.provides[identity] = name, _names(name + "," + provides, ",")
                 self.depends[identity] = [_names(choices, "|") for choices in depends.split(",")]
+                self.recommends[identity] = [_names(choices, "|") for choices in recommends.split(",")]
+
+    def relations(self) -> tuple:
+        """Return by package the names that it provides, and the sets of alternatives that it requires or recommends."""
+        return self.provides, {name: self.depends[name] + self.recommends[name] for name in self.names}
 
     def _query(self, *arguments):
         return self.context.module.run_command(["dpkg-query", *arguments], check=True)[1]
@@ -193,6 +220,10 @@ class Dpkg:
             if purged:  # apt no longer knows a removed package that is in no repository and has left no files
                 argv = ["dpkg", "--purge", "--"] + [self.names[name] for name in purged]
                 self._check("dpkg --purge", apt.run_when_unlocked(argv, 60))
+            database = deb.DpkgDatabase()
+            outcomes.update(
+                {name: LeftInPlace("it is still installed") for name in to_remove if database.package(name)}
+            )
         return outcomes
 
     def _check(self, command, outcome):
@@ -288,6 +319,16 @@ class Rpm:
         if bits == 128:
             return digest != files.md5_of(data)
         return digest != hashlib.new("sha1" if bits == 160 else "sha%d" % bits, data).hexdigest()
+
+    def relations(self) -> tuple:
+        """Return by package the names that it provides, and the sets of alternatives that it requires or recommends."""
+        form = "%|ARCH?{%{NEVRA}\\t[%{PROVIDENAME} ]\\t[%{REQUIRENAME} ][%{RECOMMENDNAME} ]\\n}|"
+        provides, wants = {name: set() for name in self.versions}, {}
+        for line in self._run("-qa", "--qf", form)[1].splitlines():
+            nevra, provided, wanted = line.split("\t")
+            provides[self._identity(nevra)] = set(provided.split())
+            wants[self._identity(nevra)] = [{name.strip("()") if name[0] == "(" else name} for name in wanted.split()]
+        return provides, wants
 
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""

@@ -15,8 +15,8 @@ The argument `items` lists the resources. Each item has these keys:
 - `options`: for a package, the options of its task that configure dnf.
 - `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
 - `diff`: whether check mode reports how the text of the file changes.
-- `neighbours`: the resources that must stay intact. These are services, or other parts of the same file. Many
-  items have the same ones, so they arrive as a position in the argument `neighbours`.
+- `neighbours`: the resources that must stay intact. These are services, packages, or other parts of the same file.
+  Many items have the same ones, so they arrive as a position in the argument `neighbours`.
 
 Outside check mode, the module stops at the first item that fails or must be left in place, unless that `returns`.
 With the argument `saves`, check mode answers with the undo data of each removal, and stops when the answer is full.

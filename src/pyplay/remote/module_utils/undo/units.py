@@ -46,7 +46,7 @@ def needed_by_service(item, paths):
     check.
     """
     removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
-    for _, unit in item.get("neighbours", ()):
+    for unit in (name for kind, name in item.get("neighbours", ()) if kind != "package"):
         defining = _files_of(unit)
         if defining and defining <= removed:
             return LeftInPlace("service %s needs it" % unit, [unit])

@@ -70,7 +70,7 @@ async def run(call: ActionCall) -> Result:
     await _refuse_group_name(call, name)
     secrets = call.templar.environment.secrets
     # The name contains a secret. Host names are masked only in the final output, so mask the whole name there.
-    if secrets.mask(name) != secrets.mask_originals(name):
+    if secrets.mask_unless_hidden(name) != secrets.mask_originals(name):
         secrets.add(name)
     for key, value in args.items():
         if key not in _NON_VARIABLE_OPTIONS:
