@@ -48,6 +48,7 @@ class Example:
         self.dice = dice = random.Random(seed)
         self.name, self.canaries = f"file{seed}", []
         self.way = dice.choice((*WHOLE_FILE, "template", "lines", "block"))
+        self.origin = random.Random(f"origin {seed}").choice(("vault", "vault", "set_fact", "register"))
         self.first = dice.choice((["run"], ["apply"], ["run", "apply"]))
         secrets = dice.choice((0, 1, 1, 2, 3))
         self.old = [*(self.plain() for _ in range(dice.randint(1, 3))), *(self.secret() for _ in range(secrets))]
@@ -128,10 +129,19 @@ def vaulted(text):
 
 
 def write_project(pyplay, versions):
+    """Write the playbook. The secrets come from the vault, or from files that tasks with `no_log` read."""
     tasks = [task for example, settings in versions for task in example.tasks(settings, pyplay)]
-    secrets = {each.key: each.value for _, settings in versions for each in settings if each.is_secret}
-    play = {"hosts": "all", "gather_facts": False, "vars_files": ["vault.yml"], "tasks": tasks}
-    pyplay.write({"site.yml": json.dumps([play]), "vault.yml": vaulted(json.dumps(secrets))})
+    secrets = {"vault": {}, "set_fact": {}, "register": {}}
+    for example, settings in versions:
+        secrets[example.origin] |= {each.key: each.value for each in settings if each.is_secret}
+    pyplay.write({f"out/{key}": value for origin in ("set_fact", "register") for key, value in secrets[origin].items()})
+    variables = {key: f"{{{{ {key}_read.content | b64decode }}}}" for key in secrets["register"]}
+    facts = {key: f"{{{{ lookup('file', 'out/{key}') }}}}" for key in secrets["set_fact"]}
+    reading = [{"slurp": {"src": f"{{{{ playbook_dir }}}}/out/{key}"}, "register": f"{key}_read"} for key in variables]
+    first = [task | {"no_log": True} for task in (*reading, {"set_fact": {"unused": 0, **facts}})]
+    play = {"hosts": "all", "gather_facts": False, "vars_files": ["vault.yml"], "vars": variables}
+    vault = vaulted(json.dumps(secrets["vault"]))
+    pyplay.write({"site.yml": json.dumps([play | {"tasks": first + tasks}]), "vault.yml": vault})
 
 
 def parts_of(text):

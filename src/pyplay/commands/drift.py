@@ -53,8 +53,6 @@ if TYPE_CHECKING:
 
 FORMAT_VERSION = 1
 
-_NOT_DECLARED = "it has changed, but no task declares it any more"
-
 
 def masked_drift(project: Project, *, accepts: bool, diffs: bool) -> dict[str, Any]:
     """Return the drift of the project's hosts as `find_drift` does, with secrets masked. Raises AuthorError."""
@@ -242,9 +240,7 @@ def _machine_report(
         observed, names = comparison.observed, comparison.names
         if comparison.has_drifted and _is_given_up(ledger, entry, is_gone=comparison.is_gone):
             continue
-        if comparison.has_drifted and is_unwanted(ledger, entry):
-            report.setdefault("notes", []).append(_describe_resource(entry) | {"reason": _NOT_DECLARED})
-        elif comparison.has_drifted:
+        if comparison.has_drifted:
             reason = {"reason": comparison.reason} if comparison.reason else {}
             diff = {"diff": answer.diffs.get(entry.key, {})}
             report["drifted"].append(

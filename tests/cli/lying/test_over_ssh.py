@@ -225,6 +225,23 @@ def test_a_saved_plan_and_its_routine_actions_belong_to_one_machine(site: Site) 
 
 
 @pytest.mark.long
+def test_a_rebuilt_host_is_not_ok_for_a_playbook_that_has_not_run_on_it(site: Site) -> None:
+    site.tasks("    - file: {path: /etc, state: directory}")
+    site.pyplay.write({"other.yml": (site.pyplay.root / "site.yml").read_text()})
+    site.lie("result['_machine'] = ['old', 'old']")
+    assert [site(f"apply {name} -l demo1 --auto-approve").code for name in ("site.yml", "other.yml")] == [0, 0]
+
+    site.lie("result['_machine'] = ['new', 'new']")
+    assert site("apply site.yml -l demo1 --auto-approve").code == 0
+    assert site("status --exit-code -l demo1").code == 2
+    assert site("apply other.yml -l demo1 --auto-approve --skip-tags all").code == 0
+    drift = site("drift -l demo1")
+    assert (drift.code, "stack other.yml is gone" in drift.out, "site.yml" in drift.out) == (2, True, False), drift.out
+    assert site("apply other.yml -l demo1 --auto-approve").code == 0
+    assert [site("drift -l demo1").code, site("status --exit-code -l demo1").code] == [0, 0]
+
+
+@pytest.mark.long
 def test_an_unchanged_delegate_is_not_taken_for_a_former_name(site: Site) -> None:
     site.tasks(
         """

@@ -155,3 +155,49 @@ def test_what_an_undone_run_did_not_want_is_watched_again(pyplay):
     (pyplay.root / "old").unlink()
     pyplay.write({"conf": "edited"})
     assert "2 drifted" in pyplay("drift").out
+
+
+@pytest.mark.parametrize("is_saved", [False, True])
+def test_an_apply_with_a_command_does_not_accept_an_edit_of_a_skipped_tasks_file(pyplay, is_saved):
+    copy = {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}, "when": "later is undefined"}
+    write_play(pyplay, copy, {"command": "uname"})
+    assert [pyplay(*APPLY).code, pyplay("plan", "site.yml", "-elater=1", "-o", "saved.plan").code] == [0, 0]
+    pyplay.write({"conf": "by hand"})
+    assert pyplay(*(("apply", "saved.plan") if is_saved else (*APPLY, "-elater=1"))).code == 0
+    drift = pyplay("drift")
+    assert (drift.code, "`pyplay drift --accept`" in drift.out) == (2, True), drift.out
+
+
+def test_what_a_failed_apply_leaves_behind_is_drift(pyplay):
+    copy = {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}}
+    write_play(pyplay, copy, {"shell": f"test -z '{{{{ typo }}}}' || {{ : > {pyplay.root}/conf; false; }}"})
+    commands = [(*APPLY, "-etypo="), (*APPLY, "-etypo=1"), ("drift",), (*APPLY, "-etypo="), ("drift",)]
+    assert [pyplay(*command).code for command in commands] == [0, 2, 2, 0, 0]
+
+
+def test_the_paths_of_commands_are_checked_as_the_apply_has_left_them(pyplay):
+    def touch(name, **keywords):
+        return {"name": name, "command": {"cmd": f"touch {name}", "creates": f"{pyplay.root}/{name}"}, **keywords}
+
+    tasks = [touch("enabled", tags="site"), touch("download"), {"command": "rm download"}, touch("key", no_log=True)]
+    write_play(pyplay, *tasks)
+    assert [pyplay(*APPLY).code, pyplay(*APPLY, "--skip-tags=site").code] == [0, 0]
+    assert json.loads(pyplay("drift", "--json").out)["totals"] == {"drifted": 0, "not_probed": 1, "unchanged": 1}
+    (pyplay.root / "enabled").unlink()
+    drift = pyplay("drift")
+    assert (drift.code, f"path {pyplay.root}/enabled is gone" in drift.out) == (2, True), drift.out
+    assert [pyplay(*STATUS).code, pyplay(*APPLY).code, pyplay("drift").code] == [2, 0, 0]
+    write_play(pyplay, {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}})
+    (pyplay.root / "enabled").unlink()
+    assert [pyplay(*APPLY).code, pyplay("drift").code] == [0, 0]
+
+
+def test_an_archive_that_was_tried_once_and_overwritten_is_no_drift(pyplay):
+    for release in "12":
+        pyplay.write({"app/main": release})
+        shell(pyplay, f"touch -d 2020-01-0{release} app/main; mkdir -p host; tar cf {release}.tar app")
+    write_play(pyplay, {"unarchive": {"src": "{{ release | default(1) }}.tar", "dest": f"{pyplay.root}/host"}})
+    assert [pyplay(*APPLY).code, pyplay(*APPLY, "-erelease=2").code, pyplay(*APPLY).code] == [0, 0, 0]
+    assert pyplay("drift").code == 0
+    pyplay.write({"host/app/main": "by hand"})
+    assert pyplay("drift").code == 2

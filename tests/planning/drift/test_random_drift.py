@@ -1,4 +1,4 @@
-"""Drift is what has changed since the apply ended: nothing after any apply, and something after any one edit.
+"""Drift is what has changed since the apply ended: something after any one edit, until a task has checked the file.
 
 An example is a directory, with random tasks, commands and archives that work on the same few files. Many examples share
 one project, so that each costs only its tasks.
@@ -20,16 +20,22 @@ APPLY = ("apply", "site.yml", "--auto-approve")
 
 
 class Example:
-    """The `tasks` for one `directory`. `contents` and `modes` have the files of which those manage that."""
+    """The `tasks` for one `directory`. `contents` and `modes` have the files of which those manage that.
+
+    `once` has the paths of tasks that only the first apply runs, and `marks` those that commands have in `creates` or
+    `removes`. No other task touches them.
+    """
 
     def __init__(self, root, seed):
         self.dice, self.root, self.directory = random.Random(seed), root, root / "host" / str(seed)
-        self.contents, self.modes = set(), set()
+        self.contents, self.modes, self.once, self.marks = set(), set(), set(), set()
+        self.stays_edited = False  # whether no task checks the file of the last edit
         self.tasks = [{"file": {"path": str(self.directory), "state": "directory"}}]
         self.tasks += self.dice.choice((self.archive, self.own_archive, self.checkout, self.copied_tree, self.files))()
         later = (self.copy, self.line, self.replace, self.mode, self.recurse, self.command, self.script, self.seed)
         for _ in range(self.dice.randint(1, 4)):
             self.tasks += self.dice.choice(later)(self.directory / self.dice.choice(NAMES))
+        self.tasks += self.dice.choice((list, self.first_install, self.unpacked_once, self.switched))()
         self.tasks = [{"name": f"{seed}/{number}", **task} for number, task in enumerate(self.tasks)]
 
     def tree(self, *tasks):
@@ -38,8 +44,7 @@ class Example:
         return list(tasks)
 
     def archive(self):
-        once = {"creates": str(self.directory / "a")} if self.dice.random() < 0.5 else {}
-        return self.tree({"unarchive": {"src": "app.tar", "dest": str(self.directory), **once}})
+        return self.tree({"unarchive": {"src": "app.tar", "dest": str(self.directory)}})
 
     def own_archive(self):
         """The archive is on the host only while it is unpacked."""
@@ -87,6 +92,30 @@ class Example:
         log = {"path": str(self.directory / "log"), "state": "touch"}
         return [{"copy": {"dest": str(self.directory / "seed"), "content": "x", "force": False}}, {"file": log}]
 
+    def with_command(self, task, path):
+        """Return `task`, which writes `path` only once, and a command that may change that file in every apply."""
+        self.once.add(path)
+        return [task, self.dice.choice((self.command(path)[0], {"command": "uname"}))]
+
+    def first_install(self):
+        path = self.directory.with_suffix(".once")
+        return self.with_command({"copy": {"dest": str(path), "content": "port=1\n"}, "when": "first | bool"}, path)
+
+    def unpacked_once(self):
+        top = self.directory.with_suffix(".unpacked")
+        unpack = {"unarchive": {"src": "app.tar", "dest": str(top), "creates": str(top / "a")}}
+        return [{"file": {"path": str(top), "state": "directory"}}, *self.with_command(unpack, top / "b")]
+
+    def switched(self):
+        on, off = self.directory.with_suffix(".on"), self.directory.with_suffix(".off")
+        self.marks.update((on, off))
+        enable = {
+            "cmd": f"touch {on}",
+            "creates": self.dice.choice((on.name, f"{on.stem}.[o]n")),
+            "chdir": str(on.parent),
+        }
+        return [{"command": enable}, {"command": {"cmd": f"rm {off}", "removes": str(off)}}]
+
     def use(self, own):
         """Do what an application does in its directory."""
         for name in ("seed", "log", own):
@@ -98,7 +127,16 @@ class Example:
     def edit(self):
         """Change one thing that a task manages, and return what that was."""
         choices = [(how, path) for path in sorted(self.contents) for how in ("append", "same size", "delete")]
-        how, path = self.dice.choice(choices + [("chmod", path) for path in sorted(self.modes)])
+        choices += [("chmod", path) for path in sorted(self.modes)]
+        special = [
+            *(("append", path) for path in sorted(self.once)),
+            *(("switch", path) for path in sorted(self.marks)),
+        ]
+        how, path = self.dice.choice(special if special and self.dice.random() < 0.6 else choices)
+        self.stays_edited = path in self.once
+        if how == "switch":
+            path.unlink() if path.exists() else path.touch()
+            return f"{how} {path}"
         status = path.stat()
         if how == "chmod":
             path.chmod(status.st_mode ^ 0o001)
@@ -129,11 +167,12 @@ def test_there_is_no_drift_after_an_apply_and_some_after_any_edit(pyplay, seed):
         return {each["tasks"][0].partition("/")[0]: each for each in report["drifted"]}
 
     for number in range(2):  # the second apply meets the edits
-        done = pyplay(*APPLY)
+        done = pyplay(*APPLY, f"-efirst={number == 0}")
         assert done.code == 0, done.out[-3000:] + done.err
         for example in examples:
             example.use(f"lib/own{number}")
-        assert drifted() == {}
+        assert drifted().keys() == {each.directory.name for each in examples if each.stays_edited}
+        assert [pyplay("drift", "--accept").code, pyplay("drift").code] == [0, 0]
         edits = {example.directory.name: example.edit() for example in examples}
         found = drifted()
         assert [edit for name, edit in edits.items() if name not in found] == []

@@ -165,7 +165,7 @@ def _prepare_recorder(recording: ApplyRecording, project: Project, plan: Plan, p
     recording.recorder.is_partial = bool(restricting_option(project))
     # If a loop stops early, the recorder must know which items have not started, since they may have intents.
     recording.recorder.items_from = partial(_items_from, project, Approvals(plan))
-    if not (recording.recorder.is_partial or project.request.no_refresh):
+    if not project.request.no_refresh:
         recording.last_reading.intact = read_unchecked(project, recording.ledger, recording.stack, plan)
 
 

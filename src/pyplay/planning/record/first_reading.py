@@ -66,11 +66,10 @@ def _unchecked_claims(ledger: Ledger, stack: str, plan: Plan) -> Iterator[tuple[
         if step.verdict in (Verdict.NONE, Verdict.CHANGE)
         for resource in step.managed
     }
-    unwanted = set(plan.orphans.unwanted)
     for machine, own_logins in logins.items():
         for entry in ledger.named_entries(machine).values():
             for claim in entry.claims if entry.reading and entry.is_readable else ():
-                is_task = not (claim.implied or claim.handler or (claim.host, claim.order) in unwanted)
+                is_task = not (claim.implied or claim.handler)
                 is_reachable = claim.machine == machine and (claim.host, claim.route.get("ansible_user")) in own_logins
                 listing = listings.get((entry.key, claim.claimant))
                 # An `unarchive` whose `creates` exists has a step, but lists no files.

@@ -55,6 +55,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.claims import Report
     from pyplay.ledger.model import Claim, Key, LedgerEntry
     from pyplay.ledger.readings import Manifest
+    from pyplay.ledger.resources.model import Attributes, Resource
     from pyplay.ledger.store.sql import Ledger
     from pyplay.planning.calls.lasting_runs import LastingRun
     from pyplay.planning.calls.login_guard import LoginGuard
@@ -96,6 +97,7 @@ class LastReading:
         self._own: defaultdict[str, OwnChanges] = defaultdict(OwnChanges)  # by machine
         # By machine: the tasks that have changed something without saying what, as after a hand-over to ansible-core.
         self._unreported: defaultdict[str, set[tuple[str, ...]]] = defaultdict(set)
+        self._lost: dict[Key, Attributes] = {}  # the former values of what a failed call has changed
         self._command_paths: defaultdict[str, list[CommandPath]] = defaultdict(list)  # by machine
         self._written_trees: set[Key] = set()  # the archives and checkouts whose files this run has written
         self._contacts: dict[tuple[str, str], _Contact] = {}  # the latest one, by scope and host
@@ -136,6 +138,8 @@ class LastReading:
         for report in notes.reports:
             self._contacts[report.key.scope, result.host] = contact
             self._add_report(report)
+            if report.resource.changes and report.resource.before:
+                self._lost[report.key] = _former_values(report.resource) if result.failed and report.tainted else {}
 
     def _add_report(self, report: Report) -> None:
         key = report.key
@@ -356,7 +360,7 @@ class LastReading:
         if was_read:
             state = new_state(entry, own_attributes(answer.observed[key]), ran, own, intact)
         if has_failed and ran:
-            state = state_after_failure(entry, state)
+            state = state_after_failure(entry, state, self._lost.get(key, {}))
         # Unmet: its task would change it again at once, or that is unknown. Drift then does not go by that task's call.
         is_unmet = key in answer.unmet or has_read_failed
         if not ran or has_failed:
@@ -400,6 +404,11 @@ class LastReading:
         digest, blob = self._ledger.codec.content(data)
         transaction.blobs[digest] = blob
         return digest
+
+
+def _former_values(resource: Resource) -> Attributes:
+    after = resource.after or {}
+    return {name: value for name, value in (resource.before or {}).items() if after.get(name, value) != value}
 
 
 def _count_of_tasks(entry: LedgerEntry) -> int:

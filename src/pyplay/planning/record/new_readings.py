@@ -93,14 +93,17 @@ def new_state(
     return state
 
 
-def state_after_failure(entry: LedgerEntry, state: Attributes | None) -> Attributes | None:
-    """Return `state` without what a failed run has left behind, which no task and no earlier apply has vouched for."""
+def state_after_failure(entry: LedgerEntry, state: Attributes | None, lost: Attributes) -> Attributes | None:
+    """Return `state` without what a failed run has left behind, which no task and no earlier apply has vouched for.
+
+    `lost` has the former values of the attributes that a failed call has changed. The entry has their new values.
+    """
     recorded, expected = entry.attributes, expected_state(entry)
     if state is None or recorded is None:
         is_vouched_for = state in (recorded, expected)
         return state if is_vouched_for else recorded
     vouched = {name: value for name, value in state.items() if value == (expected or {}).get(name)}
-    return {**recorded, **vouched}
+    return {**recorded, **vouched, **lost}
 
 
 def _groups(entry: LedgerEntry, expected: Attributes, found: Attributes, checked: Collection[str]) -> list[str]:

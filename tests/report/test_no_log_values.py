@@ -1,0 +1,92 @@
+"""A value that a task with `no_log` has produced is a secret where other tasks use it."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+
+import pytest
+
+from pyplay.base.source.vault import VaultSecret, encrypt
+
+TOKEN = "kestrel-5521-one"
+APPLY = ("apply", "site.yml", "--auto-approve")
+PRODUCE = {"command": "cat token", "register": "token", "no_log": True, "changed_when": False, "check_mode": False}
+
+
+def write(pyplay, *tasks, **keywords):
+    play = {"hosts": "all", "gather_facts": False, "tasks": tasks, **keywords}
+    hosts = "a ansible_connection=local\nb ansible_connection=local"
+    config = "[defaults]\ninventory=hosts\nvault_password_file=pw\n"
+    pyplay.write({"site.yml": json.dumps([play]), "token": TOKEN, "ansible.cfg": config, "hosts": hosts, "pw": "pw"})
+
+
+def copy(content):
+    return {"copy": {"dest": "{{ playbook_dir }}/{{ inventory_hostname }}.conf", "content": content}}
+
+
+def output(pyplay, *words):
+    done = pyplay(*words)
+    assert done.code == 0, done.out + done.err
+    return done.out + done.err
+
+
+def test_debug_prints_the_value_only_in_a_regular_run(pyplay):
+    write(pyplay, PRODUCE, copy("join={{ token.stdout }}\n"), {"debug": {"msg": "is {{ token.stdout | upper }}"}})
+    regular = output(pyplay, "site.yml", "--diff")
+    assert (TOKEN in regular, "+join=********" in regular, f"is {TOKEN.upper()}" in regular) == (False, True, True)
+    assert TOKEN not in output(pyplay, "runs", "show", "--diff")
+    assert TOKEN not in output(pyplay, *APPLY, "--diff").lower()
+    assert (pyplay.root / "a.conf").read_text() == f"join={TOKEN}\n"
+
+
+def test_debug_still_hides_a_vault_value_that_has_passed_through_no_log(pyplay):
+    fact = {"set_fact": {"copied": "{{ password }}"}, "no_log": True}
+    write(pyplay, fact, {"debug": {"msg": "{{ copied }} {{ copied | upper }}"}}, vars_files=["vault.yml"])
+    pyplay.write({"vault.yml": encrypt(f"password: {TOKEN}".encode(), VaultSecret("default", b"pw"))})
+    assert TOKEN not in output(pyplay, "site.yml").lower()
+
+
+@pytest.mark.parametrize(
+    "use", ["{{ hostvars.a.token.stdout }}", "{{ lookup('vars', 'token').stdout_lines[0] }}", "{{ through_variable }}"]
+)
+def test_the_value_is_masked_however_it_is_read(pyplay, use):
+    check = {"assert": {"that": "through_variable | length > 3", "quiet": True}}
+    write(pyplay, PRODUCE, check, copy(f"join={use}\n"), vars={"through_variable": "{{ token.stdout }}"})
+    shown = output(pyplay, "site.yml", "--diff")
+    assert (TOKEN in shown, shown.count("+join=********")) == (False, 2)
+
+
+def test_common_values_and_those_that_only_a_condition_reads_stay_visible(pyplay):
+    facts = {"set_fact": {"flag": "true", "count": 0, "site": {"port": 8080, "path": "/srv/application"}}}
+    text = "{{ flag }} {{ count }} {{ site.port }} {{ site.path }} " + TOKEN
+    write(pyplay, PRODUCE, facts | {"no_log": True}, copy(text) | {"when": "token.stdout != ''"})
+    assert f"+true 0 8080 /srv/application {TOKEN}" in output(pyplay, "site.yml", "--diff")
+
+
+def test_a_variable_that_is_registered_again_is_no_secret(pyplay):
+    again = {"command": "echo version-1.2.3", "register": "token"}
+    write(pyplay, PRODUCE, again, copy("{{ token.stdout }}"))
+    assert "+version-1.2.3" in output(pyplay, "site.yml", "--diff")
+
+
+def test_the_value_may_name_a_host_or_a_connection_option(pyplay):
+    option = {"set_fact": {"ansible_python_interpreter": "{{ ansible_playbook_python }}"}, "no_log": True}
+    add = {"add_host": {"name": "{{ token.stdout }}", "ansible_connection": "local"}}
+    write(pyplay, PRODUCE, option, add, {"ping": None, "delegate_to": "{{ token.stdout }}"})
+    assert "failed=1" not in output(pyplay, "site.yml")
+
+
+@pytest.mark.parametrize("ledger", ["apply", "never"])
+def test_no_output_has_a_plain_digest_of_a_secret_line(pyplay, ledger):
+    path = "{{ playbook_dir }}/{{ inventory_hostname }}.env"
+    secret = {"lineinfile": {"path": path, "line": "KEY={{ token.stdout }}", "create": True}}
+    fact = {"set_fact": {"token": {"stdout": "{{ lookup('file', 'token') }}"}}, "no_log": True}
+    write(pyplay, fact, secret, {"lineinfile": {"path": f"{path}.public", "line": "PORT=1", "create": True}})
+    hidden, public = (hashlib.sha1(line.encode()).hexdigest()[:12] for line in (f"KEY={TOKEN}", "PORT=1"))
+    for words in (("plan", "site.yml"), APPLY, ("plan", "site.yml", "--json")):
+        done = pyplay(*words, PYPLAY_LEDGER=ledger)
+        assert (done.code, hidden in done.out + done.err) == (0, False), done.out
+        assert public in done.out or "--json" in words
+    if ledger == "apply":  # the name that older releases printed
+        output(pyplay, "ledger", "forget", f"localhost:part:{pyplay.root}/a.env#line:{hidden}", "--auto-approve")
