@@ -89,4 +89,4 @@ def test_no_output_has_a_plain_digest_of_a_secret_line(pyplay, ledger):
         assert (done.code, hidden in done.out + done.err) == (0, False), done.out
         assert public in done.out or "--json" in words
     if ledger == "apply":  # the name that older releases printed
-        output(pyplay, "ledger", "forget", f"localhost:part:{pyplay.root}/a.env#line:{hidden}", "--auto-approve")
+        output(pyplay, "ledger", "forget", f"localhost:part:{pyplay.root}/a.env#line:{hidden}")

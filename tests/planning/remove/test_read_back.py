@@ -39,7 +39,7 @@ def test_an_undo_says_what_the_host_shows(pyplay, fault, code, message):
     pyplay.write(
         {
             "library/thing.py": MODULE.replace("FAULT", repr(fault)),
-            "library/resources.yml": json.dumps({"pyplay_resources": {"thing": DECLARATION}}),
+            "resources.yml": f"pyplay_resources:\n  thing: {json.dumps(DECLARATION)}",
             "site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]),
         }
     )

@@ -36,9 +36,11 @@ def matches(entry: LedgerEntry, patterns: Sequence[str], stack: str | None = Non
     """Whether `entry` has a key that matches one of `patterns`, and is claimed by `stack`.
 
     Only `*` is special in a pattern. If `patterns` is empty, every key matches. If `stack` is None, claims are ignored.
+    A hidden key also matches if it is written out in full.
     """
     key = str(entry.shown)
-    if patterns and not any(fnmatchcase(key, _escape_all_but_star(pattern)) for pattern in patterns):
+    is_named = str(entry.key) in patterns
+    if patterns and not is_named and not any(fnmatchcase(key, _escape_all_but_star(pattern)) for pattern in patterns):
         return False
     return stack is None or any(claim.stack == stack for claim in entry.last_claims)
 

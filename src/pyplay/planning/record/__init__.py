@@ -9,6 +9,7 @@ Suppose that an apply runs a task that writes `/etc/motd` on web1:
 5. There, `ledger_recorder` writes the entry with the task's claim, and `intent_closing` deletes the intent.
 6. `read_records` stores what was read for the claim, and `last_wanted` which run has wanted it.
 7. At the end, `last_reading` reads the file once more, so that drift is measured from how the apply has left it.
+   For the file of a skipped task, it compares with what `first_reading` has found before the apply.
 
 Removals later act on these records, so they must not claim too much.
 """

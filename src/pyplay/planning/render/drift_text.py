@@ -29,7 +29,7 @@ _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the res
     "gone": ("-", "diff-", " is gone"),
     "appeared": ("+", "diff+", " has reappeared"),
 }
-_HOW_TO_ACCEPT = "An apply corrects drift, unless it skips the task. To keep the changes, run `pyplay drift --accept`."
+_HOW_TO_ACCEPT = "To accept changes that no apply corrects, run `pyplay drift --accept`."
 
 
 def write_drift(document: JsonObject, output: Output) -> None:

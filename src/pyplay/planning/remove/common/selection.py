@@ -51,7 +51,8 @@ class Selection:
         keys_by_name: dict[str, Key] = {}
         names = [as_stored(ledger, name) for name in names]
         if names:
-            keys_by_name = {str(entry.shown): entry.key for entry in matching_entries(ledger, names, stack)}
+            entries = matching_entries(ledger, names, stack)
+            keys_by_name = {str(name): entry.key for entry in entries for name in (entry.shown, entry.key)}
         self._names: dict[Key, str] = {}  # what the user has typed for each resource
         for name in names:
             if name not in keys_by_name:
