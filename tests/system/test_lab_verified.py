@@ -42,8 +42,10 @@ def test_after_packages_are_dropped_from_a_list_the_host_has_what_a_fresh_one_ge
     simulations = [lab.exec(HOST, f"apt-get -s install {' '.join(each)}", check=True) for each in lists]
     for listed, simulation in zip(lists, simulations, strict=True):
         write(lab, {"name": "Tools", "apt": {"name": listed + padding}})
+        wanted = set(re.findall(r"(?m)^Inst (\S+)", simulation))
+        assert wanted.isdisjoint(re.findall(r"- package ([^:]+)", run(lab, "plan site.yml")))
         run(lab, "apply site.yml --prune --auto-approve")
-        assert set(lab.exec(HOST, INSTALLED).split()) == {*base, *re.findall(r"(?m)^Inst (\S+)", simulation)}
+        assert set(lab.exec(HOST, INSTALLED).split()) == {*base, *wanted}
     assert "rphan" not in run(lab, "plan site.yml --prune")
 
 

@@ -72,11 +72,13 @@ def decide(
     with_data: bool,
     force: Collection[Key] = (),
     depends_on: Iterable[tuple[str, str]] = (),
+    is_probed: bool = True,
 ) -> list[Removal]:
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
     `wanted` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
     removed, too. Those in `force` are removed even if pyplay has not made them. `Graph` explains `depends_on`.
+    Unless the result `is_probed` on the host, the dependencies of a list of packages stay while any of those does.
     """
     by_id = {entry.key.id: entry for entry in entries}
     ending = {name: tuple(claim for claim in entry.claims if ends(entry, claim)) for name, entry in by_id.items()}
@@ -92,7 +94,7 @@ def decide(
     # A resource whose record cannot be decrypted stays, and so does all that it needs.
     sealed = [removal for removal in orphans.values() if removal.sealed]
     scope.staying |= {removal.key.id: removal.claim.stack for removal in sealed}
-    kept = [*sealed, *scope.keep_needed(orphans)]
+    kept = [*sealed, *scope.keep_needed(orphans, _undecided_dependencies(orphans) if is_probed else ())]
     not_kept = {name: removal for name, removal in orphans.items() if name not in scope.staying}
     leaving = [scope.protect_managed(removal) for removal in _leave_with_forgotten(not_kept)]
     return [*releases, *kept, *in_order(leaving, depends_on)]
@@ -206,23 +208,25 @@ class _ScopeDecider:
         """Whether `claim` came with a resource that its own stack, or the one being planned, keeps."""
         return any(self.staying.get(name) in (_PLANNED_STACK, claim.stack) for name in claim.along)
 
-    def keep_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
+    def keep_needed(self, orphans: Mapping[ResourceId, Removal], undecided: Collection[ResourceId]) -> list[Removal]:
         """Return a `KEEP` removal for each orphan that must stay, and add those orphans to `staying`.
 
-        An orphan must stay if a remaining resource needs or implies it, or if a task uses it.
+        An orphan must stay if a remaining resource needs or implies it, or if a task uses it. For those that are
+        `undecided`, the host tells what implies them.
         """
-        needed = self._keep_dependencies(list(self.staying) if orphans else [], orphans)
+        needed = self._keep_dependencies(list(self.staying) if orphans else [], orphans, undecided)
         used: dict[ResourceId, Removal] = {}
         for name, task in self._wanted.used.items():
             if name in orphans and name not in self.staying and orphans[name].disposition is Disposition.REMOVE:
                 used[name] = replace(orphans[name], disposition=Disposition.KEEP, reason=f"the task '{task}' uses it")
         self.staying |= dict.fromkeys(used, _PLANNED_STACK)
-        return [*needed, *used.values(), *self._keep_dependencies(list(used), orphans)]
+        return [*needed, *used.values(), *self._keep_dependencies(list(used), orphans, undecided)]
 
-    def _keep_dependencies(self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
+    def _keep_dependencies(
+        self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal], undecided: Collection[ResourceId]
+    ) -> list[Removal]:
         """Keep the orphans that the resources in `pending` need or imply, directly or indirectly."""
         implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
-        undecided = _undecided_dependencies(orphans)
         for name, removal in orphans.items():
             for claim in () if name in undecided else removal.claims:
                 for source in claim.along:

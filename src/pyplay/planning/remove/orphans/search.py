@@ -107,7 +107,8 @@ def _removals_in_scope(remover: Remover, in_scope: ScopeClaims, entries: Collect
     project = remover.project
     decided: list[Removal] = []
     if in_scope.has_ended_claims():
-        decided = decide(entries, in_scope.ends, in_scope.wanted, remover.rule, with_data=project.request.with_data)
+        with_data, prunes = project.request.with_data, project.request.prune
+        decided = decide(entries, in_scope.ends, in_scope.wanted, remover.rule, with_data=with_data, is_probed=prunes)
     explained = [_explained(project, in_scope, removal) for removal in decided]
     return with_revocations(remover, in_scope, entries, explained)
 
