@@ -58,10 +58,16 @@ def test_the_value_is_masked_however_it_is_read(pyplay, use):
 
 
 def test_common_values_and_those_that_only_a_condition_reads_stay_visible(pyplay):
-    facts = {"set_fact": {"flag": "true", "count": 0, "site": {"port": 8080, "path": "/srv/application"}}}
-    text = "{{ flag }} {{ count }} {{ site.port }} {{ site.path }} " + TOKEN
+    facts = {
+        "set_fact": {
+            "flag": "true",
+            "count": 0,
+            "site": {"port": 8080, "path": "/srv/application", "user": "www-data", "password": "short"},
+        }
+    }
+    text = "{{ flag }} {{ count }} {{ site.port }} {{ site.path }} {{ site.user }} {{ site.password }} " + TOKEN
     write(pyplay, PRODUCE, facts | {"no_log": True}, copy(text) | {"when": "token.stdout != ''"})
-    assert f"+true 0 8080 /srv/application {TOKEN}" in output(pyplay, "site.yml", "--diff")
+    assert f"+true 0 8080 /srv/application www-data ******** {TOKEN}" in output(pyplay, "site.yml", "--diff")
 
 
 def test_a_variable_that_is_registered_again_is_no_secret(pyplay):
@@ -75,6 +81,19 @@ def test_the_value_may_name_a_host_or_a_connection_option(pyplay):
     add = {"add_host": {"name": "{{ token.stdout }}", "ansible_connection": "local"}}
     write(pyplay, PRODUCE, option, add, {"ping": None, "delegate_to": "{{ token.stdout }}"})
     assert "failed=1" not in output(pyplay, "site.yml")
+
+
+@pytest.mark.parametrize("through_fact", [False, True])
+def test_a_preview_with_present_values_masks_the_value_and_its_digest(pyplay, through_fact):
+    line = {"path": "{{ playbook_dir }}/env", "line": "KEY={{ token.stdout }}", "create": True}
+    fact = {"set_fact": {"token": {"stdout": "{{ token.stdout }}"}}, "no_log": True}
+    write(
+        pyplay, {"command": "true"}, PRODUCE, *[fact] * through_fact, copy("{{ token.stdout }}"), {"lineinfile": line}
+    )
+    digests = [hashlib.sha1(text.encode()).hexdigest()[:12] for text in (TOKEN, f"KEY={TOKEN}")]
+    shown = output(pyplay, "plan", "site.yml", "--json") + output(pyplay, *APPLY, "-v")
+    assert [text for text in (TOKEN, *digests) if text in shown] == []
+    assert "+KEY=********" in shown
 
 
 @pytest.mark.parametrize("ledger", ["apply", "never"])

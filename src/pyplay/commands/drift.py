@@ -230,7 +230,7 @@ def _machine_report(
         report |= {
             "status": "replaced",
             "reason": "this name may now belong to another machine, so its entries are not compared; "
-            "run `pyplay ledger rebind` if the machine has only moved",
+            "apply its playbooks if it was rebuilt, or run `pyplay ledger rebind` if it has only moved",
         }
         scopes = [scope for scope in scopes if scope != answer.machine]
     transaction, writer = Transaction(durable=True), Writer(ledger, "")

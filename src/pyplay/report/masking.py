@@ -19,6 +19,7 @@ from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.growing import MIN_MEMBERS, RememberingMask
 from pyplay.tasks.contract.events import Event, InterruptedTask, Subject, TaskStart
 from pyplay.tasks.contract.messages import ItemResult, JobReport, TaskResult
+from pyplay.tasks.contract.outcome import HAS_SECRET_CONTENT
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -63,6 +64,8 @@ _RESULT_KEYS = frozenset({
 
 Otherwise a host could hide a key such as `failed` by causing that word to be treated as a secret.
 """
+
+_DIGEST_KEYS = ("checksum", "md5sum")
 
 _EVENT_TYPES = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic, InterruptedTask)
 
@@ -132,6 +135,8 @@ def _mask_member(members: dict[Any, Any], key: Any, mask: Mask) -> Any:
     A short secret is too common a string to mask everywhere, so it is recognised only together with the name of its
     key. After `dict2items`, that name is in `members["key"]` and the secret is in `members["value"]`.
     """
+    if key in _DIGEST_KEYS and members.get(HAS_SECRET_CONTENT):
+        return MASK
     pair = pair_of(members.get("key") if key == "value" and "key" in members else key, members[key])
     return MASK if pair is not None and mask(pair) == MASK else mask_value(members[key], mask)
 

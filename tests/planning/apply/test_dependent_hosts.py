@@ -113,6 +113,17 @@ def test_a_stopped_host_runs_its_always_tasks_and_no_rescue(pyplay, strategy):
     assert names & {"rescued", "web1.cleaned", "web1.later", "web1.service"} == {"web1.cleaned"}
 
 
+def test_a_second_stop_in_the_always_tasks_is_reported(pyplay):
+    def guarded(name):
+        look = {"stat": {"path": "{{ w }}/" + name}, "register": name}
+        return [look, {"fail": None, "when": f"{name}.stat.exists"}]
+
+    plan(pyplay, play("web1", {"block": guarded("first"), "always": guarded("second")}))
+    pyplay.write({"w/first": "", "w/second": ""})
+    applied = pyplay("apply", "site.plan")
+    assert (applied.code, "web1 has also stopped in its `always` tasks" in applied.out) == (6, True), applied
+
+
 def rolling_restart():
     block = {"block": [pool("out"), WHO_LEADS, HAND_OVER], "always": [pool("in")]}
     return play("web1:web2", block, serial=1, vars={"successor": "{{ 'web2' if me == 'web1' else 'web3' }}"})

@@ -181,7 +181,7 @@ def test_the_paths_of_commands_are_checked_as_the_apply_has_left_them(pyplay):
 
     tasks = [touch("enabled", tags="site"), touch("download"), {"command": "rm download"}, touch("key", no_log=True)]
     write_play(pyplay, *tasks)
-    assert [pyplay(*APPLY).code, pyplay(*APPLY, "--skip-tags=site").code] == [0, 0]
+    assert [pyplay(*APPLY).code, pyplay(*APPLY).code, pyplay(*APPLY, "--skip-tags=site").code] == [0, 0, 0]
     assert json.loads(pyplay("drift", "--json").out)["totals"] == {"drifted": 0, "not_probed": 1, "unchanged": 1}
     (pyplay.root / "enabled").unlink()
     drift = pyplay("drift")
@@ -190,6 +190,13 @@ def test_the_paths_of_commands_are_checked_as_the_apply_has_left_them(pyplay):
     write_play(pyplay, {"copy": {"dest": f"{pyplay.root}/conf", "content": "x"}})
     (pyplay.root / "enabled").unlink()
     assert [pyplay(*APPLY).code, pyplay("drift").code] == [0, 0]
+
+
+def test_an_apply_with_nothing_to_do_keeps_the_paths_of_commands(pyplay):
+    write_play(pyplay, {"command": {"cmd": "touch enabled", "creates": f"{pyplay.root}/enabled"}})
+    assert [pyplay(*APPLY).code, pyplay(*APPLY).code, pyplay("drift").code] == [0, 0, 0]
+    (pyplay.root / "enabled").unlink()
+    assert pyplay("drift").code == 2
 
 
 def test_an_archive_that_was_tried_once_and_overwritten_is_no_drift(pyplay):

@@ -36,3 +36,7 @@ class Placeholder:
     def rendered(self, render: Callable[[Any], Any]) -> Any:
         """Return what a template sees when it reads this value. `render` renders any other value."""
         raise NotImplementedError
+
+    def known_parts(self) -> list[Any]:
+        """Return what a plan may show in place of this value."""
+        raise NotImplementedError

@@ -125,18 +125,20 @@ class SecretTexts:
             parts += forms.lines_of(text)
         for part in dict.fromkeys(parts):
             stripped = str.__str__(part).strip()
-            if len(stripped) < forms.MIN_LENGTH or (rank == _HIDDEN and hidden.is_common(stripped)):
+            if len(stripped) < forms.MIN_LENGTH or (
+                rank == _HIDDEN and part is not text and hidden.is_common(stripped)
+            ):
                 continue
             secret = kind(stripped)
             if secret not in self._texts and not self._exact.add(stripped, is_word=is_word):
                 self._index.add(stripped, is_word=is_word)
             self._remember(secret)
 
-    def add_hidden(self, value: object) -> None:
-        """Add the texts in `value`, which is the unrendered value of one of the `hidden_names`."""
+    def add_hidden(self, name: str, value: object) -> None:
+        """Add the texts in the unrendered `value` of the variable `name`, which is one of the `hidden_names`."""
         if id(value) not in self._hidden_values and not hidden.IS_UNSHOWN.get():
             self._hidden_values[id(value)] = value
-            for text in hidden.hidden_texts(value):
+            for text in hidden.hidden_texts(name, value):
                 self.add(Hidden(text))
 
     def _is_known(self, secret: str, rank: int) -> bool:
@@ -246,7 +248,8 @@ class SecretTexts:
         for text in new_texts:
             if text not in self._texts and (is_changed or self._mask_literals(text) == text):
                 for passage in _passages_between(public_lines, text):
-                    self.add(Hidden(passage) if is_hidden else passage, derived=True)
+                    if not (is_hidden and hidden.is_common(passage.strip())):
+                        self.add(Hidden(passage) if is_hidden else passage, derived=True)
         if self.has_split_secret([result]):
             self.add(Hidden(result) if is_hidden else str(result), derived=True)
         if joined == MASK and not is_hidden:  # the only argument was a secret as a whole

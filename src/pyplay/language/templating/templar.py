@@ -338,7 +338,7 @@ class Templar:
             self.environment.secrets.add(value)
         if name in self.environment.secrets.hidden_names:
             note_impure()  # whether the read counts depends on who reads
-            self.environment.secrets.add_hidden(raw)
+            self.environment.secrets.add_hidden(name, raw)
         if self.environment.secrets.expects_short:
             self._track_short_variable(name, raw, value)
         return value

@@ -115,8 +115,9 @@ class AppliedItem:
 
     def _steps(self) -> tuple[Step, ...]:
         """Return the steps that tell the controller what the item has done. An `inert` step changed nothing."""
-        # The ledger has already recorded this step, so a minimal step is enough.
-        if self._calls.is_in_ledger and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
+        # The ledger has already recorded this step, so a minimal step is enough. Drift needs a command's `creates`.
+        is_recorded = self._calls.is_in_ledger and not traits_of(self._item.task.resolved_action).runs_command
+        if is_recorded and not self._recorder.calls and self._recorder.verdict() is Verdict.NONE:
             return (Step(address=self._item.task.address, scope=self._recorder.claimant.machine, inert=True),)
         steps = self._recorder.steps()
         planned = self._calls.step

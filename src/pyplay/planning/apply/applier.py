@@ -113,6 +113,7 @@ class Applier(Observer):
         self._first_check = FirstCheck(plan, options)  # compares each host before its tasks
         self.unplanned = UnplannedTasks(plan)  # the tasks that run without being compared with the plan
         self._stopped = StoppedHosts(plan)
+        self.stopped_in_always: dict[str, TaskResult] = {}  # the second contradiction of a host
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.answers: dict[tuple[str, str], object] = {}
         self.reached_with_triggers: set[Key] = set()  # the resources whose `replace_triggered_by` has been evaluated
@@ -258,8 +259,8 @@ class Applier(Observer):
         planned = self.plan.hosts.get(result.host)
         # A host that the plan lists as failed or unreachable is halted, too, but that is no contradiction.
         is_contradiction = result.halts and (planned is None or planned.status is HostStatus.PLANNED)
-        if is_contradiction:
-            self.contradicted.setdefault(result.host, result)
+        if is_contradiction and self.contradicted.setdefault(result.host, result) is not result:
+            self.stopped_in_always[result.host] = result
         self._stopped.result_received(result, is_contradiction=is_contradiction)
         if self.replacing is not None:
             self.replacing.result_received(task, result)

@@ -328,8 +328,15 @@ def _contradiction_lines(applier: Applier) -> Iterator[str]:
     """Yield where each contradicted host has stopped, and why."""
     for host, result in applier.contradicted.items():
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
-        reasons = ["(hidden by no_log)"] if result.private else _reasons_of(result)
-        yield from (f"  {reason}" for reason in reasons)
+        yield from _reason_lines(result)
+        if second := applier.stopped_in_always.get(host):
+            yield f"{host} has also stopped in its `always` tasks, at '{second.name or second.action}':"
+            yield from _reason_lines(second)
+
+
+def _reason_lines(stopped: TaskResult) -> list[str]:
+    reasons = ["(hidden by no_log)"] if stopped.private else _reasons_of(stopped)
+    return [f"  {reason}" for reason in reasons]
 
 
 def _reasons_of(stopped: TaskResult) -> Sequence[str]:

@@ -169,7 +169,7 @@ def _has_hidden_digest(step: Step, hide: Callable[[Any], Any]) -> bool:
     resources = (*step.preview, *(resource for call in calls for resource in call.resources))
     if all(resource.id.without_digest == resource.id.identity for resource in resources):
         return False
-    arguments = [step.arguments, *(call.args for call in calls)]
+    arguments = [step.arguments, step.shown_arguments, list(step.diffs), *(call.args for call in calls)]
     return step.hides_diff or hide(arguments) != arguments
 
 

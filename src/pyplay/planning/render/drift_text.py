@@ -93,7 +93,7 @@ def _summary(document: JsonObject) -> str:
     if totals["drifted"]:
         drifted_count = sum(bool(result["drifted"]) for result in results)
         verdict = f"Drift on {drifted_count} of {probed_hosts}"
-    elif document["complete"]:
+    elif document["complete"] and not document["has_drift"]:  # a replaced host counts as drift
         verdict = f"No drift on {probed_hosts}"
     else:
         verdict = f"The check is incomplete. Looked at {probed_hosts}"

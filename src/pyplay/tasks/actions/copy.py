@@ -16,6 +16,7 @@ from pyplay.tasks.actions.base import ActionFailed, ObservedRemote
 from pyplay.tasks.actions.copy_batches import Batches, LocalPath, batches_of, contents_of
 from pyplay.tasks.actions.files import Content, preserved_mode, read_content, search, with_mode
 from pyplay.tasks.actions.options import boolean, text
+from pyplay.tasks.contract.outcome import HAS_SECRET_CONTENT
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable, Sequence
@@ -137,6 +138,9 @@ async def _send(call: ActionCall, module_args: dict[str, Any], content: Content)
     result.setdefault("diff", [])  # as in ansible-core, the key is present even without --diff
     if result.get("failed"):
         result.setdefault("checksum", content.checksum)
+    secrets = call.templar.environment.secrets
+    if secrets and isinstance(content.source, bytes) and secrets.spans(content.source.decode("utf-8", "replace")):
+        result[HAS_SECRET_CONTENT] = True
     if "diff" in result and not call.diff:
         result["diff"] = []
     return result

@@ -10,6 +10,9 @@ import re
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.language.templating.atoms import Placeholder
+from pyplay.remote.module_utils.secret_names import names_secret
+
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
@@ -19,6 +22,9 @@ IS_UNSHOWN: ContextVar[bool] = ContextVar("is_unshown", default=False)
 _MAX_DEPTH = 20
 _MAX_NUMBER = 1 << 128
 _COMMON_VALUE = re.compile(r"[A-Za-z]{,7}|-?[0-9]{,5}|localhost|127\.0\.0\.1")
+_SETTING = re.compile(r"[a-z]{1,12}(-[a-z]{1,8})?")  # such as `production` or `www-data`, under a key such as `user`
+_KEYWORDS = ("true", "false", "none", "null")
+_OUTPUT_KEYS = ("stdout", "stderr", "content")
 _DESCRIPTIVE_KEYS = frozenset({
     "path", "dest", "src", "source", "name", "state", "mode", "owner", "group", "groups", "home", "shell", "cmd",
     "invocation", "start", "end", "delta", "skip_reason", "false_condition", "ansible_loop_var", "ansible_index_var",
@@ -30,16 +36,26 @@ def is_common(text: str) -> bool:
     return _COMMON_VALUE.fullmatch(text) is not None
 
 
-def hidden_texts(value: object, depth: int = _MAX_DEPTH) -> Iterator[str]:
-    """Yield the texts and integers in `value`, except under keys that only describe a call or a resource."""
+def hidden_texts(name: str, value: object, depth: int = 0) -> Iterator[str]:
+    """Yield the texts and integers that may be secret in `value`, which a variable or key of that `name` has."""
+    if type(value) is int and abs(value) < _MAX_NUMBER:
+        value = str(value)
     if isinstance(value, str):
-        yield value
-    elif type(value) is int and abs(value) < _MAX_NUMBER:
-        yield str(value)
-    elif isinstance(value, dict) and depth:
+        if _may_be_secret(name, value.strip(), is_nested=depth > 0):
+            yield value
+    elif depth > _MAX_DEPTH:
+        return
+    elif isinstance(value, dict):
         for key, member in dict[Any, Any].items(cast("Any", value)):
             if key not in _DESCRIPTIVE_KEYS:
-                yield from hidden_texts(member, depth - 1)
-    elif isinstance(value, list) and depth:
-        for member in list[Any].copy(cast("Any", value)):
-            yield from hidden_texts(member, depth - 1)
+                yield from hidden_texts(str(key), member, depth + 1)
+    elif isinstance(value, list | Placeholder):
+        for member in value.known_parts() if isinstance(value, Placeholder) else list[Any].copy(cast("Any", value)):
+            yield from hidden_texts(name, member, depth + 1)
+
+
+def _may_be_secret(name: str, text: str, *, is_nested: bool) -> bool:
+    if names_secret(name):
+        return text.lower() not in _KEYWORDS
+    is_setting = is_nested and not name.startswith(_OUTPUT_KEYS) and _SETTING.fullmatch(text)
+    return not (is_setting or is_common(text))

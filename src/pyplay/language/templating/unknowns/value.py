@@ -60,6 +60,10 @@ class Unknown(Placeholder):
             return self
         return Undefined(name=self.reason) if self.present.value is Unset.UNSET else render(self.present.value)
 
+    def known_parts(self) -> list[Any]:
+        """Return the known members, the known parts of the text, and the present value."""
+        return [self.members, *self.text.split(AFTER_APPLY), self.present and self.present.value]
+
     def __getitem__(self, key: Any) -> Any:
         if self.members is not None and isinstance(key, str) and key in self.members:
             return self.members[key]
