@@ -339,7 +339,8 @@ class Worker:
             mode, self._access.visits.held = work.mode, work.held
         mode.begin(work)
         task = self._setup.shared_tasks.tasks[work.task_id]
-        IS_UNSHOWN.set(task.no_log is True)  # the coroutines that start here keep the value
+        # The coroutines that start here keep this value. A block hides its items itself; see `hidden_values`.
+        IS_UNSHOWN.set(task.no_log is True or task.repeat is not None)
         is_synchronous = may_run_synchronously(task, self._context.settings)
         for host in work.hosts:
             if self._context.evaluator.is_overdue:

@@ -41,6 +41,10 @@ class RememberingMask:
         """Return `text` with every secret masked."""
         return MASK if hash(text) in self.hidden_texts else self._secrets.mask(text)
 
+    def for_messages(self, text: str) -> str:
+        """Mask `text` like a call does, but show the values that are secret only because of `no_log`."""
+        return MASK if hash(text) in self.hidden_texts else self._secrets.mask_unless_hidden(text)
+
     def members(self, value: Any, mask_members: Callable[[Any], Any]) -> Any:
         """Return `mask_members(value)` for a list or dict, or `value` itself if it holds no secret."""
         if len(self._secrets) != self._secret_count:

@@ -179,8 +179,9 @@ class Console:
             return value
         from pyplay.report.masking import mask_event  # noqa: PLC0415  # few runs have secrets
 
-        if self.shows_hidden_values and ended is not None and getattr(value, "action", "") in _MESSAGE_ACTIONS:
-            return mask_event(value, self._secrets.mask_unless_hidden)
+        is_message = ended is not None and getattr(value, "action", "") in _MESSAGE_ACTIONS
+        if is_message and self.shows_hidden_values and self._secrets.has_hidden:
+            return mask_event(value, self._remembering_mask.for_messages)
         return mask_event(value, self._remembering_mask)
 
     def _event_diffs(self, project: Project) -> EventDiffs:

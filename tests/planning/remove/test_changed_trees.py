@@ -371,10 +371,10 @@ def test_what_a_command_cleans_up_is_no_drift(pyplay, apply, first):
     assert (drift := pyplay("drift")).code == 0, drift.out
 
 
-@pytest.mark.parametrize("line", ["exit 1", "echo x >>lib/util; exit 1"])
-def test_a_failed_apply_leaves_no_drift(pyplay, apply, line):
+@pytest.mark.parametrize(("line", "code"), [("exit 1", 0), ("echo x >>lib/util; exit 1", 2)])
+def test_after_a_failed_apply_only_what_no_task_has_reported_is_drift(pyplay, apply, line, code):
     apply(TREES["archive"], CHANGES["line"], {"shell": {"cmd": line, "chdir": APP}}, code=2)
-    assert (drift := pyplay("drift")).code == 0, drift.out
+    assert (drift := pyplay("drift")).code == code, drift.out
 
 
 @pytest.mark.parametrize(("by_hand", "code"), [("", 0), ("by hand\n", 2)])

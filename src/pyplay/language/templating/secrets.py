@@ -161,11 +161,17 @@ class SecretTexts:
             return self
         if rank not in self._subsets:
             subset = SecretTexts()
+            subset._short_values = self._short_values
             for secret in self:
                 if _rank_of(secret) <= rank:
                     subset.add(secret)
             self._subsets[rank] = subset
         return self._subsets[rank]
+
+    @property
+    def has_hidden(self) -> bool:
+        """Whether any `Hidden` secret has been added."""
+        return self._highest_rank == _HIDDEN
 
     def mask_unless_hidden(self, text: str) -> str:
         """Return `text` with all secrets masked, except those that are only `Hidden`."""
@@ -229,6 +235,18 @@ class SecretTexts:
         """
         if not self._texts:
             return
+        others = self._up_to(_DERIVED)
+        if others is self:
+            self._derive(arguments, result, is_hidden=False)
+            return
+        # A string is only `Hidden` unless it follows from the other secrets alone.
+        arguments, count = list(arguments), len(others)
+        others._derive(arguments, result, is_hidden=False)  # noqa: SLF001  # of the same class
+        for secret in others.since(count):
+            self.add(secret)
+        self._derive(arguments, result, is_hidden=True)
+
+    def _derive(self, arguments: Iterable[object], result: Any, *, is_hidden: bool) -> None:
         argument_texts = [text for argument in arguments for text in _texts_of(argument, pairs=self._has_pairs)]
         argument_texts = [
             text for text in argument_texts if not isinstance(text, short.SecretPair) or text in self._texts
@@ -236,8 +254,6 @@ class SecretTexts:
         masked_arguments = [self._mask_literals(text) for text in argument_texts]
         if masked_arguments == argument_texts:  # no argument contains a secret
             return
-        others = self._up_to(_DERIVED)
-        is_hidden = others is not self and all(others.mask(text) == text for text in argument_texts)
         joined = "\0".join(masked_arguments)
         new_texts = list(_texts_not_in(joined, _texts_of(result)))
         # Did the call transform a secret, so that it no longer appears literally in the result?

@@ -374,8 +374,8 @@ class LastReading:
             earlier = manifest_of(entry, self._ledger.content)
             tasks = self._tasks[key]
             is_altered, paths = altered_files(earlier, tree, tasks, own, intact)
-            if has_failed and paths:  # without a reading, drift compares the files with what the task wants
-                return replace(entry, reading="")
+            if has_failed and not all(own.has_reported(path, tree.states.get(path)) for path in paths):
+                return replace(entry, reading="")  # drift then compares the files with what the task wants
             is_secret = entry.is_hidden or any(claim.secret for claim in entry.claims)
             if paths and is_secret:
                 altered.add(_name_of(entry))

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from pyplay.ledger.claims import Report
+    from pyplay.ledger.readings import FileState
 
 _ALL = frozenset({*FILE_ATTRIBUTES, "target"})
 _ACCESS = frozenset({"owner", "group", "mode"})
@@ -81,6 +82,11 @@ class OwnChanges:
     def may_concern(self, path: str) -> bool:
         """Whether the file at `path` was changed in any way."""
         return path in self._edited_from or path in self.removed or bool(self.changed_attributes(path, None))
+
+    def has_reported(self, path: str, state: FileState | None) -> bool:
+        """Whether a task has reported the content that the file at `path` has in `state`."""
+        content = state and state[FILE_ATTRIBUTES.index("content")]
+        return bool(content) and self.contents.get(path, "").startswith(str(content))
 
     def changed_attributes(self, path: str, content: object) -> set[str]:
         """Return which attributes of the file at `path` were changed.

@@ -62,7 +62,7 @@ def document_of(
         "totals": {name: sum(group["totals"][name] * len(group["hosts"]) for group in groups) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
         **_if_set(unreached=hide(list(plan.unreached)), owed=hide(owed_document(plan.debts))),
-        **_if_set(**hide(overview_document(plan.overview))),
+        **{name: hide(value) for name, value in overview_document(plan.overview).items() if value},
         "orphans": orphans_document(plan.orphans, hide, diff_text),
         "groups": groups,
     }
