@@ -14,12 +14,11 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.language.templating.secrecy.short import pair_of
-from pyplay.language.templating.secrets import join_fragments
+from pyplay.language.templating.secrets import HAS_SECRET_CONTENT, join_fragments
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.growing import MIN_MEMBERS, RememberingMask
 from pyplay.tasks.contract.events import Event, InterruptedTask, Subject, TaskStart
 from pyplay.tasks.contract.messages import ItemResult, JobReport, TaskResult
-from pyplay.tasks.contract.outcome import HAS_SECRET_CONTENT
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -26,6 +26,9 @@ if TYPE_CHECKING:
 
     from pyplay.language.templating.secrecy.cut import SecretStarts
 
+HAS_SECRET_CONTENT = "_ansible_has_secret_content"  # noqa: S105  # a key
+"""The key of a result whose file has a secret. Its digests are masked, since they would let a reader test guesses."""
+
 _LARGE = 1 << 17  # characters; the lines of a larger secret are indexed on demand, and all that is made of it is secret
 _MAX_SEARCHED_CHARS = 1 << 28  # characters to scan when checking one result against its arguments
 _MAX_SHORT_PLACES = 1000  # in one result, that hold a short secret

@@ -390,6 +390,9 @@ class AppliedItem:
         if not matching:
             raise contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
         step = matching[0]
+        if step.address != self._item.task.address or "[]" in step.address:
+            # The item of an outer loop has another key than in the plan, or none. So this may be a later pass.
+            step = next((each for each in matching if not each.settled), step)
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         is_strict = self._apply_options.strict

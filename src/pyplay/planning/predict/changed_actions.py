@@ -1,9 +1,9 @@
 """Compare the actions of a plan with those of the last apply: which are dropped, and which move to another host.
 
-An action is *dropped* if its task is deleted, or if the configuration now skips it. It is not dropped if its work is
+An action is dropped if its task is deleted, or if the configuration now skips it. It is not dropped if its work is
 done (see `guards`), or if this plan does not reach it, as with `--tags` or in a `rescue` section.
 
-An action *moves* if it selects a single host, and that is another one than before. For example, a cluster's bootstrap
+An action moves if it selects a single host, and that is another one than before. For example, a cluster's bootstrap
 runs on `groups.db[0]`, and somebody lists a new node first.
 """
 

@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.source import inputs
+from pyplay.language.templating.secrets import HAS_SECRET_CONTENT
 from pyplay.tasks.actions.base import ActionFailed, ObservedRemote
 from pyplay.tasks.actions.copy_batches import Batches, LocalPath, batches_of, contents_of
 from pyplay.tasks.actions.files import Content, preserved_mode, read_content, search, with_mode
 from pyplay.tasks.actions.options import boolean, text
-from pyplay.tasks.contract.outcome import HAS_SECRET_CONTENT
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Iterable, Sequence

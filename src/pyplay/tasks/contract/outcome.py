@@ -76,10 +76,6 @@ def fail_condition(result: Result, keyword: str, problem: str) -> None:
     result.update({"failed": True, f"{keyword}_result": problem, "exception": NO_TRACEBACK})
 
 
-HAS_SECRET_CONTENT = "_ansible_has_secret_content"  # noqa: S105  # a key
-"""The key of a result whose file has a secret. Its digests are masked, since they would let a reader test guesses."""
-
-
 def without_internal_keys(result: ResultView) -> Result:
     """Return the part of a result that `register` stores, which excludes the internal `_ansible_*` keys."""
     return {key: value for key, value in result.items() if not key.startswith("_ansible_")}
